@@ -4,7 +4,7 @@ import path from 'node:path';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { expect, it, vi } from 'vitest';
 import { openSnapshot } from '../source/program/recovery/snapshots.ts';
-import { openAudit, readChanges } from '../source/state/audit.ts';
+import { openAuditLog, readAuditedChanges } from '../source/state/audit.ts';
 import { encryptFile } from '../source/state/recovery/encrypt.ts';
 import { doctorReport } from '../source/views/doctor.ts';
 import { openRestoreLab } from './commands/recovery/restore-lab.ts';
@@ -17,13 +17,13 @@ function logged(...entries: readonly (readonly [ago: number, node: string, what:
   const folder = mkdtempSync(path.join(tmpdir(), 'audit-'));
   for (const [ago, node, what, code] of entries)
     for (const outcome of ['begun', `exit code ${code}`])
-      openAudit(folder, () => readAt - ago).note({
+      openAuditLog(folder, () => readAt - ago).note({
         cluster: 'homelab',
         node,
         what: ['talosctl', '-n', node, ...what.split(' ')],
         outcome,
       });
-  const changes = readChanges(folder, { clusterKey: null, names: ['homelab'] });
+  const changes = readAuditedChanges(folder, { clusterKey: null, names: ['homelab'] });
   rmSync(folder, { recursive: true });
   return changes;
 }
@@ -69,7 +69,7 @@ it('the restore of another cluster whose context has the same name does not coun
   const lab = await openRestoreLab();
   const file = await lab.save();
   for (const outcome of ['begun', 'exit code 0'])
-    openAudit(lab.folder).note({
+    openAuditLog(lab.folder).note({
       cluster: 'homelab',
       node: '10.9.9.9',
       what: ['talosctl', '-n', '10.9.9.9', 'bootstrap', '--recover-from=/other.db'],

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../domain/failure.ts';
-import type { Jump } from '../state/cluster.ts';
-import { whenIs } from '../state/pause.ts';
+import type { JumpHostConnection } from '../state/cluster.ts';
+import { waitForState } from '../state/pause.ts';
 import { classifySshFailure, type SshFailureCause } from './failures.ts';
 import type { SshTarget } from './jump-host.ts';
 import {
@@ -13,7 +13,7 @@ import {
   startSshMaster,
 } from './master.ts';
 
-export type LinkState = Jump['state'];
+export type LinkState = JumpHostConnection['state'];
 
 /** This is the shared connection to the jump host. It reconnects automatically until it is closed. */
 export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscribe'> {
@@ -48,13 +48,13 @@ function getWaitResult(state: LinkState): 'up' | Failure | null {
 }
 
 async function waitForUp(store: StoreApi<LinkState>, signal: AbortSignal): Promise<'up' | Failure | null> {
-  const state = await whenIs(store, (now) => getWaitResult(now) !== null, signal);
+  const state = await waitForState(store, (now) => getWaitResult(now) !== null, signal);
   return signal.aborted ? null : getWaitResult(state);
 }
 
 async function waitForStateChange(store: StoreApi<LinkState>, signal: AbortSignal): Promise<void> {
   const before = store.getState();
-  await whenIs(store, (state) => state !== before, signal);
+  await waitForState(store, (state) => state !== before, signal);
 }
 
 /** @param needsCommands - commands must run on the jump host; if false, forwarding suffices until a talosconfig is sent */

@@ -3,21 +3,21 @@ import type { Settings } from '../config/settings.ts';
 import { createLogArchive, type LogArchive } from '../domain/logs/archive.ts';
 import { getBootMarker } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
-import { type Audit, openAudit, withIds } from '../state/audit.ts';
-import { type ClusterState, initialCluster } from '../state/cluster.ts';
-import { createFeed, type Feed } from '../state/feed.ts';
+import { type AuditLog, openAuditLog, withAuditIds } from '../state/audit.ts';
+import { type ClusterState, createInitialClusterState } from '../state/cluster.ts';
+import { type ClusterFeed, createClusterFeed } from '../state/feed.ts';
 import { type ApiServerWatch, watchApiServers } from '../state/health/api-servers.ts';
-import { createServerAsker } from '../state/health/ask-servers.ts';
-import { createLogStore, createLogTail, type LogStore, type LogTail } from '../state/logs/log-tail.ts';
+import { createApiServerProber } from '../state/health/ask-servers.ts';
+import { createLogStore, createLogTailer, type LogStore, type LogTailer } from '../state/logs/log-tail.ts';
 import { selectControlPlanesToTry } from '../state/preflight/cluster-sources.ts';
-import { createKubernetesNodes, type KubernetesNodes } from '../state/preflight/kubernetes-nodes.ts';
-import { kubeconfigNow, type SurveyReader } from '../state/preflight/survey.ts';
-import type { Result, SurveyStore } from '../state/preflight/survey-store.ts';
-import { applyReplaced, onRenewal } from '../state/replaced.ts';
-import { isSettled, whenSettled } from '../state/settled.ts';
-import { limitSilence } from '../state/silence-limit.ts';
+import { createKubernetesNodePoller, type KubernetesNodePoller } from '../state/preflight/kubernetes-nodes.ts';
+import { fetchAdminKubeconfig, type SurveyReader } from '../state/preflight/survey.ts';
+import type { ReadResult, SurveyStore } from '../state/preflight/survey-store.ts';
+import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../state/replaced.ts';
+import { isClusterFullyRead, waitUntilFullyRead } from '../state/settled.ts';
+import { failSilentNodesEarly } from '../state/silence-limit.ts';
 import { type StorageWatch, watchStorage } from '../state/storage/storage-watch.ts';
-import { type ClusterStore, createClusterStore, update } from '../state/store.ts';
+import { type ClusterStore, createClusterStore, updateStore } from '../state/store.ts';
 import type { AuditedCall } from '../talosctl/audited-runner.ts';
 import { getMaxCpuWaitMs } from '../talosctl/child.ts';
 import type { TalosClient } from '../talosctl/client.ts';
@@ -47,25 +47,25 @@ function onReplaced(path: string, callback: () => void): { stop(): void } {
 /** The engine keeps the cluster's state up to date. It is independent of the UI and runs without it. */
 export interface Engine {
   readonly store: ClusterStore;
-  readonly feed: Feed;
+  readonly feed: ClusterFeed;
   readonly log: LogStore;
   /** The archive holds the lines of the logs that are shown. */
   readonly archive: LogArchive;
-  readonly logTail: LogTail;
+  readonly logTail: LogTailer;
   /** Lists a node's Kubernetes containers, whose logs can be shown. */
   readonly readContainers: (address: string) => Promise<readonly ContainerName[] | NodeFailure>;
   /** The survey reads the extra data that an upgrade plan needs, but only between its `start` and `stop`. */
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
   /** Reads the admin kubeconfig. Without `keepUpdated`, the first successful result is cached. */
-  readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
+  readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
   /** This tracks the nodes that only Kubernetes lists. */
-  readonly kubernetesNodes: KubernetesNodes;
+  readonly kubernetesNodes: KubernetesNodePoller;
   readonly apiServers: ApiServerWatch;
   readonly storage: StorageWatch;
   readonly client: TalosClient;
   /** Every command that changes something is recorded in this log. */
-  readonly audit: Audit;
+  readonly audit: AuditLog;
   /** Registers a hook that runs before anything is stopped, so the shutdown is not mistaken for a cluster event. */
   beforeStop(run: () => Promise<void>): void;
   /** Stops reading and ends every child process. */
@@ -77,7 +77,7 @@ export function beginCluster(settings: Settings, remembered: RememberedNodes = {
   const { context, readOnly, production, endpoints, roles, certificateNotAfter } = settings;
   if (context === null) throw new Error('no talosconfig');
   // The name is sanitised for the terminal. talosctl gets the original name from the settings.
-  return initialCluster({
+  return createInitialClusterState({
     context: sanitizeLine(context),
     clusterKey: settings.talosconfig?.clusterKey ?? null,
     readOnly,
@@ -92,17 +92,17 @@ export function beginCluster(settings: Settings, remembered: RememberedNodes = {
 }
 
 /** Rereads a talosconfig that was replaced at run time, since talosctl uses its new certificate from then on anyway. */
-async function reload(store: ClusterStore, feed: Feed, settle: () => Promise<Settings>): Promise<void> {
+async function reload(store: ClusterStore, feed: ClusterFeed, settle: () => Promise<Settings>): Promise<void> {
   try {
     const settings = await settle();
     const { endpoints, roles, certificateNotAfter } = settings;
     const replaced = { endpoints, roles, certificateNotAfter, ...startNodes(settings) };
-    update(store, (state) => applyReplaced(state, replaced));
+    updateStore(store, (state) => applyReloadedTalosconfig(state, replaced));
     feed.replaceEndpoints(endpoints);
   } catch (error) {
     // The file may be half written. The next poll will read the rest.
     if (!(error instanceof AppError)) throw error;
-    update(store, (state) => ({ ...state, reloadFailure: error.toFailure() }));
+    updateStore(store, (state) => ({ ...state, reloadFailure: error.toFailure() }));
   }
 }
 
@@ -111,17 +111,17 @@ const bytesPerMegabyte = 1_000_000;
 function openLogs(
   { logs }: Settings,
   store: ClusterStore,
-  feed: Feed,
+  feed: ClusterFeed,
   client: TalosClient,
 ): Pick<Engine, 'log' | 'archive' | 'logTail'> {
   const log = createLogStore();
   const archive = createLogArchive(logs.memoryMegabytes * bytesPerMegabyte);
   const nodeOf = (address: string) => store.getState().nodes.byId[address];
-  const logTail = createLogTail({
+  const logTail = createLogTailer({
     store: log,
     archive,
     follow: feed.follow,
-    onRenewal: (address, callback) => onRenewal(store, address, callback),
+    onRenewal: (address, callback) => onStreamRestartNeeded(store, address, callback),
     bootMarker: (address) => getBootMarker(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',
     listContainers: async (address) => (await feed.ask(address, client.readContainers)).values.get(address) ?? null,
@@ -141,7 +141,7 @@ function isSteady(before: LinkState | undefined, now: LinkState): boolean {
 function showJump(store: ClusterStore, { getState, subscribe, sshTarget }: SshLink): () => void {
   const destination = sanitizeLine(sshTarget.host.destination);
   const show = (): void =>
-    update(store, (cluster) => {
+    updateStore(store, (cluster) => {
       const state = getState();
       return isSteady(cluster.jump?.state, state) ? cluster : { ...cluster, jump: { destination, state } };
     });
@@ -174,9 +174,9 @@ function openStorage(store: ClusterStore, { transport, settings, showsHealth, re
 
 /** @param shouldCache - reuses the first kubeconfig, for a command that reads the cluster only once */
 function openKubeconfigs(survey: SurveyReader, store: ClusterStore, isKept: boolean): Engine['readKubeconfig'] {
-  let kept: Result<string> | undefined;
+  let kept: ReadResult<string> | undefined;
   return async (signal) => {
-    const result = kept ?? (await kubeconfigNow(survey, store, signal));
+    const result = kept ?? (await fetchAdminKubeconfig(survey, store, signal));
     if (isKept && 'value' in result) kept = result;
     return result;
   };
@@ -209,13 +209,13 @@ export function startEngine(options: EngineOptions): Engine {
   const { settings, transport, stateFolder, settleAgain, keepUpdated: keepUp } = options;
   const { talosconfig, endpoints, context } = settings;
   if (!talosconfig) throw new Error('no talosconfig');
-  const audit = withIds(openAudit(stateFolder), talosconfig.clusterKey, () => store.getState());
+  const audit = withAuditIds(openAuditLog(stateFolder), talosconfig.clusterKey, () => store.getState());
   const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
   const store = createClusterStore(beginCluster(settings, options.remembered));
   const notAfter = () => store.getState().certificateNotAfter;
   const opened = openClient(transport, settings.talosctlPath, notAfter, note);
   const { client, stop } = opened;
-  const feed = createFeed({
+  const feed = createClusterFeed({
     client,
     store,
     endpoints,
@@ -225,12 +225,12 @@ export function startEngine(options: EngineOptions): Engine {
   });
   feed.start();
   if (keepUp) feed.keepUpdated();
-  const silence = keepUp ? null : limitSilence(store, getMaxCpuWaitMs);
+  const silence = keepUp ? null : failSilentNodesEarly(store, getMaxCpuWaitMs);
   const { log, archive, logTail } = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
   const readKubeconfig = openKubeconfigs(survey, store, !keepUp);
   const { storage, readStorage, requestReadyz } = openStorage(store, options);
-  const kubernetesNodes = createKubernetesNodes({
+  const kubernetesNodes = createKubernetesNodePoller({
     cluster: store,
     feed,
     readKubeconfig,
@@ -247,7 +247,7 @@ export function startEngine(options: EngineOptions): Engine {
     cluster: store,
     client,
     readFromNodes: feed.readFromNodes,
-    probeApiServers: createServerAsker({
+    probeApiServers: createApiServerProber({
       client,
       readFromNodes: feed.readFromNodes,
       readKubeconfig,
@@ -304,13 +304,13 @@ export async function whenWhole(
   deadlineMs: number,
 ): Promise<boolean> {
   const until = performance.now() + deadlineMs;
-  const settled = whenSettled(store, deadlineMs);
+  const settled = waitUntilFullyRead(store, deadlineMs);
   // Kubernetes is read early rather than last, because it may be reached through a machine that is off.
-  const kubernetesReady = whenSettled(
+  const kubernetesReady = waitUntilFullyRead(
     store,
     deadlineMs,
-    (state) => isSettled(state) || (selectControlPlanesToTry(state) ?? []).length > 0,
+    (state) => isClusterFullyRead(state) || (selectControlPlanesToTry(state) ?? []).length > 0,
   );
   const [wasSettled] = await Promise.all([settled, kubernetesReady.then(() => kubernetesNodes.read())]);
-  return (await whenSettled(store, Math.max(0, until - performance.now()))) && wasSettled;
+  return (await waitUntilFullyRead(store, Math.max(0, until - performance.now()))) && wasSettled;
 }

@@ -12,7 +12,7 @@ import type { Settings } from '../config/settings.ts';
 import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
 import { setCustomKeys } from '../domain/own-keys.ts';
-import type { Download } from '../state/releases/read-lists.ts';
+import type { Downloader } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Faults } from '../ui/core/screen.ts';
@@ -77,7 +77,7 @@ export interface ClusterSetup {
   /** This is the folder with the practice cluster's machine configurations, or null for a real cluster. */
   readonly practiceConfiguration: string | null;
   /** This stands in for the Image Factory in a practice cluster. */
-  readonly practiceFactory?: Download;
+  readonly practiceFactory?: Downloader;
   /** Resolves the setup again from the talosconfig's current content, which may name another cluster. */
   readonly reopen: () => Promise<ClusterSetup>;
   readonly others: OtherContexts;

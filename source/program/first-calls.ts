@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Settings } from '../config/settings.ts';
-import { dialledMs } from '../state/channel.ts';
-import { createEndpoints } from '../state/endpoints.ts';
+import { defaultCallTimeoutMs } from '../state/channel.ts';
+import { createEndpointSelector } from '../state/endpoints.ts';
 import { planFirstReads } from '../state/opening.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from '../talosctl/runner.ts';
 import { startNodes, type Transport } from './way.ts';
@@ -10,15 +10,19 @@ import { startNodes, type Transport } from './way.ts';
 export function firstCalls(settings: Settings): readonly [RunnerCall, ...RunnerCall[]] {
   const { nodes } = startNodes(settings);
   const { machineStatus, services, members } = planFirstReads(nodes);
-  const endpoints = createEndpoints(settings.endpoints);
-  const call = (command: readonly string[], targets: readonly string[], timeoutMs = dialledMs): RunnerCall => ({
+  const endpoints = createEndpointSelector(settings.endpoints);
+  const call = (
+    command: readonly string[],
+    targets: readonly string[],
+    timeoutMs = defaultCallTimeoutMs,
+  ): RunnerCall => ({
     command,
     nodes: targets,
     endpoint: endpoints.for(targets[0] ?? ''),
     timeoutMs,
   });
   // A call to a single node has its own timeout.
-  const limit = machineStatus.length === 1 ? settings.poll.probeTimeout : dialledMs;
+  const limit = machineStatus.length === 1 ? settings.poll.probeTimeout : defaultCallTimeoutMs;
   return [
     call(['get', 'machinestatus', '-o', 'json'], machineStatus, limit),
     call(['service'], services),

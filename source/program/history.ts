@@ -1,6 +1,6 @@
 import type { PastChange } from '../domain/history.ts';
 import { getLastValue } from '../domain/loaded.ts';
-import { readChanges } from '../state/audit.ts';
+import { readAuditedChanges } from '../state/audit.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ClusterSetup } from './find.ts';
 
@@ -10,5 +10,5 @@ export function readHistory(
   { clusterName }: Pick<ClusterState, 'clusterName'>,
 ): readonly PastChange[] {
   const names = [settings.context, getLastValue(clusterName)].filter((name) => name !== null);
-  return readChanges(stateFolder, { clusterKey: settings.talosconfig?.clusterKey ?? null, names });
+  return readAuditedChanges(stateFolder, { clusterKey: settings.talosconfig?.clusterKey ?? null, names });
 }

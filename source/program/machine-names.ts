@@ -5,7 +5,7 @@ import { mergeInventory, type NodeInventory } from '../domain/inventory.ts';
 import type { KubernetesMachine, MembershipLists } from '../domain/kubernetes-nodes.ts';
 import { createNodeRecord, type NodeRecord, nodeName } from '../domain/node.ts';
 import { withSharedNames } from '../domain/same-names.ts';
-import { pause } from '../state/pause.ts';
+import { abortableDelay } from '../state/pause.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../talosctl/reading.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -48,7 +48,7 @@ async function readFromAnyNode<T>(
 ): Promise<T | null> {
   const done = new AbortController();
   const answers = listEndpointNodePairs(sources).map(async ([endpoint, node], index) => {
-    await pause(index * nextMs, done.signal);
+    await abortableDelay(index * nextMs, done.signal);
     const via = { endpoint, timeoutMs: requestTimeoutMs, signal: done.signal };
     const value = done.signal.aborted ? undefined : (await read(node, via)).values.get(node);
     if (value === undefined) throw new Error('no value');
@@ -72,7 +72,7 @@ async function readKubernetes(client: TalosClient, sources: NameSources): Promis
 /** A machine's name in this computer's DNS may differ from its own host name. */
 async function resolveByDns(name: string): Promise<string | null> {
   const pending = lookup(toCanonicalHost(name)).catch(() => null);
-  return (await Promise.race([pending, pause(dnsTimeoutMs)]))?.address ?? null;
+  return (await Promise.race([pending, abortableDelay(dnsTimeoutMs)]))?.address ?? null;
 }
 
 function buildNodeRecords(lists: MembershipLists, { endpoints }: Settings): readonly NodeRecord[] {

@@ -6,7 +6,7 @@ import type { NewestBackup } from '../state/recovery/backup.ts';
 import type { RunView } from '../state/run/run-view.ts';
 import { createNodeFileReader } from '../state/tabs/node-file.ts';
 import { createTabReader } from '../state/tabs/tab-reader.ts';
-import { createManifestsSource } from '../state/upgrade-k8s/manifests-source.ts';
+import { createManifestsUpdateSource } from '../state/upgrade-k8s/manifests-source.ts';
 import { runLocalProgram } from '../talosctl/child.ts';
 import type { FilesSource, PageSources, TabsSource } from '../ui/core/data-sources.ts';
 import type { RunSource } from '../ui/core/screen.ts';
@@ -181,7 +181,7 @@ export function openPageSources(
     extensions: openExtensions(getImageFactory(setup)),
     certificate: openCertificate(engine, setup),
     contexts: openContexts(engine, setup, onContext),
-    manifests: createManifestsSource(async (guide) => {
+    manifests: createManifestsUpdateSource(async (guide) => {
       const { offerManifests } = await import('./upgrade-k8s/manifests.ts');
       const end = await offerManifests({ engine, setup, upgrade: opened.upgrade, guide }, 'Kubernetes');
       // The nodes now have a new kube-proxy image, which the folder may lack.

@@ -1,7 +1,7 @@
 import { getLastValue } from '../domain/loaded.ts';
 import { uncordonInReport } from '../domain/run/cordons.ts';
 import { updateSurvey } from '../state/preflight/survey-store.ts';
-import { noteOwnCordons, ownCordons } from '../state/run/own-cordons.ts';
+import { listOwnCordons, saveOwnCordons } from '../state/run/own-cordons.ts';
 import type { RunDriver } from '../state/run/runner.ts';
 import type { Engine } from './engine.ts';
 
@@ -28,7 +28,7 @@ export function watchCordons(
 
   function read(): void {
     const id = clusterId();
-    if (id !== null && !isAtWork()) set(ownCordons(stateFolder, id));
+    if (id !== null && !isAtWork()) set(listOwnCordons(stateFolder, id));
   }
 
   function drop(): void {
@@ -42,7 +42,7 @@ export function watchCordons(
     });
     if (lifted.length === 0) return;
     try {
-      noteOwnCordons(stateFolder, id, Object.fromEntries(lifted.map((address) => [address, false])));
+      saveOwnCordons(stateFolder, id, Object.fromEntries(lifted.map((address) => [address, false])));
     } catch {
       // The next talos-tui process tries again.
     }

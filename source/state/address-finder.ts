@@ -5,11 +5,11 @@ import { getLastValue } from '../domain/loaded.ts';
 import { getNodeIdentity } from '../domain/machine.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import { type AlternateAddresses, createAddressLookup } from '../domain/other-addresses.ts';
-import type { Channel } from './channel.ts';
+import type { FailoverChannel } from './channel.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectNodes } from './selectors.ts';
-import { type ClusterStore, update } from './store.ts';
-import { applyMoved } from './updates.ts';
+import { type ClusterStore, updateStore } from './store.ts';
+import { applyAddressChange } from './updates.ts';
 
 /**
  * Finds a machine at another address if DHCP changed it, or if its first address is unreachable from here or was a
@@ -27,7 +27,7 @@ export interface AddressFinder {
 
 export interface AddressFinderOptions {
   readonly store: ClusterStore;
-  readonly channel: Channel;
+  readonly channel: FailoverChannel;
   /** The timeout of a request to one node. */
   readonly timeoutMs: number;
   /** Reads the cluster's member lists again, because a machine may have moved. */
@@ -37,12 +37,12 @@ export interface AddressFinderOptions {
 }
 
 /** The number is limited because each search needs a process. */
-const searchesAtOnce = 4;
+const maxConcurrentSearches = 4;
 const maxAddressesPerSearch = 4;
 /** The member lists are re-read for unresponsive nodes at most this often. */
-const listsMs = 30_000;
+const minListRefreshIntervalMs = 30_000;
 /** This is the interval between searches for a node that something is waiting for. */
-const seekMs = 30_000;
+const searchIntervalMs = 30_000;
 
 export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: ClusterState): MembershipLists => ({
   members: getLastValue(members),
@@ -51,10 +51,10 @@ export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: Clu
 });
 
 /** Searches back off: they run after the first, second, fourth, eighth failure, and so on. */
-const isTurn = (failures: number): boolean => (failures & (failures - 1)) === 0;
+const isPowerOfTwo = (failures: number): boolean => (failures & (failures - 1)) === 0;
 
 /** An address that the user entered is kept until the machine reports its identity. */
-function mayMove(node: NodeRecord): boolean {
+function canChangeAddress(node: NodeRecord): boolean {
   return !node.sources.includes('configuration') || getLastValue(node.facts.identity) !== null;
 }
 
@@ -62,7 +62,7 @@ const isNamedByUser = ({ sources }: NodeRecord): boolean =>
   sources.includes('configuration') || sources.includes('talosconfig');
 
 /** Returns the addresses to try for a machine that responds at an address which may not be its own. */
-function betterAddresses(
+function listPreferredAddresses(
   node: NodeRecord,
   { addresses, own, isDoubtful, isVirtual }: AlternateAddresses,
 ): readonly string[] {
@@ -72,9 +72,9 @@ function betterAddresses(
 }
 
 /** If a row already exists at the new address, the old row was a duplicate and is removed. */
-function moved(state: ClusterState, from: string, to: string): ClusterState {
+function moveNodeAddress(state: ClusterState, from: string, to: string): ClusterState {
   const { ids, byId } = state.nodes;
-  if (!byId[to]) return applyMoved(state, from, to);
+  if (!byId[to]) return applyAddressChange(state, from, to);
   const { [from]: _, ...others } = byId;
   return {
     ...state,
@@ -85,28 +85,28 @@ function moved(state: ClusterState, from: string, to: string): ClusterState {
 
 export function createAddressFinder(options: AddressFinderOptions): AddressFinder {
   const { store, channel, timeoutMs, readLists, onFound } = options;
-  const limit = pLimit(searchesAtOnce);
-  const searched = new Set<string>();
+  const limit = pLimit(maxConcurrentSearches);
+  const searching = new Set<string>();
   /** These addresses failed, and are not tried again while the machine responds at its current one. */
   const tried = new Set<string>();
-  let listsAt = Number.NEGATIVE_INFINITY;
-  const soughtAt = new Map<string, number>();
+  let listsReadAt = Number.NEGATIVE_INFINITY;
+  const lastSearchTimes = new Map<string, number>();
   let isStopped = false;
 
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
 
-  function readBook(): ReturnType<typeof createAddressLookup> {
+  function buildAddressLookup(): ReturnType<typeof createAddressLookup> {
     const state = store.getState();
     return createAddressLookup(selectNodes(state.nodes), selectMemberLists(state));
   }
 
-  async function isThere(node: NodeRecord, address: string): Promise<boolean> {
+  async function isNodeAt(node: NodeRecord, address: string): Promise<boolean> {
     const identity = getNodeIdentity(node);
-    const wanted = identity ?? findEtcdMemberId(node, selectMemberLists(store.getState()).etcdMembers);
-    if (wanted === null) return false;
+    const expectedId = identity ?? findEtcdMemberId(node, selectMemberLists(store.getState()).etcdMembers);
+    if (expectedId === null) return false;
     const fact = identity === null ? 'etcdMemberId' : 'identity';
     const { values } = await channel.readFact(fact, [address], { timeoutMs });
-    return values.get(address) === wanted;
+    return values.get(address) === expectedId;
   }
 
   async function search(from: string, addresses: readonly string[]): Promise<void> {
@@ -114,21 +114,21 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
       const node = nodeAt(from);
       if (!node || isStopped) return;
       tried.add(`${from} ${address}`);
-      if (!(await isThere(node, address)) || isStopped) continue;
+      if (!(await isNodeAt(node, address)) || isStopped) continue;
       tried.delete(`${from} ${address}`);
-      update(store, (state) => moved(state, from, address));
+      updateStore(store, (state) => moveNodeAddress(state, from, address));
       if (nodeAt(address)) onFound(address);
       return;
     }
   }
 
-  async function once(address: string, work: () => Promise<void>): Promise<void> {
-    if (searched.has(address)) return;
-    searched.add(address);
+  async function runExclusively(address: string, work: () => Promise<void>): Promise<void> {
+    if (searching.has(address)) return;
+    searching.add(address);
     try {
       await limit(work);
     } finally {
-      searched.delete(address);
+      searching.delete(address);
     }
   }
 
@@ -136,33 +136,39 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
     const node = nodeAt(address);
     if (!node || store.getState().trouble !== null) return;
     const hasMoved = getLastValue(node.facts.identity) !== null && node.contact.failures > 1;
-    if (hasMoved && performance.now() - listsAt > listsMs) {
-      listsAt = performance.now();
+    if (hasMoved && performance.now() - listsReadAt > minListRefreshIntervalMs) {
+      listsReadAt = performance.now();
       await readLists();
     }
     const now = nodeAt(address);
-    if (now && now.contact.state !== 'answering') await search(address, readBook()(now).addresses);
+    if (now && now.contact.state !== 'answering') await search(address, buildAddressLookup()(now).addresses);
   }
 
   return {
     lost(address, failures) {
       const node = nodeAt(address);
-      if (node && isTurn(failures) && mayMove(node)) void once(address, () => searchLost(address));
+      if (node && isPowerOfTwo(failures) && canChangeAddress(node))
+        void runExclusively(address, () => searchLost(address));
     },
     seek(address) {
       const node = nodeAt(address);
       const at = performance.now();
-      if (!node || !mayMove(node) || at - (soughtAt.get(address) ?? Number.NEGATIVE_INFINITY) < seekMs) return;
-      soughtAt.set(address, at);
-      void once(address, () => searchLost(address));
+      if (
+        !node ||
+        !canChangeAddress(node) ||
+        at - (lastSearchTimes.get(address) ?? Number.NEGATIVE_INFINITY) < searchIntervalMs
+      )
+        return;
+      lastSearchTimes.set(address, at);
+      void runExclusively(address, () => searchLost(address));
     },
     review() {
-      const getOtherAddresses = readBook();
+      const getOtherAddresses = buildAddressLookup();
       for (const node of selectNodes(store.getState().nodes)) {
         if (node.contact.state !== 'answering') continue;
-        const better = betterAddresses(node, getOtherAddresses(node));
+        const better = listPreferredAddresses(node, getOtherAddresses(node));
         const fresh = better.filter((address) => !tried.has(`${node.address} ${address}`));
-        if (fresh.length > 0) void once(node.address, () => search(node.address, fresh));
+        if (fresh.length > 0) void runExclusively(node.address, () => search(node.address, fresh));
       }
     },
     stop() {

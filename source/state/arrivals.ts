@@ -1,17 +1,17 @@
 import pLimit from 'p-limit';
 import { getLastValue } from '../domain/loaded.ts';
 import { type FactName, getHostname, getNodeRole, type NodeRecord } from '../domain/node.ts';
-import type { ListReader } from './lists.ts';
-import type { FactReader, Opening } from './opening.ts';
-import { pause } from './pause.ts';
+import type { ClusterListReader } from './lists.ts';
+import type { FactReader, StartupReader } from './opening.ts';
+import { abortableDelay } from './pause.ts';
 import type { ClusterStore } from './store.ts';
-import type { ListName } from './updates.ts';
+import type { ClusterListName } from './updates.ts';
 
 /**
  * Groups nodes that have just responded (for the first time, again, or after a reboot), so that each kind of
  * value takes one call for all of them instead of one per node.
  */
-export interface Arrivals {
+export interface ArrivalBatcher {
   /** Marks a request to this node as pending, so that other nodes may wait briefly for it. */
   expect(address: string): void;
   /** Marks the request as succeeded, failed or slow, so that other nodes stop waiting for it. */
@@ -29,14 +29,14 @@ export interface Arrivals {
 const minBatchWindowMs = 150;
 const maxBatchWindowMs = 2400;
 
-export function createArrivals(flush: (addresses: readonly string[]) => void): Arrivals {
+export function createArrivalBatcher(flush: (addresses: readonly string[]) => void): ArrivalBatcher {
   const expected = new Set<string>();
   const arrived = new Set<string>();
   let timer: NodeJS.Timeout | null = null;
   let windowMs = minBatchWindowMs;
   let settled = Promise.withResolvers<void>();
 
-  const go = (): void => {
+  const flushArrived = (): void => {
     if (timer) clearTimeout(timer);
     timer = null;
     windowMs = expected.size === 0 ? minBatchWindowMs : maxBatchWindowMs;
@@ -52,16 +52,16 @@ export function createArrivals(flush: (addresses: readonly string[]) => void): A
     settle(address) {
       expected.delete(address);
       if (expected.size > 0) return;
-      go();
+      flushArrived();
       settled.resolve();
       settled = Promise.withResolvers<void>();
     },
     add(address) {
       arrived.add(address);
-      timer ??= setTimeout(go, windowMs);
+      timer ??= setTimeout(flushArrived, windowMs);
     },
     whenSettled: async () => {
-      if (expected.size > 0) await Promise.race([settled.promise, pause(maxBatchWindowMs)]);
+      if (expected.size > 0) await Promise.race([settled.promise, abortableDelay(maxBatchWindowMs)]);
     },
     stop() {
       if (timer) clearTimeout(timer);
@@ -70,10 +70,10 @@ export function createArrivals(flush: (addresses: readonly string[]) => void): A
 }
 
 /** The node list shows these facts besides role and name. They are ordered by importance to the user. */
-const shownFirst: readonly FactName[] = ['services', 'version', 'kubernetes'];
+const priorityFacts: readonly FactName[] = ['services', 'version', 'kubernetes'];
 
 /** These facts are read afterwards, for all nodes that have responded in the meantime. */
-const shownLater: readonly FactName[] = [
+const deferredFacts: readonly FactName[] = [
   'machineType',
   'hostname',
   'memory',
@@ -85,19 +85,22 @@ const shownLater: readonly FactName[] = [
 ];
 
 /** Each talosctl occupies a CPU while it starts, so running more at once delays the first responses. */
-const arrivalReadsAtOnce = 4;
+const maxConcurrentArrivalReads = 4;
 
 /** The later reads wait at most this long for the etcd status. */
-const etcdFirstMs = 1000;
+const etcdStatusWaitMs = 1000;
 
 /** Above this many nodes, each `get` takes a second or more, because it reads them one after another. */
-const manyNodes = 100;
+const largeClusterThreshold = 100;
 
 /**
  * A snapshot of a large cluster takes the workers' facts from the member list instead of reading each worker. This is
  * safe because no change is ever based on a snapshot.
  */
-function noteAnnounced({ store, facts }: Pick<ArrivedReaderOptions, 'store' | 'facts'>, all: readonly string[]): void {
+function saveAnnouncedWorkerFacts(
+  { store, facts }: Pick<ArrivalReaderOptions, 'store' | 'facts'>,
+  all: readonly string[],
+): void {
   const workers = all.flatMap((address) => {
     const { role, nodeId } = store.getState().nodes.byId[address]?.announced ?? {};
     return role === 'worker' && nodeId ? [[address, nodeId] as const] : [];
@@ -115,12 +118,12 @@ function noteAnnounced({ store, facts }: Pick<ArrivedReaderOptions, 'store' | 'f
   facts.note('hostname', new Map(named));
 }
 
-interface ArrivedReaderOptions {
+interface ArrivalReaderOptions {
   readonly store: ClusterStore;
-  readonly arrivals: Pick<Arrivals, 'whenSettled'>;
+  readonly arrivals: Pick<ArrivalBatcher, 'whenSettled'>;
   readonly facts: FactReader;
-  readonly lists: ListReader;
-  readonly opening: Opening;
+  readonly lists: ClusterListReader;
+  readonly opening: StartupReader;
   /** This is called after a list is read, because the list may have revealed new nodes. */
   readonly afterLists: () => void;
   readonly isSnapshot?: boolean;
@@ -130,9 +133,9 @@ interface ArrivedReaderOptions {
  * Reads all facts of nodes that have just responded. The role and name come first unless the member list has them,
  * because the etcd reads depend on the role.
  */
-export function createArrivedReader(options: ArrivedReaderOptions) {
+export function createArrivalReader(options: ArrivalReaderOptions) {
   const { store, arrivals, facts, lists, opening, afterLists } = options;
-  const limit = pLimit(arrivalReadsAtOnce);
+  const limit = pLimit(maxConcurrentArrivalReads);
   let groups = 0;
   /** The deferred facts of these nodes have not been read yet. */
   const waiting = new Set<string>();
@@ -140,32 +143,32 @@ export function createArrivedReader(options: ArrivedReaderOptions) {
   const read = (fact: FactName, addresses: readonly string[], canWait = false): Promise<boolean> =>
     limit(() => facts.read(fact, addresses, canWait));
   /** Returns the addresses of the nodes for which `of` returns null. */
-  const without = (addresses: readonly string[], of: (node: NodeRecord) => unknown): readonly string[] =>
+  const filterMissing = (addresses: readonly string[], of: (node: NodeRecord) => unknown): readonly string[] =>
     addresses.filter((address) => {
       const node = store.getState().nodes.byId[address];
       return node !== undefined && of(node) === null;
     });
 
   /** Reads the list once for all batches that arrive at the same time. */
-  async function readList(name: ListName): Promise<void> {
+  async function readList(name: ClusterListName): Promise<void> {
     if (groups === 1 || store.getState()[name].status === 'loading') await lists.read(name);
   }
 
   async function readFirst(addresses: readonly string[]): Promise<void> {
     const opened = await opening.take();
-    const roles = read('machineType', without(addresses, getNodeRole));
-    const shown = shownFirst.map((fact) =>
+    const roles = read('machineType', filterMissing(addresses, getNodeRole));
+    const priorityReads = priorityFacts.map((fact) =>
       read(fact, fact === 'services' ? addresses.filter((one) => !opened.services.has(one)) : addresses),
     );
-    const names = read('hostname', without(addresses, getHostname));
+    const names = read('hostname', filterMissing(addresses, getHostname));
     const members = opened.members ? null : readList('members');
     void Promise.all([members, readList('clusterName')]).then(afterLists);
     await roles;
     // This is not awaited, because without quorum each member takes seconds to reject the request.
     void readList('etcdMembers').then(afterLists);
     // The cluster's health needs this status and few nodes have it, but a hanging member must not delay the rest.
-    const etcd = Promise.race([facts.read('etcdStatus', addresses), pause(etcdFirstMs)]);
-    await Promise.all([...shown, names, etcd]);
+    const etcd = Promise.race([facts.read('etcdStatus', addresses), abortableDelay(etcdStatusWaitMs)]);
+    await Promise.all([...priorityReads, names, etcd]);
   }
 
   return async (addresses: readonly string[]): Promise<void> => {
@@ -177,10 +180,10 @@ export function createArrivedReader(options: ArrivedReaderOptions) {
     if (groups > 0) return;
     const all = [...waiting];
     waiting.clear();
-    const isBrief = options.isSnapshot && all.length > manyNodes;
-    if (isBrief) noteAnnounced(options, all);
+    const isBrief = options.isSnapshot && all.length > largeClusterThreshold;
+    if (isBrief) saveAnnouncedWorkerFacts(options, all);
     const unread = (fact: FactName): readonly string[] =>
-      without(all, ({ facts: known }) => (known[fact].status === 'loading' ? null : known[fact]));
-    await Promise.all(shownLater.map((fact) => read(fact, isBrief ? unread(fact) : all, true)));
+      filterMissing(all, ({ facts: known }) => (known[fact].status === 'loading' ? null : known[fact]));
+    await Promise.all(deferredFacts.map((fact) => read(fact, isBrief ? unread(fact) : all, true)));
   };
 }

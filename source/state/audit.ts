@@ -21,27 +21,27 @@ import { selectNodes } from './selectors.ts';
 export type AuditEntry = Omit<AuditLine, 'at'>;
 
 /** The log of every command that changed something, across all runs and clusters. */
-export interface Audit {
+export interface AuditLog {
   /** Writes a line durably. @throws AppError on failure, in which case the change must not be started. */
   readonly note: (entry: AuditEntry) => void;
 }
 
 /** O_NOFOLLOW ensures that a symbolic link is never followed. */
-const appending = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT | constants.O_NOFOLLOW;
+const appendFlags = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT | constants.O_NOFOLLOW;
 
 /** The file can end in the middle of a line after a full disk or a power cut. */
-function isCut(descriptor: number): boolean {
+function isLastLineTruncated(descriptor: number): boolean {
   const { size } = fstatSync(descriptor);
   const last = Buffer.alloc(1);
   return size > 0 && readSync(descriptor, last, 0, 1, size - 1) === 1 && last.toString() !== '\n';
 }
 
-function append(stateFolder: string, file: string, line: string): void {
+function appendAuditLine(stateFolder: string, file: string, line: string): void {
   makePrivateFolderSync(stateFolder);
-  const descriptor = openSync(file, appending, 0o600);
+  const descriptor = openSync(file, appendFlags, 0o600);
   try {
     fchmodSync(descriptor, 0o600);
-    writeAll(descriptor, Buffer.from(`${isCut(descriptor) ? '\n' : ''}${line}\n`));
+    writeAll(descriptor, Buffer.from(`${isLastLineTruncated(descriptor) ? '\n' : ''}${line}\n`));
     fsyncSync(descriptor);
   } finally {
     closeSync(descriptor);
@@ -52,13 +52,13 @@ function append(stateFolder: string, file: string, line: string): void {
  * The log is `audit.jsonl` in the state folder, with one JSON object per line. It is reopened for each line so that log
  * rotation works. `now` returns ms since the epoch.
  */
-export function openAudit(stateFolder: string, now: () => number = Date.now): Audit {
+export function openAuditLog(stateFolder: string, now: () => number = Date.now): AuditLog {
   const file = path.join(stateFolder, 'audit.jsonl');
   return {
     note(entry) {
       const line = JSON.stringify({ at: new Date(now()).toISOString(), pid: process.pid, ...entry });
       try {
-        append(stateFolder, file, line);
+        appendAuditLine(stateFolder, file, line);
       } catch (error) {
         const text = `the audit log ${file} cannot be written: ${explainError(error)}`;
         throw new AppError('other', text, 'Nothing is changed without it. Free some space, then try again.', error);
@@ -67,7 +67,7 @@ export function openAudit(stateFolder: string, now: () => number = Date.now): Au
   };
 }
 
-const lineSchema = z.object({
+const auditLineSchema = z.object({
   at: z.iso.datetime().transform((at) => Date.parse(at)),
   cluster: z.string(),
   clusterKey: z.string().optional(),
@@ -87,18 +87,18 @@ const lineSchema = z.object({
 });
 
 /** Only the end of the log is read, because it may cover years. */
-const readBytes = 512_000;
+const maxTailBytes = 512_000;
 
 /** Returns this program's changes to the cluster, oldest first, or nothing if the log cannot be read. */
-export function readChanges(stateFolder: string, cluster: ClusterSelector): readonly PastChange[] {
-  const lines = readEnd(path.join(stateFolder, 'audit.jsonl')).split('\n');
+export function readAuditedChanges(stateFolder: string, cluster: ClusterSelector): readonly PastChange[] {
+  const lines = readFileTail(path.join(stateFolder, 'audit.jsonl')).split('\n');
   return listPastChanges(
-    lines.flatMap((line) => lineSchema.safeParse(parsed(line)).data ?? []),
+    lines.flatMap((line) => auditLineSchema.safeParse(tryParseJson(line)).data ?? []),
     cluster,
   );
 }
 
-function parsed(line: string): unknown {
+function tryParseJson(line: string): unknown {
   try {
     return JSON.parse(line);
   } catch {
@@ -106,7 +106,7 @@ function parsed(line: string): unknown {
   }
 }
 
-function readEnd(file: string): string {
+function readFileTail(file: string): string {
   let descriptor: number;
   try {
     descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW);
@@ -115,7 +115,7 @@ function readEnd(file: string): string {
   }
   try {
     const { size } = fstatSync(descriptor);
-    const bytes = Buffer.alloc(Math.min(size, readBytes));
+    const bytes = Buffer.alloc(Math.min(size, maxTailBytes));
     readSync(descriptor, bytes, 0, bytes.length, size - bytes.length);
     return bytes.toString();
   } finally {
@@ -124,7 +124,7 @@ function readEnd(file: string): string {
 }
 
 /** The name and addresses of a removed etcd member are logged, because its ID means nothing afterwards. */
-function removedMember(
+function getRemovedMemberFields(
   what: readonly string[],
   { etcdMembers }: Pick<ClusterState, 'etcdMembers'>,
 ): Pick<AuditEntry, 'member' | 'hosts'> {
@@ -134,13 +134,13 @@ function removedMember(
 }
 
 /** Adds the ids of the cluster and the machine to each entry, because names and addresses are reused. */
-export function withIds({ note }: Audit, clusterKey: string | null, stateNow: () => ClusterState): Audit {
+export function withAuditIds({ note }: AuditLog, clusterKey: string | null, getState: () => ClusterState): AuditLog {
   return {
     note(entry) {
-      const state = stateNow();
+      const state = getState();
       const node = entry.node === null ? undefined : createMachineFinder(selectNodes(state.nodes))(entry.node);
       const ids = { clusterKey: clusterKey ?? undefined, machine: (node && getNodeIdentity(node)) ?? undefined };
-      note({ ...entry, ...ids, ...removedMember(entry.what, state) });
+      note({ ...entry, ...ids, ...getRemovedMemberFields(entry.what, state) });
     },
   };
 }

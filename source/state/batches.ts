@@ -4,13 +4,13 @@ export const maxNodesPerCall = 1000;
 /** If many nodes are slow, this machine or the link is busy, and a process per node would make that worse. */
 const maxSlowBatches = 8;
 
-export interface Candidate {
+export interface BatchCandidate {
   readonly address: string;
   /** Slow nodes are batched separately so that they do not delay the others. */
   readonly slow: boolean;
 }
 
-export function inGroups<T>(list: readonly T[], size: number): readonly (readonly T[])[] {
+export function splitIntoChunks<T>(list: readonly T[], size: number): readonly (readonly T[])[] {
   return Array.from({ length: Math.ceil(list.length / size) }, (_, index) =>
     list.slice(index * size, (index + 1) * size),
   );
@@ -20,9 +20,12 @@ export function inGroups<T>(list: readonly T[], size: number): readonly (readonl
  * Talos versions can share a batch, because every resource type that is read has had the same full name since 1.6. All
  * candidates must have responded last time, because a `get` whose first node is down prints nothing.
  */
-export function planBatches(candidates: readonly Candidate[], nodesPerBatch: number): readonly (readonly string[])[] {
+export function planBatches(
+  candidates: readonly BatchCandidate[],
+  nodesPerBatch: number,
+): readonly (readonly string[])[] {
   const together = candidates.filter(({ slow }) => !slow).map(({ address }) => address);
   const slow = candidates.filter((candidate) => candidate.slow).map(({ address }) => address);
   const nodesPerSlowBatch = Math.ceil(slow.length / maxSlowBatches);
-  return [...inGroups(together, nodesPerBatch), ...inGroups(slow, nodesPerSlowBatch)];
+  return [...splitIntoChunks(together, nodesPerBatch), ...splitIntoChunks(slow, nodesPerSlowBatch)];
 }

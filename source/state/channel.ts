@@ -3,13 +3,13 @@ import type { FactName, FactValues } from '../domain/node.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../talosctl/reading.ts';
 import type { StreamCall, StreamResult } from '../talosctl/runner.ts';
-import { type Endpoints, trustMs } from './endpoints.ts';
+import { type EndpointSelector, endpointTrustWindowMs } from './endpoints.ts';
 
 /** talosctl stops dialling after 20 s, so a call that takes longer is either connected or stuck. */
-export const dialledMs = 25_000;
+export const defaultCallTimeoutMs = 25_000;
 
 /** These failures happen on this machine, before anything is sent. */
-const hereKinds: readonly FailureKind[] = [
+const localFailureKinds: readonly FailureKind[] = [
   'talosctl-missing',
   'certificate-expired',
   'jump-host',
@@ -18,7 +18,7 @@ const hereKinds: readonly FailureKind[] = [
 ];
 
 /** Reads from nodes through whichever endpoint works. */
-export interface Channel {
+export interface FailoverChannel {
   readFact<K extends FactName>(
     fact: K,
     nodes: readonly string[],
@@ -33,13 +33,13 @@ export interface Channel {
     options: { readonly signal: AbortSignal; readonly timeoutMs?: number },
   ): Promise<Reading<T>>;
   /** Opens a stream from these nodes through the current endpoint. */
-  follow(nodes: readonly string[], stream: Stream): Promise<StreamResult>;
+  follow(nodes: readonly string[], stream: StreamRequest): Promise<StreamResult>;
 }
 
 /** A long-running command (`events`, `logs -f`), with its output handlers and abort signal. */
-export type Stream = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 'onErrors'>;
+export type StreamRequest = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 'onErrors'>;
 
-export interface ChannelEvents {
+export interface ChannelCallbacks {
   /** This is called whenever an endpoint responds. */
   onAnswer(): void;
   /** This is called if none of the tried endpoints responds. An empty list means that talosctl itself failed. */
@@ -47,36 +47,40 @@ export interface ChannelEvents {
 }
 
 /** Adds failover to the client: if an endpoint fails, the read is repeated through the next one. */
-export function createChannel(client: TalosClient, endpoints: Endpoints, events: ChannelEvents): Channel {
+export function createFailoverChannel(
+  client: TalosClient,
+  endpoints: EndpointSelector,
+  events: ChannelCallbacks,
+): FailoverChannel {
   /** `isRequired` is false for optional reads, whose failure does not mean that talosctl cannot do others. */
-  function conclude<T>(reading: Reading<T>, endpoint: string, isVital = true): void {
+  function recordOutcome<T>(reading: Reading<T>, endpoint: string, isRequired = true): void {
     if (reading.endpointAnswered) {
       endpoints.answered(endpoint, Date.now());
       events.onAnswer();
       return;
     }
     // Neither a node nor an endpoint responded, so talosctl itself failed here.
-    const local = [...reading.errors.values()].find((error) => hereKinds.includes(error.kind));
-    if (local && isVital) events.onFailure(local, []);
+    const local = [...reading.errors.values()].find((error) => localFailureKinds.includes(error.kind));
+    if (local && isRequired) events.onFailure(local, []);
   }
 
   /** Returns whether the endpoint itself appears to have failed, rather than a node behind it. */
-  function failedAtEndpoint<T>({ endpointFailure }: Reading<T>, endpoint: string): boolean {
+  function isEndpointFailure<T>({ endpointFailure }: Reading<T>, endpoint: string): boolean {
     if (!endpointFailure) return false;
-    return endpointFailure.certain || !endpoints.answeredSince(endpoint, Date.now() - trustMs);
+    return endpointFailure.certain || !endpoints.answeredSince(endpoint, Date.now() - endpointTrustWindowMs);
   }
 
   /** Returns the reading from the first endpoint that works, or the first endpoint's reading if all fail. */
-  async function through<T>(
+  async function readWithFailover<T>(
     candidates: readonly string[],
     read: (endpoint: string) => Promise<Reading<T>>,
-    isVital = true,
+    isRequired = true,
   ): Promise<Reading<T>> {
     let first: Reading<T> | null = null;
     for (const endpoint of candidates) {
       const reading = await read(endpoint);
-      if (!failedAtEndpoint(reading, endpoint)) {
-        conclude(reading, endpoint, isVital);
+      if (!isEndpointFailure(reading, endpoint)) {
+        recordOutcome(reading, endpoint, isRequired);
         return reading;
       }
       endpoints.failed(endpoint);
@@ -88,25 +92,32 @@ export function createChannel(client: TalosClient, endpoints: Endpoints, events:
   }
 
   /** Returns the current endpoint, followed by its fallbacks. */
-  function candidatesFor(nodes: readonly string[]): readonly string[] {
+  function listCandidateEndpoints(nodes: readonly string[]): readonly string[] {
     const [first = ''] = nodes;
     const endpoint = endpoints.for(first);
     return [endpoint, ...endpoints.alternatives(first, endpoint)];
   }
 
   return {
-    async readFact(fact, nodes, { signal, timeoutMs = dialledMs, endpoint } = {}) {
+    async readFact(fact, nodes, { signal, timeoutMs = defaultCallTimeoutMs, endpoint } = {}) {
       const read = (one: string): ReturnType<typeof client.readFact<typeof fact>> =>
         client.readFact(fact, nodes, { endpoint: one, timeoutMs, ...(signal ? { signal } : {}) });
-      if (endpoint === undefined) return through(candidatesFor(nodes), read);
+      if (endpoint === undefined) return readWithFailover(listCandidateEndpoints(nodes), read);
       // An explicit endpoint gets no failover, and its failure says nothing about the current endpoint.
       const reading = await read(endpoint);
-      if (reading.endpointAnswered) conclude(reading, endpoint);
+      if (reading.endpointAnswered) recordOutcome(reading, endpoint);
       return reading;
     },
     follow: (nodes, stream) => client.follow({ ...stream, nodes, endpoint: endpoints.for(nodes[0] ?? '') }),
-    ask: (node, read) => through(candidatesFor([node]), (endpoint) => read(node, { endpoint, timeoutMs: dialledMs })),
-    readFromNodes: (nodes, read, { signal, timeoutMs = dialledMs }) =>
-      through(candidatesFor(nodes), (endpoint) => read(nodes, { endpoint, timeoutMs, signal }), false),
+    ask: (node, read) =>
+      readWithFailover(listCandidateEndpoints([node]), (endpoint) =>
+        read(node, { endpoint, timeoutMs: defaultCallTimeoutMs }),
+      ),
+    readFromNodes: (nodes, read, { signal, timeoutMs = defaultCallTimeoutMs }) =>
+      readWithFailover(
+        listCandidateEndpoints(nodes),
+        (endpoint) => read(nodes, { endpoint, timeoutMs, signal }),
+        false,
+      ),
   };
 }

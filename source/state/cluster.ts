@@ -10,7 +10,7 @@ import type { ReleaseTable } from '../domain/releases.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import type { PodReport } from '../domain/tabs/pods.ts';
 
-export interface Jump {
+export interface JumpHostConnection {
   /** The destination as it is configured, such as "user@host". */
   readonly destination: string;
   readonly state:
@@ -63,7 +63,7 @@ export interface ClusterState {
   /** The reason why a replaced talosconfig cannot be used, or null if it can. */
   readonly reloadFailure: Failure | null;
   /** This is null if no jump host is used. */
-  readonly jump: Jump | null;
+  readonly jump: JumpHostConnection | null;
   /** The roles of the client certificate, such as `os:admin`, or null if they are unknown. */
   readonly roles: readonly string[] | null;
   /** The expiry of the client certificate in ms since the epoch, or null if it is unknown. */
@@ -77,7 +77,7 @@ export interface ClusterState {
   readonly refreshed: number;
 }
 
-export interface Start {
+export interface InitialClusterOptions {
   readonly context: string;
   readonly clusterKey?: string | null;
   readonly readOnly: boolean;
@@ -95,9 +95,9 @@ export interface Start {
   readonly remembered?: Readonly<Record<string, CachedNodeInfo>>;
 }
 
-export function initialCluster(start: Start): ClusterState {
+export function createInitialClusterState(start: InitialClusterOptions): ClusterState {
   const { context, readOnly, production = false, endpoints, nodes, source, roles, certificateNotAfter, now } = start;
-  const nodeAt = (address: string): NodeRecord => {
+  const createNode = (address: string): NodeRecord => {
     const remembered = start.remembered?.[address];
     return { ...createNodeRecord(address, [source]), ...(remembered && { remembered }) };
   };
@@ -108,7 +108,7 @@ export function initialCluster(start: Start): ClusterState {
     production,
     endpoints,
     endpoint: null,
-    nodes: { ids: nodes, byId: Object.fromEntries(nodes.map((node) => [node, nodeAt(node)])) },
+    nodes: { ids: nodes, byId: Object.fromEntries(nodes.map((node) => [node, createNode(node)])) },
     clusterName: loadingState,
     members: loadingState,
     etcdMembers: loadingState,

@@ -1,19 +1,19 @@
 import { getLastValue } from '../domain/loaded.ts';
 import { isNonNodeEndpoint } from '../domain/own-endpoint.ts';
-import type { Channel } from './channel.ts';
-import type { Endpoints } from './endpoints.ts';
+import type { FailoverChannel } from './channel.ts';
+import type { EndpointSelector } from './endpoints.ts';
 import { selectNodes } from './selectors.ts';
-import { type ClusterStore, update } from './store.ts';
+import { type ClusterStore, updateStore } from './store.ts';
 
-interface EndpointChoiceOptions {
+interface EndpointSwitcherOptions {
   readonly store: ClusterStore;
-  readonly channel: Channel;
-  readonly endpoints: Endpoints;
+  readonly channel: FailoverChannel;
+  readonly endpoints: EndpointSelector;
   readonly timeoutMs: number;
 }
 
 /** Switches from a virtual IP to a node's own address if one responds. */
-export function createEndpointChoice(options: EndpointChoiceOptions): { improve(): Promise<void> } {
+export function createEndpointSwitcher(options: EndpointSwitcherOptions): { improve(): Promise<void> } {
   const { store, channel, endpoints, timeoutMs } = options;
   return {
     async improve() {
@@ -28,7 +28,7 @@ export function createEndpointChoice(options: EndpointChoiceOptions): { improve(
       const reading = await channel.readFact('machineStatus', [node], { endpoint: better, timeoutMs });
       if (reading.values.size === 0) return;
       endpoints.use(better);
-      update(store, (state) => ({ ...state, endpoint: better }));
+      updateStore(store, (state) => ({ ...state, endpoint: better }));
     },
   };
 }

@@ -5,7 +5,7 @@ import { toCanonicalHost } from '../domain/address.ts';
  * a node that is itself an endpoint is read through itself, so that a dead or black-holed first endpoint causes no
  * delay.
  */
-export interface Endpoints {
+export interface EndpointSelector {
   /** Returns the endpoint in use, or null until one has responded. */
   current(): string | null;
   /** Returns the endpoint through which to read this node. */
@@ -13,12 +13,12 @@ export interface Endpoints {
   /** Returns the other endpoints to try for this node, in order, if `tried` fails. */
   alternatives(node: string, tried: string): readonly string[];
   /** Returns whether the endpoint has responded at or after this time, in ms since the epoch. */
-  answeredSince(endpoint: string, moment: number): boolean;
+  answeredSince(endpoint: string, time: number): boolean;
   answered(endpoint: string, at: number): void;
   /** Records that the endpoint itself failed, so that another is used from now on. */
   failed(endpoint: string): void;
   /** Returns a preferred endpoint to try if the current one is not preferred, or null if there is none. */
-  better(isWished: (endpoint: string) => boolean): string | null;
+  better(isPreferred: (endpoint: string) => boolean): string | null;
   /** Switches to an endpoint that was tried and has responded. */
   use(endpoint: string): void;
   /** Avoids a failed endpoint for a while, and for longer after each failure. */
@@ -28,12 +28,12 @@ export interface Endpoints {
 }
 
 /** After an ambiguous timeout or error, an endpoint is assumed to be up if it responded within this time. */
-export const trustMs = 30_000;
+export const endpointTrustWindowMs = 30_000;
 /** A failed endpoint is avoided for this long. The time doubles with each failure. */
-const distrustMs = 300_000;
+const initialBackoffMs = 300_000;
 const maxBackoffMs = 3_600_000;
 /** The first requests have been answered within this time. */
-const startMs = 1500;
+const startupWindowMs = 1500;
 
 function getFirstEndpoint(endpoints: readonly string[]): string {
   const [first] = endpoints;
@@ -41,7 +41,7 @@ function getFirstEndpoint(endpoints: readonly string[]): string {
   return first;
 }
 
-export function createEndpoints(configured: readonly string[]): Endpoints {
+export function createEndpointSelector(configured: readonly string[]): EndpointSelector {
   let all = configured;
   let preferred = getFirstEndpoint(all);
   const distrusted = new Map<string, { readonly since: number; readonly ms: number }>();
@@ -64,7 +64,7 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
   }
 
   function distrust(endpoint: string): void {
-    const before = distrusted.get(endpoint)?.ms ?? distrustMs / 2;
+    const before = distrusted.get(endpoint)?.ms ?? initialBackoffMs / 2;
     distrusted.set(endpoint, { since: Date.now(), ms: Math.min(maxBackoffMs, 2 * before) });
   }
 
@@ -76,14 +76,14 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
       const own = ownEndpoint(node);
       return own && own !== tried ? [own, ...others.filter((endpoint) => endpoint !== own)] : others;
     },
-    answeredSince: (endpoint, moment) => (lastResponseAt.get(endpoint) ?? -1) >= moment,
+    answeredSince: (endpoint, time) => (lastResponseAt.get(endpoint) ?? -1) >= time,
     answered(endpoint, at) {
       lastResponseAt.set(endpoint, at);
       // A replaced endpoint may still respond to earlier requests.
       if (!all.includes(endpoint)) return;
       firstResponseAt ??= at;
       // Several endpoints are tried at once at start-up. The earliest in the list wins, not the fastest.
-      const isStart = at - firstResponseAt < startMs && distrusted.size === 0;
+      const isStart = at - firstResponseAt < startupWindowMs && distrusted.size === 0;
       const isEarlier = current !== null && all.indexOf(endpoint) < all.indexOf(current);
       if (current === null || (isStart && isEarlier)) current = endpoint;
     },
@@ -92,9 +92,9 @@ export function createEndpoints(configured: readonly string[]): Endpoints {
       if (current === endpoint) current = null;
       if (preferred === endpoint) preferred = rotation(endpoint)[0] ?? endpoint;
     },
-    better(isWished) {
-      if (current === null || isWished(current)) return null;
-      return all.find((one) => isWished(one) && isTrusted(one)) ?? null;
+    better(isPreferred) {
+      if (current === null || isPreferred(current)) return null;
+      return all.find((one) => isPreferred(one) && isTrusted(one)) ?? null;
     },
     use(endpoint) {
       distrusted.delete(endpoint);

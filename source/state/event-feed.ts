@@ -2,11 +2,11 @@ import { getBootMarker } from '../domain/node.ts';
 import { createLineSplitter } from '../talosctl/lines.ts';
 import { createEventLineParser, type NodeEvent } from '../talosctl/parse/events.ts';
 import type { StreamResult } from '../talosctl/runner.ts';
-import { type Channel, dialledMs } from './channel.ts';
+import { defaultCallTimeoutMs, type FailoverChannel } from './channel.ts';
 import type { ClusterState } from './cluster.ts';
 import type { ClusterStore } from './store.ts';
 
-interface EventStream {
+interface EventStreamOptions {
   /** The arguments that select past events, such as `--tail 1`. */
   readonly past: readonly string[];
   readonly signal: AbortSignal;
@@ -16,9 +16,9 @@ interface EventStream {
 
 /** Runs `talosctl events` on these nodes until it ends or is aborted. */
 export function followEvents(
-  channel: Pick<Channel, 'follow'>,
+  channel: Pick<FailoverChannel, 'follow'>,
   nodes: readonly string[],
-  { past, signal, onEvents }: EventStream,
+  { past, signal, onEvents }: EventStreamOptions,
 ): Promise<StreamResult> {
   const splitter = createLineSplitter();
   const reader = createEventLineParser();
@@ -46,28 +46,28 @@ export interface EventFeed {
 
 interface EventFeedOptions {
   readonly store: ClusterStore;
-  readonly channel: Pick<Channel, 'follow'>;
+  readonly channel: Pick<FailoverChannel, 'follow'>;
   readonly onEvents: (events: readonly NodeEvent[]) => void;
   /** This is called if events may have been missed, so the facts that they cover must be read again. */
   readonly onGap: () => void;
 }
 
 /** Nodes come and go in groups, at start-up or with a network switch, so the stream is restarted once for all. */
-const settleMs = 1500;
+const restartDebounceMs = 1500;
 /** If the nodes keep changing, the delay between restarts grows up to this limit. */
 const maxRestartDebounceMs = 30_000;
 /** The delay returns to its minimum after this long without a change. */
-const calmMs = 60_000;
+const debounceResetDelayMs = 60_000;
 const minRetryDelayMs = 1000;
 const maxRetryDelayMs = 60_000;
 /** This delay applies if the role may not read events or this Talos version has none. */
-const refusedPauseMs = 600_000;
+const refusedRetryDelayMs = 600_000;
 /** A new stream replays the events of the gap, plus this much more. */
-const overlapSeconds = 3;
+const replayOverlapSeconds = 3;
 
-const refusedKinds = /code = (PermissionDenied|Unimplemented)/;
+const refusedErrorPattern = /code = (PermissionDenied|Unimplemented)/;
 
-interface Open {
+interface ActiveStream {
   /**
    * This maps each covered node to its boot marker. A node that goes offline or reboots does not rejoin the stream
    * (docs/dev/talos.md, "Events and logs").
@@ -82,22 +82,26 @@ interface Open {
 }
 
 /** `wasConnected` means that the stream received output, or lasted longer than a failing dial would. */
-export function pauseAfter(end: Pick<StreamResult, 'stderr'>, wasConnected: boolean, previous: number): number {
+export function getStreamRetryDelayMs(
+  end: Pick<StreamResult, 'stderr'>,
+  wasConnected: boolean,
+  previous: number,
+): number {
   if (wasConnected) return minRetryDelayMs;
-  if (refusedKinds.test(end.stderr)) return refusedPauseMs;
+  if (refusedErrorPattern.test(end.stderr)) return refusedRetryDelayMs;
   return Math.min(maxRetryDelayMs, Math.max(minRetryDelayMs, previous * 2));
 }
 
-function isConnected({ hasLines, startedAt }: Open): boolean {
-  return hasLines || performance.now() - startedAt >= dialledMs;
+function isStreamConnected({ hasLines, startedAt }: ActiveStream): boolean {
+  return hasLines || performance.now() - startedAt >= defaultCallTimeoutMs;
 }
 
-function answeringNodes({ nodes: { ids, byId } }: ClusterState): readonly string[] {
+function listRespondingNodes({ nodes: { ids, byId } }: ClusterState): readonly string[] {
   return ids.filter((id) => byId[id]?.contact.state === 'answering');
 }
 
 /** Removes nodes from `heard` that the stream no longer covers. */
-function forgetUnheard({ heard }: Open, state: ClusterState): void {
+function dropUncoveredNodes({ heard }: ActiveStream, state: ClusterState): void {
   for (const [node, marker] of heard) {
     const now = getBootMarker(state.nodes.byId[node]);
     const hasBooted = marker !== null && now !== null && marker !== now;
@@ -106,78 +110,78 @@ function forgetUnheard({ heard }: Open, state: ClusterState): void {
 }
 
 /** Returns whether the stream may have missed events. */
-function isDoubtful({ isStale, endpoint, refreshed }: Open, state: ClusterState): boolean {
+function hasPossibleGap({ isStale, endpoint, refreshed }: ActiveStream, state: ClusterState): boolean {
   const isElsewhere = state.endpoint !== null && endpoint !== null && state.endpoint !== endpoint;
   return isStale || isElsewhere || state.refreshed !== refreshed;
 }
 
 export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOptions): EventFeed {
-  let open: Open | null = null;
+  let open: ActiveStream | null = null;
   let timer: NodeJS.Timeout | null = null;
   let pauseMs = 0;
   let pausedUntil = 0;
-  let waitMs = settleMs;
+  let waitMs = restartDebounceMs;
   let changedAt = Number.NEGATIVE_INFINITY;
   let stopped = false;
   /** The time up to which events have been received, in ms on the monotonic clock. */
-  let heardUntil = performance.now();
+  let coveredUntil = performance.now();
   let unsubscribe = (): void => {};
 
   /** Returns whether a new stream is needed. */
   function isOutdated(): boolean {
     const state = store.getState();
-    const nodes = answeringNodes(state);
+    const nodes = listRespondingNodes(state);
     if (nodes.length === 0) return false;
-    return !open || isDoubtful(open, state) || nodes.some((node) => !open?.heard.has(node));
+    return !open || hasPossibleGap(open, state) || nodes.some((node) => !open?.heard.has(node));
   }
 
   function checkStream(): void {
-    if (open) forgetUnheard(open, store.getState());
+    if (open) dropUncoveredNodes(open, store.getState());
     if (stopped || timer || !isOutdated()) return;
     const sinceChange = performance.now() - changedAt;
-    if (sinceChange > calmMs) waitMs = settleMs;
-    const wait = Math.max(settleMs, waitMs - sinceChange, pausedUntil - performance.now());
+    if (sinceChange > debounceResetDelayMs) waitMs = restartDebounceMs;
+    const wait = Math.max(restartDebounceMs, waitMs - sinceChange, pausedUntil - performance.now());
     timer = setTimeout(() => {
       timer = null;
-      if (isOutdated()) void hear(answeringNodes(store.getState()));
+      if (isOutdated()) void openStream(listRespondingNodes(store.getState()));
     }, wait);
   }
 
   /** Ends the current stream before its replacement starts. */
-  function replace(): void {
+  function closeCurrentStream(): void {
     if (!open) return;
-    const mayHaveMissed = isDoubtful(open, store.getState());
-    if (!mayHaveMissed && isConnected(open)) heardUntil = performance.now();
+    const mayHaveMissed = hasPossibleGap(open, store.getState());
+    if (!mayHaveMissed && isStreamConnected(open)) coveredUntil = performance.now();
     waitMs = Math.min(maxRestartDebounceMs, waitMs * 2);
     changedAt = performance.now();
     open.abort.abort();
     if (mayHaveMissed) onGap();
   }
 
-  async function hear(nodes: readonly string[]): Promise<void> {
-    replace();
+  async function openStream(nodes: readonly string[]): Promise<void> {
+    closeCurrentStream();
     const startedAt = performance.now();
-    const gap = Math.ceil((startedAt - heardUntil) / 1000) + overlapSeconds;
+    const gap = Math.ceil((startedAt - coveredUntil) / 1000) + replayOverlapSeconds;
     const state = store.getState();
     const { endpoint, refreshed } = state;
     const heard = new Map(nodes.map((node) => [node, getBootMarker(state.nodes.byId[node])]));
     const abort = new AbortController();
-    const mine: Open = { heard, endpoint, refreshed, abort, startedAt, hasLines: false, isStale: false };
-    open = mine;
+    const stream: ActiveStream = { heard, endpoint, refreshed, abort, startedAt, hasLines: false, isStale: false };
+    open = stream;
     const end = await followEvents(channel, nodes, {
       past: ['--duration', `${gap}s`],
       signal: abort.signal,
       onEvents(events) {
-        mine.hasLines = true;
+        stream.hasLines = true;
         onEvents(events);
       },
     });
     // This stream was replaced or is no longer needed.
-    if (open !== mine || stopped) return;
+    if (open !== stream || stopped) return;
     open = null;
-    const wasConnected = isConnected(mine);
-    if (wasConnected) heardUntil = performance.now();
-    pauseMs = pauseAfter(end, wasConnected, pauseMs);
+    const wasConnected = isStreamConnected(stream);
+    if (wasConnected) coveredUntil = performance.now();
+    pauseMs = getStreamRetryDelayMs(end, wasConnected, pauseMs);
     pausedUntil = performance.now() + pauseMs;
     onGap();
     checkStream();
@@ -188,7 +192,7 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
       unsubscribe = store.subscribe(checkStream);
       checkStream();
     },
-    isLive: () => open !== null && isConnected(open),
+    isLive: () => open !== null && isStreamConnected(open),
     renew() {
       if (open) open.isStale = true;
       checkStream();

@@ -2,7 +2,7 @@ import type { FactName } from '../domain/node.ts';
 import type { NodeEvent } from '../talosctl/parse/events.ts';
 
 /** Events only trigger reads. Their content is never used as data. */
-export function factsTouchedBy({ kind, subject }: NodeEvent): readonly FactName[] {
+export function listFactsAffectedBy({ kind, subject }: NodeEvent): readonly FactName[] {
   if (kind === 'ServiceStateEvent') {
     if (subject === 'etcd') return ['services', 'machineStatus', 'etcdStatus'];
     return subject === 'kubelet' ? ['services', 'machineStatus', 'kubernetes'] : ['services', 'machineStatus'];
@@ -12,53 +12,55 @@ export function factsTouchedBy({ kind, subject }: NodeEvent): readonly FactName[
 }
 
 /** Events come in bursts (six when a service starts). The first one triggers a read after this short delay. */
-const firstMs = 60;
+const firstReadDelayMs = 60;
 /** The later events of a burst are combined into one read per interval. */
-const restMs = 700;
+const minReadIntervalMs = 700;
 /**
  * A node can be read this many times in quick succession. If a crashing service uses up this budget, the node is read
  * once per `refillIntervalMs`.
  */
-const readingsInARow = 30;
-const refillMs = 5000;
+const maxBurstReads = 30;
+const refillIntervalMs = 5000;
 
-interface Waiting {
+interface PendingRead {
   readonly facts: Set<FactName>;
   /** The time is in ms on the monotonic clock. */
   readonly dueAt: number;
 }
 
 /** The time of a node's last read, and the number of burst reads that it has left. */
-interface Allowance {
+interface ReadBudget {
   readonly readAt: number;
   readonly left: number;
 }
 
 /** Collects the facts that events affect, and reads each fact in one call. */
-interface Reactions {
+interface EventReadScheduler {
   add(events: readonly NodeEvent[]): void;
   stop(): void;
 }
 
 /** `read` reads one fact from the given nodes. */
-export function createReactions(read: (fact: FactName, nodes: readonly string[]) => Promise<unknown>): Reactions {
-  const waiting = new Map<string, Waiting>();
-  const allowances = new Map<string, Allowance>();
+export function createEventReadScheduler(
+  read: (fact: FactName, nodes: readonly string[]) => Promise<unknown>,
+): EventReadScheduler {
+  const waiting = new Map<string, PendingRead>();
+  const budgets = new Map<string, ReadBudget>();
   let timer: NodeJS.Timeout | null = null;
-  let reading = false;
+  let isReading = false;
   let stopped = false;
 
   function getRemainingReads(node: string, now: number): number {
-    const { readAt, left } = allowances.get(node) ?? { readAt: now, left: readingsInARow };
-    return Math.min(readingsInARow, left + (now - readAt) / refillMs);
+    const { readAt, left } = budgets.get(node) ?? { readAt: now, left: maxBurstReads };
+    return Math.min(maxBurstReads, left + (now - readAt) / refillIntervalMs);
   }
 
   /** Returns the time at which to read a node whose event has just arrived. */
   function dueAt(node: string, now: number): number {
     const left = getRemainingReads(node, now);
-    const readAt = allowances.get(node)?.readAt ?? Number.NEGATIVE_INFINITY;
-    const allowedAt = left >= 1 ? readAt + restMs : now + (1 - left) * refillMs;
-    return Math.max(now + firstMs, allowedAt);
+    const readAt = budgets.get(node)?.readAt ?? Number.NEGATIVE_INFINITY;
+    const allowedAt = left >= 1 ? readAt + minReadIntervalMs : now + (1 - left) * refillIntervalMs;
+    return Math.max(now + firstReadDelayMs, allowedAt);
   }
 
   /** Removes the nodes that are due and returns them, grouped by the fact to read. */
@@ -67,7 +69,7 @@ export function createReactions(read: (fact: FactName, nodes: readonly string[])
     for (const [node, { facts, dueAt: at }] of waiting) {
       if (at > now) continue;
       waiting.delete(node);
-      allowances.set(node, { readAt: now, left: getRemainingReads(node, now) - 1 });
+      budgets.set(node, { readAt: now, left: getRemainingReads(node, now) - 1 });
       for (const fact of facts) due.set(fact, [...(due.get(fact) ?? []), node]);
     }
     return due;
@@ -75,15 +77,15 @@ export function createReactions(read: (fact: FactName, nodes: readonly string[])
 
   async function flush(): Promise<void> {
     timer = null;
-    reading = true;
+    isReading = true;
     const due = takeDue(performance.now());
     await Promise.allSettled([...due].map(([fact, nodes]) => read(fact, nodes)));
-    reading = false;
-    plan();
+    isReading = false;
+    scheduleFlush();
   }
 
-  function plan(): void {
-    if (stopped || reading || waiting.size === 0) return;
+  function scheduleFlush(): void {
+    if (stopped || isReading || waiting.size === 0) return;
     if (timer) clearTimeout(timer);
     const at = Math.min(...[...waiting.values()].map((one) => one.dueAt));
     timer = setTimeout(flush, Math.max(0, at - performance.now()));
@@ -94,13 +96,13 @@ export function createReactions(read: (fact: FactName, nodes: readonly string[])
       const now = performance.now();
       for (const event of events) {
         const { node } = event;
-        const touched = factsTouchedBy(event);
+        const touched = listFactsAffectedBy(event);
         if (node === null || touched.length === 0) continue;
         const one = waiting.get(node) ?? { facts: new Set(), dueAt: dueAt(node, now) };
         for (const fact of touched) one.facts.add(fact);
         waiting.set(node, one);
       }
-      plan();
+      scheduleFlush();
     },
     stop() {
       stopped = true;
@@ -110,18 +112,18 @@ export function createReactions(read: (fact: FactName, nodes: readonly string[])
 }
 
 /** Tracks when each node's last event arrived. */
-export interface Announcements {
+export interface EventTimeTracker {
   note(events: readonly NodeEvent[]): void;
   /** Returns whether an event from this node has arrived since the given time, in ms on the monotonic clock. */
-  since(node: string, moment: number): boolean;
+  since(node: string, time: number): boolean;
 }
 
-export function createAnnouncements(): Announcements {
+export function createEventTimeTracker(): EventTimeTracker {
   const last = new Map<string, number>();
   return {
     note(events) {
       for (const { node } of events) if (node !== null) last.set(node, performance.now());
     },
-    since: (node, moment) => (last.get(node) ?? Number.NEGATIVE_INFINITY) >= moment,
+    since: (node, time) => (last.get(node) ?? Number.NEGATIVE_INFINITY) >= time,
   };
 }

@@ -3,28 +3,28 @@ import type { Failure } from '../domain/failure.ts';
 import type { DiscoveryMember, KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import { type AddressFinder, createAddressFinder } from './address-finder.ts';
-import { createArrivals, createArrivedReader } from './arrivals.ts';
-import { type Channel, createChannel } from './channel.ts';
-import { createClock } from './clock.ts';
+import { createArrivalBatcher, createArrivalReader } from './arrivals.ts';
+import { createFailoverChannel, type FailoverChannel } from './channel.ts';
+import { startCoarseClock } from './clock.ts';
 import type { ClusterState } from './cluster.ts';
-import { type ContactKeeper, createContactKeeper } from './contact-keeper.ts';
-import { createEndpointChoice } from './endpoint-choice.ts';
-import { createEndpoints, type Endpoints } from './endpoints.ts';
+import { type ContactTracker, createContactTracker } from './contact-keeper.ts';
+import { createEndpointSwitcher } from './endpoint-choice.ts';
+import { createEndpointSelector, type EndpointSelector } from './endpoints.ts';
 import { createEventFeed, type EventFeed } from './event-feed.ts';
-import { type Announcements, createAnnouncements, createReactions } from './event-reactions.ts';
+import { createEventReadScheduler, createEventTimeTracker, type EventTimeTracker } from './event-reactions.ts';
 import { createFactReader } from './fact-reader.ts';
-import { createListReader, type ListReader } from './lists.ts';
+import { type ClusterListReader, createClusterListReader } from './lists.ts';
 import { createMembersWatch, watchEtcdList } from './members-watch.ts';
-import { createOpening, type FactReader, type Opening } from './opening.ts';
-import { createPace } from './pace.ts';
-import { createProber } from './prober.ts';
-import { createReadNow } from './read-now.ts';
+import { createStartupReader, type FactReader, type StartupReader } from './opening.ts';
+import { createLatencyTracker } from './pace.ts';
+import { createNodeProber } from './prober.ts';
+import { createPreflightRefresher } from './read-now.ts';
 import { createRollCall } from './roll-call.ts';
-import { createSchedule, createTasks, type PollIntervals } from './schedule.ts';
+import { createPollScheduler, createPollTasks, type PollIntervals } from './schedule.ts';
 import { selectNodes } from './selectors.ts';
-import { type ClusterStore, update } from './store.ts';
-import { createTransitions } from './transitions.ts';
-import { applyList } from './updates.ts';
+import { type ClusterStore, updateStore } from './store.ts';
+import { pollTransitioningNodes } from './transitions.ts';
+import { applyClusterList } from './updates.ts';
 
 export interface FeedOptions {
   readonly client: TalosClient;
@@ -40,7 +40,7 @@ export interface FeedOptions {
 }
 
 /** Keeps the store up to date until it is stopped. */
-export interface Feed {
+export interface ClusterFeed {
   /** Reads everything once. */
   start(): void;
   /** Keeps the data up to date after `start`. */
@@ -63,43 +63,43 @@ export interface Feed {
   /** Switches to the endpoints of a replaced talosconfig, and reads everything again. */
   replaceEndpoints(endpoints: readonly string[]): void;
   /** Other streams, such as logs, also use the current endpoint. */
-  readonly follow: Channel['follow'];
+  readonly follow: FailoverChannel['follow'];
   /** One-off reads also use the current endpoint. */
-  readonly ask: Channel['ask'];
-  readonly readFromNodes: Channel['readFromNodes'];
+  readonly ask: FailoverChannel['ask'];
+  readonly readFromNodes: FailoverChannel['readFromNodes'];
   stop(): void;
 }
 
-interface Parts {
+interface FeedComponents {
   readonly finder: AddressFinder;
-  readonly endpoints: Endpoints;
-  readonly channel: Channel;
-  readonly contacts: ContactKeeper;
+  readonly endpoints: EndpointSelector;
+  readonly channel: FailoverChannel;
+  readonly contacts: ContactTracker;
   readonly facts: FactReader;
-  readonly lists: ListReader;
-  readonly opening: Opening;
+  readonly lists: ClusterListReader;
+  readonly opening: StartupReader;
   readonly events: EventFeed;
-  readonly announcements: Announcements;
+  readonly announcements: EventTimeTracker;
   /** Probes the nodes that have just been discovered. */
   readonly probeNewNodes: () => void;
   readonly stop: () => void;
 }
 
-function assemble(options: FeedOptions): Parts {
+function createFeedComponents(options: FeedOptions): FeedComponents {
   const { client, store, poll, fixedNodes, random = Math.random } = options;
-  const endpoints = createEndpoints(options.endpoints);
-  const pace = createPace();
-  const channel = createChannel(client, endpoints, {
+  const endpoints = createEndpointSelector(options.endpoints);
+  const pace = createLatencyTracker();
+  const channel = createFailoverChannel(client, endpoints, {
     onAnswer() {
-      update(store, (state) => withEndpoint(state, endpoints.current()));
+      updateStore(store, (state) => withWorkingEndpoint(state, endpoints.current()));
       // Any response means that the outage is over, even if a new talosconfig ended it, so parked nodes are retried.
       const parked = contacts.takeParked();
       if (parked.length > 0) void rollCall.call(parked);
     },
-    onFailure: (failure, tried) => update(store, (state) => withEndpointFailure(state, failure, tried)),
+    onFailure: (failure, tried) => updateStore(store, (state) => withEndpointFailure(state, failure, tried)),
   });
-  const arrivals = createArrivals((addresses) => void readArrived(addresses));
-  const prober = createProber({
+  const arrivals = createArrivalBatcher((addresses) => void readArrived(addresses));
+  const prober = createNodeProber({
     channel,
     endpoints,
     pace,
@@ -121,7 +121,7 @@ function assemble(options: FeedOptions): Parts {
       else void contacts.ask(address);
     },
   });
-  const contacts = createContactKeeper({ store, prober, pace, arrivals, random, onLost: finder.lost });
+  const contacts = createContactTracker({ store, prober, pace, arrivals, random, onLost: finder.lost });
   const rollCall = createRollCall({ store, channel, contacts, endpoints, pace, arrivals });
   const facts = createFactReader({
     store,
@@ -132,22 +132,22 @@ function assemble(options: FeedOptions): Parts {
     fixedNodes,
     onBoot: arrivals.add,
   });
-  const lists = createListReader({ store, channel, client, fixedNodes });
-  const opening = createOpening({
+  const lists = createClusterListReader({ store, channel, client, fixedNodes });
+  const opening = createStartupReader({
     client,
     channel,
     note: facts.note,
-    noteMembers: (value) => noteMembers(options, value, askNew),
+    noteMembers: (value) => saveMemberList(options, value, askNew),
   });
-  const choice = createEndpointChoice({ store, channel, endpoints, timeoutMs: poll.probeTimeout });
+  const endpointSwitcher = createEndpointSwitcher({ store, channel, endpoints, timeoutMs: poll.probeTimeout });
   const isKnown = (node: string): boolean => store.getState().nodes.byId[node] !== undefined;
-  const reactions = createReactions(facts.read);
-  const announcements = createAnnouncements();
+  const reactions = createEventReadScheduler(facts.read);
+  const announcements = createEventTimeTracker();
   const events = createEventFeed({
     store,
     channel,
-    onEvents(heard) {
-      const ours = heard.filter(({ node }) => node !== null && isKnown(node));
+    onEvents(received) {
+      const ours = received.filter(({ node }) => node !== null && isKnown(node));
       announcements.note(ours);
       reactions.add(ours);
     },
@@ -156,18 +156,18 @@ function assemble(options: FeedOptions): Parts {
       void facts.read('services');
     },
   });
-  const transitions = createTransitions(store, contacts.ask);
+  const transitions = pollTransitioningNodes(store, contacts.ask);
   const unwatchEtcdList = watchEtcdList(store, () => void lists.read('etcdMembers').then(afterLists));
 
-  const readArrived = createArrivedReader({ ...options, arrivals, facts, lists, opening, afterLists });
+  const readArrived = createArrivalReader({ ...options, arrivals, facts, lists, opening, afterLists });
 
   function afterLists(): void {
-    void choice.improve();
+    void endpointSwitcher.improve();
     finder.review();
     askNew();
   }
 
-  const askNew = (): void => void rollCall.call(unaskedNodes(store.getState()));
+  const askNew = (): void => void rollCall.call(listUnprobedNodes(store.getState()));
 
   return {
     finder,
@@ -187,15 +187,19 @@ function assemble(options: FeedOptions): Parts {
   };
 }
 
-function noteMembers({ store, fixedNodes }: FeedOptions, value: readonly DiscoveryMember[], askNew: () => void): void {
+function saveMemberList(
+  { store, fixedNodes }: FeedOptions,
+  value: readonly DiscoveryMember[],
+  askNew: () => void,
+): void {
   const { ids } = store.getState().nodes;
-  update(store, (state) => applyList(state, 'members', { value }, Date.now(), fixedNodes));
+  updateStore(store, (state) => applyClusterList(state, 'members', { value }, Date.now(), fixedNodes));
   const { byId } = store.getState().nodes;
   // Every row now has another address, so no pending response will trigger a read of the new ones.
   if (!ids.some((id) => byId[id])) askNew();
 }
 
-function unaskedNodes({ nodes }: ClusterState): readonly string[] {
+function listUnprobedNodes({ nodes }: ClusterState): readonly string[] {
   return nodes.ids.filter((id) => nodes.byId[id]?.contact.state === 'unasked');
 }
 
@@ -205,22 +209,22 @@ function withEndpointFailure(state: ClusterState, failure: Failure, tried: reado
   return isSame ? state : { ...state, trouble: { kind, message, hint } };
 }
 
-function withEndpoint(state: ClusterState, endpoint: string | null): ClusterState {
+function withWorkingEndpoint(state: ClusterState, endpoint: string | null): ClusterState {
   const same = state.trouble === null && state.endpoint === endpoint;
   return same ? state : { ...state, trouble: null, endpoint };
 }
 
-export function createFeed(options: FeedOptions): Feed {
-  const parts = assemble(options);
+export function createClusterFeed(options: FeedOptions): ClusterFeed {
+  const parts = createFeedComponents(options);
   const { endpoints, channel, contacts, events, probeNewNodes } = parts;
-  const schedule = createSchedule(createTasks({ ...parts, ...options }), options.random ?? Math.random);
+  const schedule = createPollScheduler(createPollTasks({ ...parts, ...options }), options.random ?? Math.random);
 
   const refresh = (): void => {
-    update(options.store, (state) => ({ ...state, refreshed: state.refreshed + 1 }));
+    updateStore(options.store, (state) => ({ ...state, refreshed: state.refreshed + 1 }));
     contacts.retryUnresponsive();
     schedule.now();
   };
-  const clock = createClock(options.store, refresh);
+  const clock = startCoarseClock(options.store, refresh);
   const membersWatch = createMembersWatch({
     store: options.store,
     channel,
@@ -229,7 +233,7 @@ export function createFeed(options: FeedOptions): Feed {
 
   return {
     start() {
-      const nodes = unaskedNodes(options.store.getState());
+      const nodes = listUnprobedNodes(options.store.getState());
       probeNewNodes();
       parts.opening.begin(nodes);
     },
@@ -241,11 +245,11 @@ export function createFeed(options: FeedOptions): Feed {
     },
     setWatched: membersWatch.setWatched,
     refresh,
-    readNow: createReadNow({ ...parts, store: options.store }),
+    readNow: createPreflightRefresher({ ...parts, store: options.store }),
     note: parts.facts.note,
     saveKubernetesNodes(result) {
       const { store, fixedNodes } = options;
-      update(store, (state) => applyList(state, 'kubernetesNodes', result, Date.now(), fixedNodes));
+      updateStore(store, (state) => applyClusterList(state, 'kubernetesNodes', result, Date.now(), fixedNodes));
       probeNewNodes();
     },
     seek: parts.finder.seek,

@@ -9,77 +9,77 @@ import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import type { PartName, PartValue } from '../talosctl/tabs/parts.ts';
 import { selectMemberLists } from './address-finder.ts';
-import type { Feed } from './feed.ts';
+import type { ClusterFeed } from './feed.ts';
 import { selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
 
-export interface FindMachineOptions {
+export interface VerifyMachineOptions {
   readonly cluster: ClusterStore;
-  readonly feed: Pick<Feed, 'note'>;
+  readonly feed: Pick<ClusterFeed, 'note'>;
   readonly client: Pick<TalosClient, 'readFact' | 'readPart'>;
 }
 
-type Problem = { readonly problem: string };
-type Target = Pick<PlannedCommand, 'endpoint' | 'node'>;
+type TargetProblem = { readonly problem: string };
+type CommandTarget = Pick<PlannedCommand, 'endpoint' | 'node'>;
 
-const callMs = 10_000;
+const callTimeoutMs = 10_000;
 /** This timeout is short because the endpoint may not be reachable from here. */
-const tryMs = 3000;
+const endpointProbeTimeoutMs = 3000;
 
 /**
  * Checks which machine responds at a command's endpoint and address, because virtual IPs move and addresses are
  * reassigned. Returns its node ID, or a problem if it is another machine or does not identify itself.
  */
-export async function findMachine(
-  { cluster, feed, client }: FindMachineOptions,
-  { endpoint, node }: Target,
-  meant: TargetMachine,
+export async function verifyMachineIdentity(
+  { cluster, feed, client }: VerifyMachineOptions,
+  { endpoint, node }: CommandTarget,
+  intended: TargetMachine,
   signal: AbortSignal,
-): Promise<{ readonly identity: string } | Problem> {
+): Promise<{ readonly identity: string } | TargetProblem> {
   const { values, errors } = await client.readFact('identity', [node], {
     endpoint,
-    timeoutMs: callMs,
+    timeoutMs: callTimeoutMs,
     signal,
   });
   const identity = values.get(node);
   if (identity === undefined) {
     const reason = errors.get(node)?.message ?? 'no response';
-    return { problem: `cannot check that ${node} is ${meant.name}: ${reason}` };
+    return { problem: `cannot check that ${node} is ${intended.name}: ${reason}` };
   }
-  const problem = explainMachineMismatch(node, meant, identity, selectNodes(cluster.getState().nodes));
+  const problem = explainMachineMismatch(node, intended, identity, selectNodes(cluster.getState().nodes));
   // From now on, the live view shows the machine that responded.
   feed.note('identity', values);
   return problem === null ? { identity } : { problem };
 }
 
 /** Returns the first endpoint through which the node responds now, or null if there is none. */
-async function firstReaching(
-  { client }: FindMachineOptions,
+async function findReachableEndpoint(
+  { client }: VerifyMachineOptions,
   endpoints: readonly string[],
   node: string,
   signal: AbortSignal,
 ): Promise<string | null> {
   const tries = endpoints.map(async (endpoint) => {
-    const via = { endpoint, timeoutMs: tryMs, signal };
+    const via = { endpoint, timeoutMs: endpointProbeTimeoutMs, signal };
     return (await client.readFact('identity', [node], via)).values.has(node) ? endpoint : null;
   });
   return (await Promise.all(tries)).find((endpoint) => endpoint !== null) ?? null;
 }
 
 /** `get nodeips` lists the addresses that the kubelet may use. */
-const kubeletAddresses = z.object({ addresses: z.array(z.string()) });
+const nodeIpSpecSchema = z.object({ addresses: z.array(z.string()) });
 
 /**
  * Returns the addresses that stay with this machine (see `findStableAddresses`), or why they are unknown.
  * @param isShared - whether other machines also have this address.
  */
-async function readKept(
-  { client, cluster }: FindMachineOptions,
-  { endpoint, node }: Target,
+async function readStableAddresses(
+  { client, cluster }: VerifyMachineOptions,
+  { endpoint, node }: CommandTarget,
   isShared: boolean,
   signal: AbortSignal,
-): Promise<readonly string[] | Problem> {
-  const via = { endpoint, timeoutMs: callMs, signal };
+): Promise<readonly string[] | TargetProblem> {
+  const via = { endpoint, timeoutMs: callTimeoutMs, signal };
   const read = (part: PartName, words: readonly string[]) => client.readPart({ part, words }, [node], via);
   const { values, errors } = await read('addresses', []);
   if (!values.has(node)) {
@@ -89,42 +89,42 @@ async function readKept(
   const listed = isShared ? [] : ((values.get(node) as PartValue<'addresses'> | null) ?? []);
   const version = cluster.getState().nodes.byId[node]?.facts.version;
   const platform = (version && getLastValue(version)?.platform) ?? null;
-  const kept = findStableAddresses(toCanonicalHost(node), listed, [], platform);
-  if (kept.length > 0) return kept;
+  const stable = findStableAddresses(toCanonicalHost(node), listed, [], platform);
+  if (stable.length > 0) return stable;
   const nodeIps = (await read('derived', ['nodeips'])).values.get(node) as PartValue<'derived'> | null | undefined;
-  const ofKubelet = (nodeIps ?? []).flatMap(({ spec }) => kubeletAddresses.safeParse(spec).data?.addresses ?? []);
-  return findStableAddresses(toCanonicalHost(node), listed, ofKubelet, platform);
+  const kubeletIps = (nodeIps ?? []).flatMap(({ spec }) => nodeIpSpecSchema.safeParse(spec).data?.addresses ?? []);
+  return findStableAddresses(toCanonicalHost(node), listed, kubeletIps, platform);
 }
 
-type Aim = { readonly target: Target; readonly identity: string };
+type VerifiedTarget = { readonly target: CommandTarget; readonly identity: string };
 
 /**
  * Finds an address at which the responding machine stays reachable for the whole command.
  * @param isShared - whether other machines also have this address.
  */
-async function steadyTarget(
-  options: FindMachineOptions,
-  target: Target,
+async function findStableTarget(
+  options: VerifyMachineOptions,
+  target: CommandTarget,
   isShared: boolean,
-  meant: TargetMachine,
+  intended: TargetMachine,
   signal: AbortSignal,
-): Promise<Aim | Problem> {
-  const verified = await findMachine(options, target, meant, signal);
+): Promise<VerifiedTarget | TargetProblem> {
+  const verified = await verifyMachineIdentity(options, target, intended, signal);
   if ('problem' in verified) return verified;
-  const kept = await readKept(options, target, isShared, signal);
-  if ('problem' in kept) return kept;
-  for (const node of kept) {
+  const stable = await readStableAddresses(options, target, isShared, signal);
+  if ('problem' in stable) return stable;
+  for (const node of stable) {
     if (node === toCanonicalHost(target.node)) {
       if (isShared) continue;
       return { target, identity: verified.identity };
     }
     const there = { endpoint: target.endpoint, node };
     // A virtual IP may have moved since the first request.
-    const same = await findMachine(options, there, { ...meant, identity: verified.identity }, signal);
+    const same = await verifyMachineIdentity(options, there, { ...intended, identity: verified.identity }, signal);
     if (!('problem' in same)) return { target: there, identity: same.identity };
   }
   return {
-    problem: `${target.node} may move to another machine at any time, and ${meant.name} has no known address of its own; find one with talosctl get addresses, and use it: -n ADDRESS`,
+    problem: `${target.node} may move to another machine at any time, and ${intended.name} has no known address of its own; find one with talosctl get addresses, and use it: -n ADDRESS`,
   };
 }
 
@@ -133,27 +133,27 @@ async function steadyTarget(
  * move during the command, and talosctl would continue on the next machine. The cluster's lists may be missing or
  * stale, so the machine confirms its identity. Returns the command and node ID, or a problem.
  */
-export async function aimCommand<Command extends Target>(
-  options: FindMachineOptions,
+export async function resolveCommandTarget<Command extends CommandTarget>(
+  options: VerifyMachineOptions,
   command: Command,
-  meant: TargetMachine,
+  intended: TargetMachine,
   signal: AbortSignal,
-): Promise<{ readonly command: Command; readonly identity: string } | Problem> {
+): Promise<{ readonly command: Command; readonly identity: string } | TargetProblem> {
   const state = options.cluster.getState();
   const [nodes, lists] = [selectNodes(state.nodes), selectMemberLists(state)];
   const getAddresses = createAddressLookup(nodes, lists);
-  const isMeant = (row: NodeRecord): boolean =>
-    meant.identity === null || getNodeIdentity(row) === null || getNodeIdentity(row) === meant.identity;
-  const row = nodes.find((one) => toCanonicalHost(one.address) === toCanonicalHost(command.node) && isMeant(one));
+  const isIntended = (row: NodeRecord): boolean =>
+    intended.identity === null || getNodeIdentity(row) === null || getNodeIdentity(row) === intended.identity;
+  const row = nodes.find((one) => toCanonicalHost(one.address) === toCanonicalHost(command.node) && isIntended(one));
   const own = row ? getAddresses(row).own : command.node;
   const node = own ?? command.node;
   const others = findFallbackEndpoints(command.endpoint, node, { nodes, lists, addressesOf: getAddresses });
-  const endpoint = (await firstReaching(options, others, node, signal)) ?? command.endpoint;
-  const aim = await steadyTarget(options, { endpoint, node }, own === null, meant, signal);
+  const endpoint = (await findReachableEndpoint(options, others, node, signal)) ?? command.endpoint;
+  const aim = await findStableTarget(options, { endpoint, node }, own === null, intended, signal);
   if (!('problem' in aim)) return { command: { ...command, ...aim.target }, identity: aim.identity };
   if (node === command.node) return aim;
   // Falls back to the address that the user knows, which may lead to another machine by now.
   const isShared = row !== undefined && getAddresses(row).isVirtual;
-  const there = await steadyTarget(options, command, isShared, meant, signal);
+  const there = await findStableTarget(options, command, isShared, intended, signal);
   return 'problem' in there ? there : { command: { ...command, ...there.target }, identity: there.identity };
 }

@@ -18,13 +18,13 @@ import {
   selectEtcd,
   selectMachinesVerdict,
   selectMembers,
-  selectNodeNames,
+  selectNodeNameLookup,
   selectNodes,
-  selectVerdict,
+  selectNodeVerdict,
 } from './selectors.ts';
 
 /** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
-export function liveCluster(cluster: ClusterState): DiagnosedCluster {
+export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   const members = new Map(selectMembers(cluster).map((member) => [member.address, member]));
   const etcd = selectEtcd(cluster);
   // If two Node objects have the same address, the first one wins.
@@ -59,7 +59,7 @@ const withoutLoad = memoize(({ facts: { cpu, memory, ...facts }, ...node }: Node
   return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
 });
 
-let last: { readonly from: readonly unknown[]; readonly problems: readonly CauseWithEffects[] } | null = null;
+let cachedProblems: { readonly from: readonly unknown[]; readonly problems: readonly CauseWithEffects[] } | null = null;
 
 /** Returns the problems that the doctor finds without any extra reads, each with its effects. */
 export function selectLiveProblems(state: ClusterState): readonly CauseWithEffects[] {
@@ -68,31 +68,36 @@ export function selectLiveProblems(state: ClusterState): readonly CauseWithEffec
   const nodes = selectNodes(state.nodes).map(withoutLoad);
   const from = [nodes, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted];
   const problems =
-    last && isDeepStrictEqual(last.from, from) ? last.problems : listProblems(liveCluster(state), muted ?? []);
-  last = { from, problems };
+    cachedProblems && isDeepStrictEqual(cachedProblems.from, from)
+      ? cachedProblems.problems
+      : listProblems(toDoctorInput(state), muted ?? []);
+  cachedProblems = { from, problems };
   return problems;
 }
 
 const getFindingKey = ({ key, node }: DoctorFinding): string => `${key} ${node}`;
 
-const liveList = (state: ClusterState): readonly DoctorFinding[] =>
+const listLiveFindings = (state: ClusterState): readonly DoctorFinding[] =>
   selectLiveProblems(state).flatMap(({ cause, follows }) => [cause, ...follows]);
 
 /** Returns the problems that the live view cannot detect by itself. */
-export function beyondLiveView(state: ClusterState, problems: readonly DoctorFinding[]): readonly DoctorFinding[] {
-  const live = new Set(liveList(state).map(getFindingKey));
+export function filterDoctorOnlyProblems(
+  state: ClusterState,
+  problems: readonly DoctorFinding[],
+): readonly DoctorFinding[] {
+  const live = new Set(listLiveFindings(state).map(getFindingKey));
   return problems.filter((one) => !live.has(getFindingKey(one)));
 }
 
 /** Returns every known problem. The header, `health`, the diagnostics tab and the plans all derive from this list. */
 export const selectProblems = memoize((state: ClusterState): readonly DoctorFinding[] =>
-  [...beyondLiveView(state, state.diagnosed ?? []), ...liveList(state)].filter(
+  [...filterDoctorOnlyProblems(state, state.diagnosed ?? []), ...listLiveFindings(state)].filter(
     (one) => getImpliedHealth(one) !== 'healthy',
   ),
 );
 
 /** Returns the stored data that was unavailable at the last read, unless the user has muted that finding. */
-export const selectUnavailable = (state: ClusterState): readonly DataDamage[] =>
+export const selectUnavailableData = (state: ClusterState): readonly DataDamage[] =>
   selectProblems(state).some(({ name }) => name === 'data-unavailable')
     ? listUnavailableData(state.storage ?? loadingState)
     : [];
@@ -102,11 +107,11 @@ export const selectUnavailable = (state: ClusterState): readonly DataDamage[] =>
  * unhealthy, its own reasons take precedence.
  */
 export const selectOtherProblems = memoize((state: ClusterState): readonly DoctorFinding[] => {
-  const ofEtcd = new Set<string>(listEtcdMemberProblems(selectEtcd(state)).map(({ name }) => name));
+  const etcdProblemNames = new Set<string>(listEtcdMemberProblems(selectEtcd(state)).map(({ name }) => name));
   const isShown = ({ name, node }: DoctorFinding): boolean => {
-    if (ofEtcd.has(name)) return true;
+    if (etcdProblemNames.has(name)) return true;
     const record = node === null ? undefined : state.nodes.byId[node];
-    return (record ? selectVerdict(record) : selectMachinesVerdict(state)).health !== 'healthy';
+    return (record ? selectNodeVerdict(record) : selectMachinesVerdict(state)).health !== 'healthy';
   };
   return selectProblems(state).filter(
     (one) => one.name !== 'data-unavailable' && one.name !== 'unknown' && !isShown(one),
@@ -114,22 +119,22 @@ export const selectOtherProblems = memoize((state: ClusterState): readonly Docto
 });
 
 /** Returns text such as "intel: memory is nearly full". */
-export const problemText = (state: ClusterState, { node, text }: DoctorFinding): string =>
-  node === null ? text : `${selectNodeNames(state)(node)}: ${text}`;
+export const formatProblemWithNode = (state: ClusterState, { node, text }: DoctorFinding): string =>
+  node === null ? text : `${selectNodeNameLookup(state)(node)}: ${text}`;
 
 /** Returns one sentence for each problem that is not about the machines or etcd. */
-export const selectOtherReasons = (state: ClusterState): readonly string[] => [
-  ...selectUnavailable(state).map(({ message }) => message),
-  ...selectOtherProblems(state).map((one) => problemText(state, one)),
+export const selectOtherHealthReasons = (state: ClusterState): readonly string[] => [
+  ...selectUnavailableData(state).map(({ message }) => message),
+  ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
 ];
 
 export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict => {
   const machines = selectMachinesVerdict(state);
-  const others = selectOtherReasons(state);
+  const others = selectOtherHealthReasons(state);
   if (others.length === 0) return machines;
-  const ofData = selectUnavailable(state).map(() => 'unhealthy' as const);
+  const dataHealth = selectUnavailableData(state).map(() => 'unhealthy' as const);
   return {
-    health: getWorstHealth([machines.health, ...ofData, ...selectOtherProblems(state).map(getImpliedHealth)]),
+    health: getWorstHealth([machines.health, ...dataHealth, ...selectOtherProblems(state).map(getImpliedHealth)]),
     reasons: [...machines.reasons, ...others],
   };
 });

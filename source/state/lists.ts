@@ -2,25 +2,25 @@ import { isEtcdNotRunning } from '../domain/bootstrap.ts';
 import { getNodeRole, type NodeRecord } from '../domain/node.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../talosctl/reading.ts';
-import type { Channel } from './channel.ts';
-import { type ClusterStore, update } from './store.ts';
-import { applyList, type ListName, type ListValue } from './updates.ts';
+import type { FailoverChannel } from './channel.ts';
+import { type ClusterStore, updateStore } from './store.ts';
+import { applyClusterList, type ClusterListName, type ClusterListValue } from './updates.ts';
 
 /** Reads the cluster-wide lists. Every node has them, so reading one healthy node is enough. */
-export interface ListReader {
+export interface ClusterListReader {
   /** Reads a list afresh, and returns false on failure. Calls made during a read share one further read. */
-  read(name: ListName): Promise<boolean>;
+  read(name: ClusterListName): Promise<boolean>;
 }
 
 export interface ListReaderOptions {
   readonly store: ClusterStore;
-  readonly channel: Channel;
+  readonly channel: FailoverChannel;
   readonly client: TalosClient;
   readonly fixedNodes: boolean;
 }
 
 /** Only control planes have etcd's list. Any node has the other lists, but control planes are preferred. */
-function candidates(nodes: readonly NodeRecord[], name: ListName): readonly string[] {
+function selectListSources(nodes: readonly NodeRecord[], name: ClusterListName): readonly string[] {
   const good = nodes.filter((node) => node.contact.state === 'answering');
   const controlPlanes = good.filter((node) => getNodeRole(node) === 'controlplane');
   const chosen = name === 'etcdMembers' || controlPlanes.length > 0 ? controlPlanes : good;
@@ -33,12 +33,12 @@ function candidates(nodes: readonly NodeRecord[], name: ListName): readonly stri
  * Groups are tried in turn. Without quorum each etcd member takes 3 s to reject the request, so all but the first are
  * read together. They must be tried, because the first may just be cut off from the leader.
  */
-const groupListSources = (order: readonly string[], name: ListName): readonly (readonly string[])[] =>
+const groupListSources = (order: readonly string[], name: ClusterListName): readonly (readonly string[])[] =>
   name === 'etcdMembers' ? [order.slice(0, 1), order.slice(1)] : order.map((node) => [node]);
 
-export function createListReader({ store, channel, client, fixedNodes }: ListReaderOptions): ListReader {
+export function createClusterListReader({ store, channel, client, fixedNodes }: ListReaderOptions): ClusterListReader {
   /** The node that last returned a list is tried first, which keeps the choice stable. */
-  const lastSourceByList = new Map<ListName, string>();
+  const lastSourceByList = new Map<ClusterListName, string>();
 
   /** `isOver` is true if the endpoint failed, in which case no other node can be read either. */
   async function readFromNode<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>) {
@@ -46,13 +46,13 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
     return { value: values.get(node), error: errors.get(node), isOver: Boolean(endpointFailure) };
   }
 
-  async function readWith<K extends ListName>(
+  async function readWith<K extends ClusterListName>(
     name: K,
-    read: (node: string, via: RequestOptions) => Promise<Reading<ListValue<K>>>,
+    read: (node: string, via: RequestOptions) => Promise<Reading<ClusterListValue<K>>>,
   ): Promise<boolean> {
     const { nodes } = store.getState();
     const all = nodes.ids.flatMap((id) => nodes.byId[id] ?? []);
-    const sources = candidates(all, name);
+    const sources = selectListSources(all, name);
     const last = lastSourceByList.get(name) ?? '';
     const order = sources.includes(last) ? [last, ...sources.filter((node) => node !== last)] : sources;
     let failure: NodeFailure | undefined;
@@ -63,7 +63,7 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
       if (good?.value !== undefined) {
         const { node, value } = good;
         lastSourceByList.set(name, node);
-        update(store, (state) => applyList(state, name, { value }, Date.now(), fixedNodes));
+        updateStore(store, (state) => applyClusterList(state, name, { value }, Date.now(), fixedNodes));
         return true;
       }
       failure ??= responses.find(({ error }) => error)?.error;
@@ -72,22 +72,22 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
     const error = failure;
     if (!error) return order.length === 0;
     if (error.kind === 'cancelled') return true;
-    update(store, (state) => applyList(state, name, { problem: error }, Date.now(), fixedNodes));
+    updateStore(store, (state) => applyClusterList(state, name, { problem: error }, Date.now(), fixedNodes));
     return false;
   }
 
-  function readAlone(name: ListName): Promise<boolean> {
+  function readList(name: ClusterListName): Promise<boolean> {
     if (name === 'members') return readWith('members', client.readMembers);
     if (name === 'etcdMembers') return readWith('etcdMembers', client.readEtcdMembers);
     return readWith('clusterName', client.readClusterName);
   }
 
   /** These hold each list's current read, and the follow-up read for callers that arrive during it. */
-  const inFlight = new Map<ListName, Promise<boolean>>();
-  const next = new Map<ListName, Promise<boolean>>();
+  const inFlight = new Map<ClusterListName, Promise<boolean>>();
+  const next = new Map<ClusterListName, Promise<boolean>>();
 
-  function begin(name: ListName): Promise<boolean> {
-    const reading = readAlone(name).finally(() => inFlight.delete(name));
+  function startRead(name: ClusterListName): Promise<boolean> {
+    const reading = readList(name).finally(() => inFlight.delete(name));
     inFlight.set(name, reading);
     return reading;
   }
@@ -95,14 +95,14 @@ export function createListReader({ store, channel, client, fixedNodes }: ListRea
   return {
     read(name) {
       const current = inFlight.get(name);
-      if (!current) return begin(name);
+      if (!current) return startRead(name);
       const waiting =
         next.get(name) ??
         current
           .catch(() => false)
           .then(() => {
             next.delete(name);
-            return begin(name);
+            return startRead(name);
           });
       next.set(name, waiting);
       return waiting;

@@ -1,21 +1,21 @@
 import { getNodeRole, type NodeRecord } from '../domain/node.ts';
-import type { Channel } from './channel.ts';
+import type { FailoverChannel } from './channel.ts';
 import { selectEtcd, selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
 
 /** The watch starts late, so that it does not compete with the start-up reads. */
-const firstMs = 15_000;
+const initialDelayMs = 15_000;
 /** A joining machine is listed several times while it boots. */
-const settleMs = 2000;
-const pauseMs = 15_000;
+const changeDebounceMs = 2000;
+const retryDelayMs = 15_000;
 /** Somebody who only passes through the window starts no process. In ms. */
 const resumeMs = 2000;
 /** This delay follows a stream without output, which means that the role or this talosctl cannot watch members. */
-const refusedPauseMs = 600_000;
+const refusedRetryDelayMs = 600_000;
 
 interface MembersWatchOptions {
   readonly store: ClusterStore;
-  readonly channel: Pick<Channel, 'follow'>;
+  readonly channel: Pick<FailoverChannel, 'follow'>;
   /** This is called when the member list may have changed. */
   readonly onChange: () => void;
 }
@@ -26,8 +26,8 @@ interface MembersWatchOptions {
  */
 export function createMembersWatch({ store, channel, onChange }: MembersWatchOptions) {
   let open: { readonly node: string; readonly abort: AbortController } | null = null;
-  let waiting: NodeJS.Timeout | undefined;
-  let telling: NodeJS.Timeout | null = null;
+  let retryTimer: NodeJS.Timeout | undefined;
+  let debounceTimer: NodeJS.Timeout | null = null;
   let unsubscribe = (): void => {};
   let isStopped = true;
   let isWatched = true;
@@ -39,31 +39,31 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
     )?.address;
 
   function reportChange(): void {
-    telling = null;
+    debounceTimer = null;
     onChange();
   }
 
   async function follow(node: string): Promise<void> {
     const abort = new AbortController();
     open = { node, abort };
-    let hasSpoken = false;
+    let hasOutput = false;
     await channel.follow([node], {
       command: ['get', 'members', '--watch'],
       signal: abort.signal,
       onBytes() {
-        hasSpoken = true;
-        if (!isStopped) telling ??= setTimeout(reportChange, settleMs);
+        hasOutput = true;
+        if (!isStopped) debounceTimer ??= setTimeout(reportChange, changeDebounceMs);
       },
     });
     open = null;
-    if (!isStopped && isWatched) later(hasSpoken || abort.signal.aborted ? pauseMs : refusedPauseMs);
+    if (!isStopped && isWatched) scheduleWatch(hasOutput || abort.signal.aborted ? retryDelayMs : refusedRetryDelayMs);
   }
 
-  function later(ms: number): void {
-    clearTimeout(waiting);
-    waiting = setTimeout(() => {
+  function scheduleWatch(ms: number): void {
+    clearTimeout(retryTimer);
+    retryTimer = setTimeout(() => {
       const node = findControlPlane();
-      if (node === undefined) later(pauseMs);
+      if (node === undefined) scheduleWatch(retryDelayMs);
       else void follow(node);
     }, ms);
   }
@@ -71,7 +71,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
   return {
     start(): void {
       isStopped = false;
-      later(firstMs);
+      scheduleWatch(initialDelayMs);
       // The stream is aborted when its node stops responding, because it would never end after a power loss.
       unsubscribe = store.subscribe(({ nodes }) => {
         if (open && nodes.byId[open.node]?.contact.state !== 'answering') open.abort.abort();
@@ -79,15 +79,15 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
     },
     setWatched(value: boolean): void {
       isWatched = value;
-      clearTimeout(waiting);
+      clearTimeout(retryTimer);
       if (!isWatched) open?.abort.abort();
-      else if (!isStopped && !open) later(resumeMs);
+      else if (!isStopped && !open) scheduleWatch(resumeMs);
     },
     stop(): void {
       isStopped = true;
       unsubscribe();
-      clearTimeout(waiting);
-      clearTimeout(telling ?? undefined);
+      clearTimeout(retryTimer);
+      clearTimeout(debounceTimer ?? undefined);
       open?.abort.abort();
     },
   };
@@ -103,7 +103,7 @@ function getEtcdStatusSignature({ contact, facts: { etcdStatus } }: NodeRecord):
 }
 
 /** Someone may remove an unhealthy member from etcd, and that sends no event. */
-export function hasLostMember(store: ClusterStore): boolean {
+export function hasUnhealthyEtcdMember(store: ClusterStore): boolean {
   return selectEtcd(store.getState()).members?.some(({ healthy }) => !healthy) ?? false;
 }
 
@@ -119,8 +119,8 @@ export function watchEtcdList(store: ClusterStore, readList: () => void): () => 
     const hasChanged = nodes.ids.some((id) => {
       const [old, now] = [before.byId[id], nodes.byId[id]];
       if (!old || !now || old === now) return false;
-      const sign = getEtcdStatusSignature(old);
-      return sign !== null && sign !== getEtcdStatusSignature(now);
+      const signature = getEtcdStatusSignature(old);
+      return signature !== null && signature !== getEtcdStatusSignature(now);
     });
     if (hasChanged) readList();
   });

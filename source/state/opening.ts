@@ -1,14 +1,14 @@
 import type { DiscoveryMember } from '../domain/kubernetes-nodes.ts';
 import type { FactName, FactValues } from '../domain/node.ts';
 import type { TalosClient } from '../talosctl/client.ts';
-import type { Channel } from './channel.ts';
-import { awakePause } from './pause.ts';
+import type { FailoverChannel } from './channel.ts';
+import { delayExcludingStalls } from './pause.ts';
 
 /** The first read is limited, so that none of its nodes waits long for another. */
 export const maxNodesInFirstRead = 8;
 
 /** Records what was read during the first contact with the nodes. */
-export interface Opened {
+export interface StartupReadResult {
   /** The nodes whose services are known. */
   readonly services: ReadonlySet<string>;
   readonly members: boolean;
@@ -18,10 +18,10 @@ export interface Opened {
  * Reads names and services at start-up, before it is known which nodes respond, because the screen shows them first,
  * with the machine status. Failed reads are repeated with the other facts.
  */
-export interface Opening {
+export interface StartupReader {
   begin(nodes: readonly string[]): void;
   /** Resolves when the reads finish or take too long. Later calls get an empty result. */
-  take(): Promise<Opened>;
+  take(): Promise<StartupReadResult>;
 }
 
 export interface FactReader {
@@ -35,9 +35,9 @@ export interface FactReader {
   note<K extends FactName>(fact: K, values: ReadonlyMap<string, FactValues[K]>): void;
 }
 
-export interface OpeningOptions {
+export interface StartupReaderOptions {
   readonly client: TalosClient;
-  readonly channel: Channel;
+  readonly channel: FailoverChannel;
   readonly note: FactReader['note'];
   readonly noteMembers: (members: readonly DiscoveryMember[]) => void;
 }
@@ -52,25 +52,25 @@ export function planFirstReads(nodes: readonly string[]) {
   return { machineStatus, services: [...others, first], members: others.at(-1) ?? first };
 }
 
-const nothing: Opened = { services: new Set(), members: false };
+const emptyStartupResult: StartupReadResult = { services: new Set(), members: false };
 /** The other reads wait at most this long for the start-up reads. */
-const patienceMs = 500;
+const startupReadTimeoutMs = 500;
 
-export function createOpening({ client, channel, note, noteMembers }: OpeningOptions): Opening {
-  let opened = nothing;
+export function createStartupReader({ client, channel, note, noteMembers }: StartupReaderOptions): StartupReader {
+  let result = emptyStartupResult;
   let reading: Promise<unknown> = Promise.resolve();
 
   async function readServices(addresses: readonly string[]): Promise<void> {
     const { values } = await channel.readFact('services', addresses);
     note('services', values);
-    opened = { ...opened, services: new Set(values.keys()) };
+    result = { ...result, services: new Set(values.keys()) };
   }
 
   async function readMembers(address: string): Promise<void> {
     const members = (await channel.ask(address, client.readMembers)).values.get(address);
     if (members === undefined) return;
     noteMembers(members);
-    opened = { ...opened, members: true };
+    result = { ...result, members: true };
   }
 
   return {
@@ -80,9 +80,9 @@ export function createOpening({ client, channel, note, noteMembers }: OpeningOpt
       reading = Promise.all([readServices(services), readMembers(members)]);
     },
     async take() {
-      await Promise.race([reading, awakePause(patienceMs)]);
-      const taken = opened;
-      opened = nothing;
+      await Promise.race([reading, delayExcludingStalls(startupReadTimeoutMs)]);
+      const taken = result;
+      result = emptyStartupResult;
       reading = Promise.resolve();
       return taken;
     },

@@ -2,7 +2,7 @@
  * Learns from response times what counts as slow. If every response takes three seconds, that is not slow. All
  * durations are in ms.
  */
-export interface Pace {
+export interface LatencyTracker {
   /** Records the duration of a single request. */
   recordResponse(durationMs: number): void;
   /** Records the duration of a completed batch of this kind and size. */
@@ -16,16 +16,16 @@ export interface Pace {
   /** Returns the batch size for background polls. It is larger, because each call needs a process. */
   nodesPerPoll(): number;
   /** Returns how many calls to run at once: `baseline`, or more if the nodes have high latency. */
-  callsAtOnce(usual: number): number;
+  callsAtOnce(baseline: number): number;
 }
 
 /** The median of this many recent responses is used, so that a few slow nodes do not skew it. */
-const remembered = 25;
+const sampleWindowSize = 25;
 /** A smaller batch spends most of its time starting talosctl, unless each node takes `verySlowPerNodeMs`. */
 const minNodesPerBatch = 12;
-const distantMs = 500;
+const verySlowPerNodeMs = 500;
 /** A batch is sized to take at most `ms`, by the current estimate, and to have at most `nodes` nodes. */
-const limits = {
+const batchLimits = {
   get: { ms: 2000, nodes: 250 },
   // A poll may take half of the shortest polling interval.
   poll: { ms: 15_000, nodes: 1000 },
@@ -34,68 +34,69 @@ const limits = {
  * Each call normally occupies a CPU. If each node of a `get` takes this long, the call mostly waits for the network, so
  * running more calls at once is faster.
  */
-const waitingMs = 100;
-const waitingCallsAtOnce = 20;
+const highLatencyPerNodeMs = 100;
+const highLatencyConcurrency = 20;
 /** This size applies until the first batch has been timed. */
-const firstNodesPerGet = 25;
+const initialNodesPerGet = 25;
 const minSlowBatchThresholdMs = 2000;
 
-function createMedian(): { note(value: number): void; value(): number } {
+function createRollingMedian(): { note(value: number): void; value(): number } {
   const values: number[] = [];
   return {
     note(value) {
       values.push(value);
-      if (values.length > remembered) values.shift();
+      if (values.length > sampleWindowSize) values.shift();
     },
     value: () => [...values].sort((a, b) => a - b)[values.length >> 1] ?? 0,
   };
 }
 
 /** A `get` reads its nodes one after another, so its duration grows with their number. */
-function isGet(kind: string): boolean {
+function isGetCall(kind: string): boolean {
   return kind.startsWith('get ');
 }
 
-export function createPace(): Pace {
-  const answers = createMedian();
-  const batches = new Map<string, ReturnType<typeof createMedian>>();
+export function createLatencyTracker(): LatencyTracker {
+  const responseTimes = createRollingMedian();
+  const batches = new Map<string, ReturnType<typeof createRollingMedian>>();
   /** These are the most recent `get` batches. */
   const gets: { readonly durationMs: number; readonly nodes: number }[] = [];
   /**
    * Estimates a `get`'s time per node without the per-call overhead, or null without data. The overhead comes from few
    * samples and is capped at half a call, or a distant cluster could be read in one call that takes a minute.
    */
-  const perNode = (eachCallMs: number): number | null => {
+  const estimatePerNodeMs = (eachCallMs: number): number | null => {
     if (gets.length === 0) return null;
     const all = gets.reduce((sum, { nodes }) => sum + nodes, 0);
     const own = gets.map(({ durationMs }) => Math.max(durationMs / 2, durationMs - eachCallMs));
     return own.reduce((sum, ms) => sum + ms, 0) / all;
   };
   /** Every call includes the start-up of talosctl and the round trip to a node, so that overhead is excluded. */
-  const nodesIn = ({ ms, nodes }: { ms: number; nodes: number }): number => {
-    const each = Math.max(1, perNode(answers.value()) ?? 1);
-    return Math.min(nodes, Math.max(each > distantMs ? 1 : minNodesPerBatch, Math.floor(ms / each)));
+  const getBatchSize = ({ ms, nodes }: { ms: number; nodes: number }): number => {
+    const each = Math.max(1, estimatePerNodeMs(responseTimes.value()) ?? 1);
+    return Math.min(nodes, Math.max(each > verySlowPerNodeMs ? 1 : minNodesPerBatch, Math.floor(ms / each)));
   };
   return {
-    recordResponse: answers.note,
+    recordResponse: responseTimes.note,
     recordBatch(kind, durationMs, nodes) {
-      if (!isGet(kind)) {
-        const median = batches.get(kind) ?? createMedian();
+      if (!isGetCall(kind)) {
+        const median = batches.get(kind) ?? createRollingMedian();
         batches.set(kind, median);
         median.note(durationMs);
         return;
       }
       // A single-node `get` is mostly talosctl's start-up time, which `responseTimes` already tracks.
       if (nodes > 1) gets.push({ durationMs, nodes });
-      if (gets.length > remembered) gets.shift();
+      if (gets.length > sampleWindowSize) gets.shift();
     },
-    slowRequestMs: () => Math.max(1500, 3 * answers.value()),
+    slowRequestMs: () => Math.max(1500, 3 * responseTimes.value()),
     slowBatchMs(kind, nodes) {
-      const usual = isGet(kind) ? (perNode(0) ?? 0) * nodes : (batches.get(kind)?.value() ?? 0);
-      return Math.max(minSlowBatchThresholdMs, 4 * answers.value(), 3 * usual);
+      const baseline = isGetCall(kind) ? (estimatePerNodeMs(0) ?? 0) * nodes : (batches.get(kind)?.value() ?? 0);
+      return Math.max(minSlowBatchThresholdMs, 4 * responseTimes.value(), 3 * baseline);
     },
-    nodesPerGet: () => (gets.length === 0 ? firstNodesPerGet : nodesIn(limits.get)),
-    nodesPerPoll: () => nodesIn(limits.poll),
-    callsAtOnce: (usual) => ((perNode(answers.value()) ?? 0) < waitingMs ? usual : waitingCallsAtOnce),
+    nodesPerGet: () => (gets.length === 0 ? initialNodesPerGet : getBatchSize(batchLimits.get)),
+    nodesPerPoll: () => getBatchSize(batchLimits.poll),
+    callsAtOnce: (baseline) =>
+      (estimatePerNodeMs(responseTimes.value()) ?? 0) < highLatencyPerNodeMs ? baseline : highLatencyConcurrency,
   };
 }

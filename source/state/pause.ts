@@ -1,5 +1,5 @@
 /** Resolves after `ms`, or as soon as the signal is aborted. */
-export function pause(ms: number, signal?: AbortSignal): Promise<void> {
+export function abortableDelay(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
       clearTimeout(timer);
@@ -13,51 +13,55 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
 }
 
 /** Waits in five steps, so that time in which the loading program cannot handle a response mostly does not count. */
-export async function awakePause(ms: number): Promise<void> {
-  for (let part = 0; part < 5; part++) await pause(ms / 5);
+export async function delayExcludingStalls(ms: number): Promise<void> {
+  for (let part = 0; part < 5; part++) await abortableDelay(ms / 5);
 }
 
 /**
  * Returns the result of `work`, or null on timeout or abort. In both cases the signal passed to `work` is aborted, and
  * its clean-up is not awaited.
  */
-export async function within<T extends object>(
+export async function runWithTimeout<T extends object>(
   milliseconds: number,
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T | null> {
-  const over = new AbortController();
+  const controller = new AbortController();
   const ended = Promise.withResolvers<null>();
   const end = (): void => {
     // This resolves before the abort, because the work may settle as soon as it is aborted.
     ended.resolve(null);
-    over.abort();
+    controller.abort();
   };
   const timer = setTimeout(end, milliseconds);
   signal.addEventListener('abort', end, { once: true });
   if (signal.aborted) end();
   try {
-    return await Promise.race([ended.promise, work(over.signal)]);
+    return await Promise.race([ended.promise, work(controller.signal)]);
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', end);
-    over.abort();
+    controller.abort();
   }
 }
 
-interface Watched<T> {
+interface ObservableStore<T> {
   readonly getState: () => T;
   readonly subscribe: (listener: () => void) => () => void;
 }
 
 /** Resolves with the first state that passes the test, or with the current state when the signal is aborted. */
-export function whenIs<T>(watched: Watched<T>, test: (state: T) => boolean, signal?: AbortSignal): Promise<T> {
+export function waitForState<T>(
+  store: ObservableStore<T>,
+  test: (state: T) => boolean,
+  signal?: AbortSignal,
+): Promise<T> {
   const { promise, resolve } = Promise.withResolvers<T>();
   const check = (): void => {
-    const state = watched.getState();
+    const state = store.getState();
     if (signal?.aborted || test(state)) resolve(state);
   };
-  const unsubscribe = watched.subscribe(check);
+  const unsubscribe = store.subscribe(check);
   signal?.addEventListener('abort', check);
   check();
   return promise.finally(() => {

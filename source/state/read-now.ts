@@ -3,19 +3,19 @@ import { getFreshEtcdStatus } from '../domain/etcd.ts';
 import { groupControlPlanes } from '../domain/etcd-members.ts';
 import type { Failure } from '../domain/failure.ts';
 import { type FactName, getNodeRole, isUnresponsive, type NodeRecord } from '../domain/node.ts';
-import type { ContactKeeper } from './contact-keeper.ts';
-import type { ListReader } from './lists.ts';
+import type { ContactTracker } from './contact-keeper.ts';
+import type { ClusterListReader } from './lists.ts';
 import type { FactReader } from './opening.ts';
-import { pause } from './pause.ts';
+import { abortableDelay } from './pause.ts';
 import { selectNodes } from './selectors.ts';
-import { type ClusterStore, update } from './store.ts';
-import { applyList, applyReading } from './updates.ts';
+import { type ClusterStore, updateStore } from './store.ts';
+import { applyClusterList, applyReading } from './updates.ts';
 
 export interface ReadNowOptions {
   readonly store: ClusterStore;
-  readonly contacts: ContactKeeper;
+  readonly contacts: ContactTracker;
   readonly facts: FactReader;
-  readonly lists: ListReader;
+  readonly lists: ClusterListReader;
   /** Probes the nodes that a list has just revealed. */
   readonly probeNewNodes: () => void;
 }
@@ -31,21 +31,21 @@ const preflightFacts: readonly FactName[] = [
 ];
 
 /** An unresponsive node is tried again after this delay, because one failure may be just a lost packet. */
-const betweenTriesMs = 1000;
+const retryDelayMs = 1000;
 
-const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
+const isResponding = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
 
-const notRunning: Failure = { kind: 'unavailable', message: 'the etcd service is not running', hint: null };
-const noLeader: Failure = { kind: 'unavailable', message: 'etcd has no leader', hint: null };
+const etcdNotRunningFailure: Failure = { kind: 'unavailable', message: 'the etcd service is not running', hint: null };
+const noLeaderFailure: Failure = { kind: 'unavailable', message: 'etcd has no leader', hint: null };
 
 /** `etcd status` and `etcd members` block until their timeout on a machine where etcd is not running. */
-const mayBlock = (node: NodeRecord): boolean =>
-  isAnswering(node) &&
+const canEtcdReadBlock = (node: NodeRecord): boolean =>
+  isResponding(node) &&
   getNodeRole(node) !== 'worker' &&
   (isEtcdNotRunning(node) || node.facts.services.status === 'loading');
 
 /** Settles with the work, or as soon as the signal is aborted. The work then continues in the background. */
-function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
+function raceWithAbort(work: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
   const aborted = Promise.withResolvers<void>();
   const end = (): void => aborted.resolve();
   signal.addEventListener('abort', end, { once: true });
@@ -57,7 +57,7 @@ function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<unk
  * The returned function freshly reads and stores everything that a preflight needs from all nodes. A node that fails
  * twice is marked as unresponsive and not read further.
  */
-export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) => Promise<void> {
+export function createPreflightRefresher(options: ReadNowOptions): (signal: AbortSignal) => Promise<void> {
   const { store, contacts, facts, lists, probeNewNodes } = options;
 
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
@@ -65,14 +65,16 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
   /** `statuses` settles once the etcd statuses have been read. */
   async function readEtcdList(statuses: Promise<unknown>): Promise<void> {
     const all = (): readonly NodeRecord[] => selectNodes(store.getState().nodes);
-    if (all().some(mayBlock)) await statuses;
+    if (all().some(canEtcdReadBlock)) await statuses;
     const { responding } = groupControlPlanes(all());
     // Without a leader, no member lists the others.
     const isLeaderless = responding.every(
       (node) => isEtcdNotRunning(node) || getFreshEtcdStatus(node)?.leaderId === null,
     );
     if (isLeaderless && responding.some(isEtcdNotRunning)) {
-      update(store, (state) => applyList(state, 'etcdMembers', { problem: noLeader }, Date.now(), true));
+      updateStore(store, (state) =>
+        applyClusterList(state, 'etcdMembers', { problem: noLeaderFailure }, Date.now(), true),
+      );
     } else await lists.read('etcdMembers');
   }
 
@@ -84,19 +86,19 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
   async function readServicesAndEtcd(nodes: readonly NodeRecord[]): Promise<void> {
     const addresses = nodes.map(({ address }) => address);
     const services = facts.read('services', addresses);
-    if (nodes.some(mayBlock)) await services;
+    if (nodes.some(canEtcdReadBlock)) await services;
     const off = addresses.filter((address) => {
       const node = nodeAt(address);
       return node?.facts.services.status === 'ok' && isEtcdNotRunning(node);
     });
-    const errors = new Map(off.map((address) => [address, notRunning]));
-    if (off.length > 0) update(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
+    const errors = new Map(off.map((address) => [address, etcdNotRunningFailure]));
+    if (off.length > 0) updateStore(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
     const running = addresses.filter((address) => !errors.has(address));
     await Promise.all([services, facts.read('etcdStatus', running)]);
   }
 
   /** Returns the addresses of the nodes that were read completely. */
-  async function readAnswering(nodes: readonly NodeRecord[]): Promise<readonly string[]> {
+  async function readResponding(nodes: readonly NodeRecord[]): Promise<readonly string[]> {
     const addresses = nodes.map(({ address }) => address);
     const roleless = nodes.filter(({ facts: { machineType } }) => machineType.status === 'loading');
     // The role is read first, because it decides whether etcd is read.
@@ -109,21 +111,21 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
     await Promise.all([...preflightFacts.map((fact) => facts.read(fact, addresses)), readServicesAndEtcd(nodes)]);
     return addresses.filter((address) => {
       const node = nodeAt(address);
-      return node !== undefined && isAnswering(node);
+      return node !== undefined && isResponding(node);
     });
   }
 
   async function readRounds(signal: AbortSignal): Promise<void> {
     const read = new Set<string>();
     for (let round = 0; !signal.aborted; round += 1) {
-      const open = selectNodes(store.getState().nodes).filter(
+      const remaining = selectNodes(store.getState().nodes).filter(
         (node) => !read.has(node.address) && (round === 0 || !isUnresponsive(node)),
       );
-      if (open.length === 0) return;
-      const answering = open.filter(isAnswering);
-      const others = open.filter((node) => !isAnswering(node));
-      if (round > 0 && answering.length === 0) await pause(betweenTriesMs, signal);
-      const reading = readAnswering(answering);
+      if (remaining.length === 0) return;
+      const answering = remaining.filter(isResponding);
+      const others = remaining.filter((node) => !isResponding(node));
+      if (round > 0 && answering.length === 0) await abortableDelay(retryDelayMs, signal);
+      const reading = readResponding(answering);
       const [done] = await Promise.all([
         reading,
         // Nodes that the lists reveal are read in the next round.
@@ -135,6 +137,6 @@ export function createReadNow(options: ReadNowOptions): (signal: AbortSignal) =>
   }
 
   return async (signal) => {
-    await unlessAborted(readRounds(signal), signal);
+    await raceWithAbort(readRounds(signal), signal);
   };
 }

@@ -13,7 +13,7 @@ function buildNotices(
   return releases ? listClusterVersionLags(running, releases, clock).map((one) => buildReleaseNotice(one, muted)) : [];
 }
 
-let last: { readonly from: readonly unknown[]; readonly notices: readonly ReleaseNotice[] } | null = null;
+let noticeCache: { readonly from: readonly unknown[]; readonly notices: readonly ReleaseNotice[] } | null = null;
 
 /** Returns a notice for every running version, even an up-to-date one: Talos first, oldest first. */
 export function selectReleaseNotices(state: ClusterState): readonly ReleaseNotice[] {
@@ -22,10 +22,11 @@ export function selectReleaseNotices(state: ClusterState): readonly ReleaseNotic
     kubernetes: selectKubernetesVersions(state.nodes),
   };
   // The result is cached because the header calls this on every change, and the release list is long.
-  const from = [running, state.releases, state.clock, state.muted];
-  if (!last || !isDeepStrictEqual(last.from, from)) last = { from, notices: buildNotices(state, running) };
-  return last.notices;
+  const inputs = [running, state.releases, state.clock, state.muted];
+  if (!noticeCache || !isDeepStrictEqual(noticeCache.from, inputs))
+    noticeCache = { from: inputs, notices: buildNotices(state, running) };
+  return noticeCache.notices;
 }
 
-export const nodeReleaseNotices = (state: ClusterState, node: NodeRecord): readonly ReleaseNotice[] =>
+export const getNodeReleaseNotices = (state: ClusterState, node: NodeRecord): readonly ReleaseNotice[] =>
   buildNotices(state, { talos: [getTalosVersion(node)], kubernetes: [getKubernetesVersion(node)] });

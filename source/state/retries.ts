@@ -1,10 +1,10 @@
 import type { Failure } from '../domain/failure.ts';
 import type { ContactStatus } from '../domain/node.ts';
 
-export const answering: ContactStatus = { state: 'answering', failures: 0, error: null, since: null };
+export const respondingContact: ContactStatus = { state: 'answering', failures: 0, error: null, since: null };
 
 /** Records a failed attempt. `since` remains the time at which the node stopped responding. */
-export function afterFailure(previous: ContactStatus, { kind, message, hint }: Failure, at: number): ContactStatus {
+export function toFailingContact(previous: ContactStatus, { kind, message, hint }: Failure, at: number): ContactStatus {
   return {
     state: 'failing',
     failures: previous.failures + 1,
@@ -14,7 +14,7 @@ export function afterFailure(previous: ContactStatus, { kind, message, hint }: F
 }
 
 /** Marks a node whose request is slow but has not failed yet. A node that is already failing keeps its error. */
-export function whileWaiting(previous: ContactStatus, at: number): ContactStatus {
+export function toWaitingContact(previous: ContactStatus, at: number): ContactStatus {
   if (previous.state === 'failing' || previous.state === 'waiting') return previous;
   return {
     state: 'waiting',
@@ -27,23 +27,30 @@ export function whileWaiting(previous: ContactStatus, at: number): ContactStatus
 /** Up to this many silent nodes are retried every 15 s. With more nodes, the interval grows in proportion. */
 const maxFrequentlyRetriedNodes = 8;
 /** After this many attempts (some minutes), a node is not just restarting, and is retried once a minute. */
-const oftenTries = { usual: 20, restarting: 80 };
+const maxFrequentRetries = { usual: 20, restarting: 80 };
 
 /**
  * The delay doubles from 1 s up to 15 s (4 s for a rebooting node, a minute for one that has long been away), with 20 %
  * jitter. The limit grows with the number of silent nodes, so that a dead rack costs no more processes than a few dead
  * nodes.
  */
-export function retryDelay(failures: number, silentNodes: number, random: () => number, isRestarting = false): number {
-  const [tries, often] = isRestarting ? [oftenTries.restarting, 4000] : [oftenTries.usual, 15_000];
-  const limitMs = failures > tries ? 60_000 : often;
+export function getRetryDelayMs(
+  failures: number,
+  silentNodes: number,
+  random: () => number,
+  isRestarting = false,
+): number {
+  const [tries, frequentDelayMs] = isRestarting
+    ? [maxFrequentRetries.restarting, 4000]
+    : [maxFrequentRetries.usual, 15_000];
+  const limitMs = failures > tries ? 60_000 : frequentDelayMs;
   const maxDelayMs = limitMs * Math.max(1, silentNodes / maxFrequentlyRetriedNodes);
   const base = Math.min(maxDelayMs, 1000 * 2 ** Math.min(20, Math.max(0, failures - 1)));
   return Math.round(base * (0.8 + 0.4 * random()));
 }
 
 /** Schedules new requests to nodes that did not respond. */
-interface Retries {
+interface RetryScheduler {
   /** Retries this node after a delay that grows with its number of failures. */
   later(address: string, failures: number, isRestarting: boolean): void;
   /** Returns the nodes that are on hold while a single node is retried for all of them. */
@@ -57,35 +64,35 @@ interface Retries {
   stop(): void;
 }
 
-interface RetriesOptions {
+interface RetrySchedulerOptions {
   readonly ask: (address: string) => void;
   /** While nothing can be read (no endpoint responds, talosctl is gone), one node is retried for all. */
   readonly isCutOff: () => boolean;
   readonly random: () => number;
 }
 
-export function createRetries({ ask, isCutOff, random }: RetriesOptions): Retries {
+export function createRetryScheduler({ ask, isCutOff, random }: RetrySchedulerOptions): RetryScheduler {
   const timers = new Map<string, NodeJS.Timeout>();
   const parked = new Set<string>();
-  let scout: string | null = null;
-  let stopped = false;
+  let probedNode: string | null = null;
+  let isStopped = false;
 
   return {
     later(address, failures, isRestarting) {
-      if (stopped || timers.has(address)) return;
-      if (isCutOff()) scout ??= address;
-      else scout = null;
-      if (scout !== null && scout !== address) {
+      if (isStopped || timers.has(address)) return;
+      if (isCutOff()) probedNode ??= address;
+      else probedNode = null;
+      if (probedNode !== null && probedNode !== address) {
         parked.add(address);
         return;
       }
       parked.delete(address);
-      const silent = scout === address ? 1 : timers.size + 1;
-      const again = (): void => {
+      const silent = probedNode === address ? 1 : timers.size + 1;
+      const retry = (): void => {
         timers.delete(address);
         ask(address);
       };
-      timers.set(address, setTimeout(again, retryDelay(failures, silent, random, isRestarting)));
+      timers.set(address, setTimeout(retry, getRetryDelayMs(failures, silent, random, isRestarting)));
     },
     parked: () => [...parked],
     settled: (address) => {
@@ -100,11 +107,11 @@ export function createRetries({ ask, isCutOff, random }: RetriesOptions): Retrie
     takeParked() {
       const waiting = [...parked];
       parked.clear();
-      scout = null;
+      probedNode = null;
       return waiting;
     },
     stop() {
-      stopped = true;
+      isStopped = true;
       for (const timer of timers.values()) clearTimeout(timer);
     },
   };

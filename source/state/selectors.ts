@@ -26,7 +26,7 @@ export function memoize<S extends object, T>(compute: (input: S) => T): (input: 
 }
 
 /** Works like `memoize`, but returns the previous object for an equal result, which avoids a redraw. */
-export function memoizeSteady<S extends object, T>(compute: (input: S) => T): (input: S) => T {
+export function memoizeStable<S extends object, T>(compute: (input: S) => T): (input: S) => T {
   let last: { readonly result: T } | null = null;
   return memoize((input) => {
     const result = compute(input);
@@ -39,7 +39,7 @@ export const selectNodes = memoize((nodes: ClusterState['nodes']): readonly Node
   nodes.ids.flatMap((id) => nodes.byId[id] ?? []),
 );
 
-const selectNamesByAddress = memoizeSteady(
+const selectNamesByAddress = memoizeStable(
   (nodes: ClusterState['nodes']): Readonly<Record<string, string>> =>
     Object.fromEntries(selectNodes(nodes).map((node) => [node.address, nodeName(node)])),
 );
@@ -49,32 +49,32 @@ const createNameLookup = memoize((names: Readonly<Record<string, string>>) => (a
 });
 
 /** The lookup falls back to the address for an unknown node. It keeps its identity until a name changes. */
-export function selectNodeNames({ nodes }: ClusterState): (address: string) => string {
+export function selectNodeNameLookup({ nodes }: ClusterState): (address: string) => string {
   return createNameLookup(selectNamesByAddress(nodes));
 }
 
-export const selectVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);
+export const selectNodeVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);
 
 /** The result depends on two parts of the state, so it is memoised on both. */
 const memoizedEtcdSummary = memoize((nodes: ClusterState['nodes']) =>
   memoize((etcdMembers: ClusterState['etcdMembers']) => summarizeEtcd(selectNodes(nodes), etcdMembers)),
 );
 
-export const selectEtcd: (state: ClusterState) => EtcdSummary = memoizeSteady((state) =>
+export const selectEtcd: (state: ClusterState) => EtcdSummary = memoizeStable((state) =>
   memoizedEtcdSummary(state.nodes)(state.etcdMembers),
 );
 
 const memoizedClusterVerdict = memoize((nodes: ClusterState['nodes']) =>
   memoize((etcd: EtcdSummary) =>
     assessCluster(
-      selectNodes(nodes).map((node) => ({ name: nodeName(node), verdict: selectVerdict(node) })),
+      selectNodes(nodes).map((node) => ({ name: nodeName(node), verdict: selectNodeVerdict(node) })),
       etcd,
       isKubernetesApiDown(selectNodes(nodes), etcd),
     ),
   ),
 );
 
-const stillChecking: HealthVerdict = { health: 'unknown', reasons: ['API servers: still loading'] };
+const stillCheckingVerdict: HealthVerdict = { health: 'unknown', reasons: ['API servers: still loading'] };
 
 /** Storage is read only after the Node objects are listed, so it inherits their error, unless access was denied. */
 export function selectStorage({ storage, kubernetesNodes }: ClusterState): Loaded<readonly StorageReading[]> {
@@ -85,7 +85,7 @@ export function selectStorage({ storage, kubernetesNodes }: ClusterState): Loade
 /** Assesses the machines, etcd and the API servers. findings.ts adds the other problems. */
 export function selectMachinesVerdict(state: ClusterState): HealthVerdict {
   const verdict = memoizedClusterVerdict(state.nodes)(selectEtcd(state));
-  return state.isCheckingApi && verdict.health === 'healthy' ? stillChecking : verdict;
+  return state.isCheckingApi && verdict.health === 'healthy' ? stillCheckingVerdict : verdict;
 }
 
 function distinctVersions(versions: readonly (string | null)[]): readonly string[] {
@@ -103,7 +103,7 @@ export const selectKubernetesVersions = memoize((nodes: ClusterState['nodes']) =
 );
 
 /** Returns the age of each stale node's data as text, such as "5 min", by address. */
-export const selectLate: (state: ClusterState) => Readonly<Record<string, string>> = memoizeSteady(
+export const selectStaleNodeAges: (state: ClusterState) => Readonly<Record<string, string>> = memoizeStable(
   ({ answeredAt, clock }) =>
     Object.fromEntries(
       Object.entries(answeredAt).flatMap(([address, at]) => {
@@ -114,7 +114,7 @@ export const selectLate: (state: ClusterState) => Readonly<Record<string, string
 );
 
 /** Returns the age of the cluster's newest response if it is stale, or null if it is fresh or there is none. */
-export function selectLateness({ answeredAt, clock }: ClusterState): string | null {
+export function selectClusterDataAge({ answeredAt, clock }: ClusterState): string | null {
   const newest = Object.values(answeredAt).reduce((latest, at) => Math.max(latest, at), 0);
   return newest === 0 ? null : formatStaleAge(newest, clock);
 }
@@ -129,7 +129,7 @@ export const selectUncertainReason = (state: ClusterState): string | null =>
   selectIncompleteReason(state) ?? explainUncertainList(selectNodes(state.nodes), state.members, state.kubernetesNodes);
 
 /** An endpoint IP address that belongs to none of the cluster's machines is presumably a virtual IP. */
-export const selectIsVirtual: (state: ClusterState) => boolean = memoize(({ endpoint, members, nodes }) => {
+export const selectIsVirtualEndpoint: (state: ClusterState) => boolean = memoize(({ endpoint, members, nodes }) => {
   const listed = getLastValue(members) ?? [];
   if (endpoint === null || listed.length === 0) return false;
   return isNonNodeEndpoint(endpoint, selectNodes(nodes), listed);
@@ -139,7 +139,7 @@ export const selectIsVirtual: (state: ClusterState) => boolean = memoize(({ endp
  * Finds what is left of a machine in etcd and Kubernetes. `knownNode` is its original record, which is used if it is no
  * longer listed, and `plan` plans a removal.
  */
-export function remainsIn(
+export function findNodeRemains(
   state: ClusterState,
   knownNode: NodeRecord,
   plan: (request: RemovalRequest) => ActionPlan,

@@ -1,10 +1,10 @@
 import { getLastValue } from '../domain/loaded.ts';
 import { factNames, failureThreshold, getNodeRole, type NodeRecord } from '../domain/node.ts';
 import type { ClusterState } from './cluster.ts';
-import { whenIs, within } from './pause.ts';
+import { runWithTimeout, waitForState } from './pause.ts';
 import type { ClusterStore } from './store.ts';
 
-function isNodeSettled(node: NodeRecord): boolean {
+function isNodeFullyRead(node: NodeRecord): boolean {
   if (node.contact.failures >= failureThreshold) return true;
   if (node.contact.state !== 'answering') return false;
   const isControlPlane = getNodeRole(node) === 'controlplane';
@@ -15,11 +15,11 @@ function isNodeSettled(node: NodeRecord): boolean {
 }
 
 /** Returns true once everything readable has been read, so that a snapshot is complete. */
-export function isSettled(state: ClusterState): boolean {
+export function isClusterFullyRead(state: ClusterState): boolean {
   const nodes = state.nodes.ids.flatMap((id) => state.nodes.byId[id] ?? []);
-  if (!nodes.every(isNodeSettled)) return false;
-  const anyAnswers = nodes.some((node) => node.contact.state === 'answering');
-  if (!anyAnswers) return true;
+  if (!nodes.every(isNodeFullyRead)) return false;
+  const hasRespondingNode = nodes.some((node) => node.contact.state === 'answering');
+  if (!hasRespondingNode) return true;
   const hasControlPlane = nodes.some(
     (node) => node.contact.state === 'answering' && getLastValue(node.facts.machineType) === 'controlplane',
   );
@@ -34,11 +34,11 @@ export function isSettled(state: ClusterState): boolean {
  * Waits for a complete snapshot, or until `isEnough` holds. Returns false if `deadlineMs` (counted from now) passes
  * first, in which case the store has partial data.
  */
-export async function whenSettled(
+export async function waitUntilFullyRead(
   store: ClusterStore,
   deadlineMs: number,
-  isEnough: (state: ClusterState) => boolean = isSettled,
+  isEnough: (state: ClusterState) => boolean = isClusterFullyRead,
 ): Promise<boolean> {
   const never = new AbortController().signal;
-  return (await within(deadlineMs, never, (signal) => whenIs(store, isEnough, signal))) !== null;
+  return (await runWithTimeout(deadlineMs, never, (signal) => waitForState(store, isEnough, signal))) !== null;
 }

@@ -1,22 +1,22 @@
 import { failureThreshold, type NodeRecord } from '../domain/node.ts';
 import { selectNodes } from './selectors.ts';
-import { type ClusterStore, update } from './store.ts';
+import { type ClusterStore, updateStore } from './store.ts';
 import { applyContacts } from './updates.ts';
 
 const checkIntervalMs = 250;
 /** If other nodes respond, a node may stay silent this long after its first request has become slow. */
-const silentMs = 1500;
+const silenceTimeoutMs = 1500;
 /** The timeout is longer while no node responds, because the cluster may be far away. */
-const allSilentMs = 3000;
+const allSilentTimeoutMs = 3000;
 /** A node may take this many times as long as the first node that responded. */
-const slower = 1.5;
+const slowNodeFactor = 1.5;
 
 /**
  * Gives up on all silent nodes together, for a one-off snapshot. Requests to a powered-off machine hang, so two
  * attempts would take 12 s. `starvedMs` is the time talosctl spent waiting for a local CPU, which does not count
  * against the nodes.
  */
-export function limitSilence(store: ClusterStore, starvedMs: () => number): { stop(): void } {
+export function failSilentNodesEarly(store: ClusterStore, starvedMs: () => number): { stop(): void } {
   const startedAt = performance.now();
   let firstResponseMs: number | null = null;
 
@@ -25,8 +25,9 @@ export function limitSilence(store: ClusterStore, starvedMs: () => number): { st
     if (nodes.some(({ contact }) => contact.state === 'answering')) {
       firstResponseMs ??= performance.now() - startedAt;
     }
-    const usual = firstResponseMs === null ? allSilentMs : Math.max(silentMs, slower * firstResponseMs);
-    const limit = usual + starvedMs();
+    const baseLimit =
+      firstResponseMs === null ? allSilentTimeoutMs : Math.max(silenceTimeoutMs, slowNodeFactor * firstResponseMs);
+    const limit = baseLimit + starvedMs();
     const isOver = ({ contact: { state, since, failures } }: NodeRecord): boolean =>
       state !== 'answering' && failures < failureThreshold && since !== null && Date.now() - since >= limit;
     const silent = nodes.filter(isOver).map(({ address, contact }) => {
@@ -34,7 +35,7 @@ export function limitSilence(store: ClusterStore, starvedMs: () => number): { st
       const error = contact.state === 'failing' ? contact.error : ({ kind: 'timeout', message, hint: null } as const);
       return [address, { ...contact, state: 'failing', failures: failureThreshold, error }] as const;
     });
-    if (silent.length > 0) update(store, (state) => applyContacts(state, new Map(silent)));
+    if (silent.length > 0) updateStore(store, (state) => applyContacts(state, new Map(silent)));
   }
 
   const timer = setInterval(check, checkIntervalMs);

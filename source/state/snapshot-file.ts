@@ -7,9 +7,9 @@ import { pathExistsSync, syncFolder } from '../run-step/durable.ts';
 import type { Reading, RequestOptions } from '../talosctl/reading.ts';
 import type { SavedSnapshot, SnapshotInfo } from '../talosctl/run-client.ts';
 import { explainError } from '../text/file-words.ts';
-import { type DatabaseState, inspectDatabase } from './etcd-database.ts';
+import { type DatabaseIntegrity, inspectEtcdDatabase } from './etcd-database.ts';
 
-const timeLimitMs = 10 * 60_000;
+const snapshotTimeoutMs = 10 * 60_000;
 
 /** etcd appends the SHA-256 of the database, so that a snapshot can be verified before a restore. */
 const checksumBytes = 32;
@@ -33,7 +33,7 @@ export interface VerifiedSnapshot {
   readonly info: SnapshotInfo | null;
 }
 
-export interface NotTaken {
+export interface SnapshotFailure {
   readonly problem: string;
   /** This is set if only the path is wrong, so the cluster was not contacted. */
   readonly isRefused?: true;
@@ -45,26 +45,26 @@ export interface NotTaken {
 async function prepareSnapshotPath(file: string, unverified: string): Promise<string | null> {
   try {
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
-    if (pathExistsSync(file)) return alreadyThere(file);
+    if (pathExistsSync(file)) return describeExistingFile(file);
     if (pathExistsSync(unverified)) {
       return `${unverified} exists: another snapshot is in progress, or one was interrupted`;
     }
     return null;
   } catch (error) {
-    return cannotBeKept(file, error);
+    return describeSnapshotSaveError(file, error);
   }
 }
 
-export function alreadyThere(file: string): string {
+export function describeExistingFile(file: string): string {
   return `the file already exists: ${file}`;
 }
 
-export function cannotBeKept(file: string, error: unknown): string {
+export function describeSnapshotSaveError(file: string, error: unknown): string {
   return `the etcd snapshot ${file} cannot be saved: ${explainError(error)}`;
 }
 
 /** Makes the file private and flushes it to disk. Returns its size, or null if it does not exist. */
-async function secured(file: string): Promise<number | null> {
+async function makePrivateAndSync(file: string): Promise<number | null> {
   let handle: FileHandle;
   try {
     handle = await open(file, 'r+');
@@ -81,14 +81,14 @@ async function secured(file: string): Promise<number | null> {
   }
 }
 
-interface Digests {
+interface SnapshotDigests {
   /** This is the hexadecimal SHA-256 of the whole file. */
   readonly whole: string;
   /** This is true if the checksum at the end of the file matches everything before it. */
   readonly isValid: boolean;
 }
 
-async function computeDigests(file: string, bytes: number, signal: AbortSignal): Promise<Digests> {
+async function computeDigests(file: string, bytes: number, signal: AbortSignal): Promise<SnapshotDigests> {
   const whole = createHash('sha256');
   const database = createHash('sha256');
   const end = bytes - checksumBytes;
@@ -97,21 +97,21 @@ async function computeDigests(file: string, bytes: number, signal: AbortSignal):
   for await (const chunk of createReadStream(file, { signal })) {
     const data = chunk as Buffer;
     whole.update(data);
-    const ofDatabase = Math.max(0, Math.min(data.length, end - at));
-    database.update(data.subarray(0, ofDatabase));
-    checksum.push(data.subarray(ofDatabase));
+    const databaseBytes = Math.max(0, Math.min(data.length, end - at));
+    database.update(data.subarray(0, databaseBytes));
+    checksum.push(data.subarray(databaseBytes));
     at += data.length;
   }
   return { whole: whole.digest('hex'), isValid: database.digest().equals(Buffer.concat(checksum)) };
 }
 
 /** Verifies the trailing checksum of the snapshot at `at`. `file` is the name shown to the user. */
-async function soundness(
+async function verifyChecksum(
   file: string,
   at: string,
   bytes: number,
   signal: AbortSignal,
-): Promise<Digests | { readonly problem: string }> {
+): Promise<SnapshotDigests | { readonly problem: string }> {
   if (bytes % pageBytes !== checksumBytes) {
     return { problem: `the etcd snapshot ${file} is incomplete: the checksum at its end is missing` };
   }
@@ -121,18 +121,22 @@ async function soundness(
     : { problem: `the etcd snapshot ${file} is damaged: the checksum at its end does not match` };
 }
 
-export interface RestorableFile {
+export interface RestorableSnapshot {
   /** This is true if the file has no trailing checksum, like a database copied from a member's disk. */
   readonly isCopy: boolean;
   readonly revision: number;
 }
 
-export interface UnrestorableFile {
-  readonly kind: Exclude<DatabaseState['kind'], 'complete'>;
+export interface UnrestorableSnapshot {
+  readonly kind: Exclude<DatabaseIntegrity['kind'], 'complete'>;
   readonly problem: string;
 }
 
-function describeBadDatabase(state: Exclude<DatabaseState, { kind: 'complete' }>, name: string, bytes: number): string {
+function describeBadDatabase(
+  state: Exclude<DatabaseIntegrity, { kind: 'complete' }>,
+  name: string,
+  bytes: number,
+): string {
   switch (state.kind) {
     case 'other':
       return `${name} is not an etcd snapshot`;
@@ -153,12 +157,12 @@ export async function checkRestorable(
   file: string,
   signal: AbortSignal,
   name = file,
-): Promise<RestorableFile | UnrestorableFile> {
+): Promise<RestorableSnapshot | UnrestorableSnapshot> {
   const { size } = await stat(file);
   const isCopy = size % pageBytes === 0;
-  const state = await inspectDatabase(file, isCopy);
+  const state = await inspectEtcdDatabase(file, isCopy);
   if (state.kind !== 'complete') return { kind: state.kind, problem: describeBadDatabase(state, name, size) };
-  const result = isCopy ? null : await soundness(name, file, size, signal);
+  const result = isCopy ? null : await verifyChecksum(name, file, size, signal);
   if (result && 'problem' in result) {
     return { kind: size % pageBytes === checksumBytes ? 'damaged' : 'truncated', problem: result.problem };
   }
@@ -166,35 +170,35 @@ export async function checkRestorable(
 }
 
 /** The data is still at `unverified`, while messages show the final path. */
-async function verified(
+async function verifySavedSnapshot(
   { path: file, signal }: SnapshotJob,
   unverified: string,
   { bytes: reportedBytes, info }: SavedSnapshot,
-): Promise<VerifiedSnapshot | NotTaken> {
-  const bytes = await secured(unverified);
+): Promise<VerifiedSnapshot | SnapshotFailure> {
+  const bytes = await makePrivateAndSync(unverified);
   if (bytes === null) return { problem: `talosctl wrote no etcd snapshot to ${file}` };
   if (bytes === 0) return { problem: `the etcd snapshot ${file} is empty` };
   if (reportedBytes !== null && reportedBytes !== bytes) {
     return { problem: `the etcd snapshot ${file} has ${bytes} bytes, but talosctl reports ${reportedBytes}` };
   }
-  const result = await soundness(file, unverified, bytes, signal);
+  const result = await verifyChecksum(file, unverified, bytes, signal);
   if ('problem' in result) return result;
   return { snapshot: { path: file, bytes, sha256: result.whole }, info };
 }
 
 /** File systems without hard links (FAT and many network file systems) fail with these codes. */
-const withoutLinks: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'];
+const noHardLinkErrorCodes: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'];
 
 /** The final name is given with a hard link, because a link, unlike a rename, never replaces a file. */
-export async function keepSnapshot(file: string, unverified: string): Promise<NotTaken | null> {
+export async function moveSnapshotIntoPlace(file: string, unverified: string): Promise<SnapshotFailure | null> {
   try {
     await link(unverified, file);
     await rm(unverified);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    const hasNoLinks = withoutLinks.includes(code);
+    const hasNoLinks = noHardLinkErrorCodes.includes(code);
     if (code === 'EEXIST' || (hasNoLinks && pathExistsSync(file)))
-      return { problem: alreadyThere(file), isRefused: true };
+      return { problem: describeExistingFile(file), isRefused: true };
     if (!hasNoLinks) throw error;
     await rename(unverified, file);
   }
@@ -203,34 +207,34 @@ export async function keepSnapshot(file: string, unverified: string): Promise<No
 }
 
 /** This matches the end of talosctl's error message when it cannot write the file. */
-const ofOwnFile = /\.unverified(?:\.part)?: ([^:]+)$/;
+const localWriteErrorPattern = /\.unverified(?:\.part)?: ([^:]+)$/;
 
-async function taken(job: SnapshotJob, unverified: string): Promise<VerifiedSnapshot | NotTaken> {
+async function saveAndVerify(job: SnapshotJob, unverified: string): Promise<VerifiedSnapshot | SnapshotFailure> {
   const { node, signal } = job;
-  const { values, errors } = await job.take(unverified, { timeoutMs: timeLimitMs, signal });
+  const { values, errors } = await job.take(unverified, { timeoutMs: snapshotTimeoutMs, signal });
   const saved = values.get(node);
   if (saved === undefined) {
     const reason = errors.get(node)?.message ?? 'talosctl gave no reason';
-    const local = ofOwnFile.exec(reason)?.[1];
+    const local = localWriteErrorPattern.exec(reason)?.[1];
     const problem = `could not take an etcd snapshot from ${node}: ${reason}`;
     return local === undefined ? { problem } : { problem, writeError: new Error(local) };
   }
-  const result = await verified(job, unverified, saved);
-  return 'snapshot' in result ? ((await keepSnapshot(job.path, unverified)) ?? result) : result;
+  const result = await verifySavedSnapshot(job, unverified, saved);
+  return 'snapshot' in result ? ((await moveSnapshotIntoPlace(job.path, unverified)) ?? result) : result;
 }
 
 /**
  * Saves an etcd snapshot to a new file that only the user can read. The file gets its name only once its size matches
  * talosctl's report and etcd's checksum is valid. A failure leaves no file.
  */
-export async function takeSnapshot(job: SnapshotJob): Promise<VerifiedSnapshot | NotTaken> {
+export async function takeEtcdSnapshot(job: SnapshotJob): Promise<VerifiedSnapshot | SnapshotFailure> {
   const unverified = `${job.path}.unverified`;
   const refused = await prepareSnapshotPath(job.path, unverified);
   if (refused !== null) return { problem: refused, isRefused: true };
   try {
-    return await taken(job, unverified);
+    return await saveAndVerify(job, unverified);
   } catch (error) {
-    return { problem: cannotBeKept(job.path, error), writeError: error };
+    return { problem: describeSnapshotSaveError(job.path, error), writeError: error };
   } finally {
     // talosctl's own temporary file is removed too, because half a snapshot is worse than none.
     await Promise.all([unverified, `${unverified}.part`].map((file) => rm(file, { force: true })));

@@ -21,9 +21,9 @@ import {
   selectEtcd,
   selectKubernetesVersions,
   selectNodes,
+  selectNodeVerdict,
   selectTalosVersions,
   selectUncertainReason,
-  selectVerdict,
 } from './selectors.ts';
 
 /** This is the output of `--json`, documented in docs/dev/json.md. Unknown values are null, never guessed. */
@@ -113,7 +113,7 @@ export interface NodeSnapshot {
   readonly ageMs: number | null;
 }
 
-function etcdOfNode(node: NodeRecord, state: ClusterState): NodeSnapshot['etcd'] {
+function buildNodeEtcd(node: NodeRecord, state: ClusterState): NodeSnapshot['etcd'] {
   const etcd = selectEtcd(state);
   const memberId = findEtcdMemberId(node, getLastValue(state.etcdMembers));
   const status = getLastValue(node.facts.etcdStatus);
@@ -142,7 +142,7 @@ function buildNodeServices(node: NodeRecord): NodeSnapshot['services'] {
   };
 }
 
-function nodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeSnapshot {
+function buildNodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeSnapshot {
   const { facts } = node;
   const status = getLastValue(facts.machineStatus);
   const version = getLastValue(facts.version);
@@ -155,7 +155,7 @@ function nodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeS
     address: node.address,
     hostname: getLastValue(facts.hostname) ?? node.announced.hostname,
     role: getNodeRole(node),
-    ...selectVerdict(node),
+    ...selectNodeVerdict(node),
     stage: status?.stage ?? null,
     ready: status?.ready ?? null,
     talosVersion: version?.talosVersion ?? null,
@@ -164,7 +164,7 @@ function nodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeS
     schematic: extensions?.schematic ?? null,
     extensions: extensions?.list ?? null,
     services: buildNodeServices(node),
-    etcd: etcdOfNode(node, state),
+    etcd: buildNodeEtcd(node, state),
     kubernetes: {
       name: kubernetes?.name ?? null,
       ready: kubernetes?.ready ?? null,
@@ -180,7 +180,7 @@ function nodeSnapshot(node: NodeRecord, state: ClusterState, now: number): NodeS
   };
 }
 
-function storageSnapshot({ storage }: ClusterState): ClusterSnapshot['storage'] {
+function buildStorageSnapshot({ storage }: ClusterState): ClusterSnapshot['storage'] {
   if (storage?.status !== 'ok') return null;
   return storage.value.map((system) => {
     const problem = getStorageReadProblem(system);
@@ -201,7 +201,7 @@ function storageSnapshot({ storage }: ClusterState): ClusterSnapshot['storage'] 
   });
 }
 
-function clusterSnapshot(state: ClusterState): ClusterSnapshot {
+function buildClusterSnapshot(state: ClusterState): ClusterSnapshot {
   const etcd = selectEtcd(state);
   const list = getLastValue(state.etcdMembers);
   const findAddress = (memberId: string): string | null =>
@@ -215,7 +215,7 @@ function clusterSnapshot(state: ClusterState): ClusterSnapshot {
     ...selectClusterVerdict(state),
     incomplete: selectUncertainReason(state),
     releases: selectReleaseNotices(state),
-    storage: storageSnapshot(state),
+    storage: buildStorageSnapshot(state),
     etcd: {
       members: etcd.memberCount,
       healthy: etcd.healthyVoters,
@@ -230,14 +230,14 @@ function clusterSnapshot(state: ClusterState): ClusterSnapshot {
 
 type ReportedError = JsonSnapshot['errors'][number];
 
-function nodeErrors(node: NodeRecord): ReportedError[] {
+function listNodeErrors(node: NodeRecord): ReportedError[] {
   const errors = [node.contact.error, ...factNames.map((fact) => getLoadError(node.facts[fact]))];
   return errors
     .filter((error) => error !== null)
     .map(({ kind, message, hint }) => ({ kind, message, hint, node: node.address }));
 }
 
-function distinct(errors: readonly ReportedError[]): readonly ReportedError[] {
+function dedupeErrors(errors: readonly ReportedError[]): readonly ReportedError[] {
   const byText = new Map(errors.map((error) => [`${error.node} ${error.kind} ${error.message}`, error]));
   return [...byText.values()];
 }
@@ -245,7 +245,7 @@ function distinct(errors: readonly ReportedError[]): readonly ReportedError[] {
 /** `now` is in ms since the epoch, and is used for `ageMs`. */
 export function buildJsonSnapshot(state: ClusterState, now: number): JsonSnapshot {
   const nodes = selectNodes(state.nodes);
-  const ofCluster = [
+  const clusterErrors = [
     state.trouble,
     getLoadError(state.clusterName),
     getLoadError(state.members),
@@ -255,14 +255,14 @@ export function buildJsonSnapshot(state: ClusterState, now: number): JsonSnapsho
     .map(({ kind, message, hint }) => ({ kind, message, hint, node: null }));
   return {
     schema: 1,
-    cluster: clusterSnapshot(state),
-    nodes: nodes.map((node) => nodeSnapshot(node, state, now)),
-    errors: distinct([...ofCluster, ...nodes.flatMap(nodeErrors)]),
+    cluster: buildClusterSnapshot(state),
+    nodes: nodes.map((node) => buildNodeSnapshot(node, state, now)),
+    errors: dedupeErrors([...clusterErrors, ...nodes.flatMap(listNodeErrors)]),
   };
 }
 
 /** Returns true if no node returned a value, so that the health is unknown. */
-export function isNothingRead(snapshot: JsonSnapshot): boolean {
+export function hasNoNodeData(snapshot: JsonSnapshot): boolean {
   return snapshot.nodes.every(
     ({ stage, talosVersion, services }) => stage === null && talosVersion === null && services.list === null,
   );

@@ -3,7 +3,7 @@ import type { NodeRecord } from '../domain/node.ts';
 import type { ClusterStore } from './store.ts';
 
 /** A node in transition (booting, rebooting or upgrading) is first checked at this interval. */
-const firstMs = 2500;
+const initialIntervalMs = 2500;
 /** The interval then grows up to this limit, because a node may stay in transition for hours. */
 const maxIntervalMs = 60_000;
 
@@ -17,16 +17,19 @@ function isInTransition(node: NodeRecord | undefined): boolean {
  * Polls each node in transition on its own, because a node goes down without notice, and its events do not resume when
  * it comes back.
  */
-export function createTransitions(store: ClusterStore, readNode: (address: string) => Promise<void>): { stop(): void } {
+export function pollTransitioningNodes(
+  store: ClusterStore,
+  readNode: (address: string) => Promise<void>,
+): { stop(): void } {
   const watched = new Map<string, NodeJS.Timeout>();
-  let stopped = false;
+  let isStopped = false;
 
   function watch(address: string, ms: number): void {
     watched.set(
       address,
       setTimeout(async () => {
         await readNode(address);
-        if (!stopped && isInTransition(store.getState().nodes.byId[address])) {
+        if (!isStopped && isInTransition(store.getState().nodes.byId[address])) {
           watch(address, Math.min(maxIntervalMs, ms * 1.5));
         } else watched.delete(address);
       }, ms),
@@ -37,12 +40,12 @@ export function createTransitions(store: ClusterStore, readNode: (address: strin
   const unsubscribe = store.subscribe(({ nodes }) => {
     if (nodes === lastNodes) return;
     lastNodes = nodes;
-    for (const id of nodes.ids) if (!watched.has(id) && isInTransition(nodes.byId[id])) watch(id, firstMs);
+    for (const id of nodes.ids) if (!watched.has(id) && isInTransition(nodes.byId[id])) watch(id, initialIntervalMs);
   });
 
   return {
     stop() {
-      stopped = true;
+      isStopped = true;
       unsubscribe();
       for (const timer of watched.values()) clearTimeout(timer);
     },

@@ -18,52 +18,53 @@ import type { ClusterState } from './cluster.ts';
 
 /** Every function in this file is pure, and returns the same state object if nothing changed. */
 
-function withNodes(state: ClusterState, changed: readonly NodeRecord[]): ClusterState {
-  const real = changed.filter((node) => state.nodes.byId[node.address] !== node);
-  if (real.length === 0) return state;
+function withUpdatedNodes(state: ClusterState, changed: readonly NodeRecord[]): ClusterState {
+  const different = changed.filter((node) => state.nodes.byId[node.address] !== node);
+  if (different.length === 0) return state;
   const byId = { ...state.nodes.byId };
-  for (const node of real) byId[node.address] = node;
+  for (const node of different) byId[node.address] = node;
   return { ...state, nodes: { ids: state.nodes.ids, byId } };
 }
 
 /** CPU usage is the difference between two samples, so it keeps its value until the next sample. */
-function withCpu(node: NodeRecord, value: FactValues['cpu']): NodeRecord {
+function withCpuUsage(node: NodeRecord, value: FactValues['cpu']): NodeRecord {
   const percent = getCpuPercent(getLastValue(node.facts.cpu), value);
   if (percent === null) return node;
   const shown = { ...node.shown, cpuPercent: stabilizePercent(node.shown.cpuPercent, percent) };
   return { ...node, cpuPercent: percent, shown };
 }
 
-function withMemory(node: NodeRecord, value: FactValues['memory']): NodeRecord {
+function withMemoryUsage(node: NodeRecord, value: FactValues['memory']): NodeRecord {
   const memory = stabilizeMemory(node.shown.memory, value);
   return memory === node.shown.memory ? node : { ...node, shown: { ...node.shown, memory } };
 }
 
 /** Derives the percentage and the displayed values from a CPU or memory reading. */
-function withLoad(node: NodeRecord, fact: FactName, value: unknown): NodeRecord {
-  if (fact === 'cpu') return withCpu(node, value as FactValues['cpu']);
-  return fact === 'memory' ? withMemory(node, value as FactValues['memory']) : node;
+function withResourceUsage(node: NodeRecord, fact: FactName, value: unknown): NodeRecord {
+  if (fact === 'cpu') return withCpuUsage(node, value as FactValues['cpu']);
+  return fact === 'memory' ? withMemoryUsage(node, value as FactValues['memory']) : node;
 }
 
 /** The CPU time counters restart at every boot, so earlier samples are useless. */
-function afterBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
+function resetCpuAfterBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
   if (!hasBootMarkerChanged(before, now)) return now;
   const shown = { ...now.shown, cpuPercent: null };
   return { ...now, cpuPercent: null, shown, facts: { ...now.facts, cpu: loadingState } };
 }
 
 /** Talos reports ages in whole seconds and responses take time, so the same moment varies between reads. */
-const sameMomentMs = 5000;
+const timestampToleranceMs = 5000;
 
 function isSameService(a: TalosService, b: TalosService): boolean {
   const { changedAt: before, ...old } = a;
   const { changedAt: now, ...current } = b;
-  const isSameMoment = before === null || now === null ? before === now : Math.abs(before - now) <= sameMomentMs;
+  const isSameMoment =
+    before === null || now === null ? before === now : Math.abs(before - now) <= timestampToleranceMs;
   return isSameMoment && isDeepStrictEqual(old, current);
 }
 
 /** An unchanged fact keeps its object, which avoids a redraw. */
-function isSameValue<K extends FactName>(fact: K): (a: FactValues[K], b: FactValues[K]) => boolean {
+function getFactComparator<K extends FactName>(fact: K): (a: FactValues[K], b: FactValues[K]) => boolean {
   if (fact !== 'services') return isDeepStrictEqual;
   return (a, b) => {
     const before = a as readonly TalosService[];
@@ -90,8 +91,12 @@ export function applyReading<K extends FactName>(
     const node = state.nodes.byId[address];
     if (!node) continue;
     const previous = node.facts[fact] as Loaded<FactValues[K]>;
-    const next = withFact(withLoad(node, fact, value), fact, withValue(previous, value, at, isSameValue(fact)));
-    changed.push(afterBoot(node, next));
+    const next = withFact(
+      withResourceUsage(node, fact, value),
+      fact,
+      withValue(previous, value, at, getFactComparator(fact)),
+    );
+    changed.push(resetCpuAfterBoot(node, next));
   }
   for (const [address, { kind, message, hint }] of errors) {
     const node = state.nodes.byId[address];
@@ -101,7 +106,7 @@ export function applyReading<K extends FactName>(
   }
   const answeredAt = { ...state.answeredAt };
   for (const address of values.keys()) answeredAt[address] = at;
-  const next = { ...withNodes(state, changed), answeredAt };
+  const next = { ...withUpdatedNodes(state, changed), answeredAt };
   if (fact === 'cpu') return { ...next, nodes: withClockSkew(next.nodes) };
   return fact === 'hostname' || fact === 'identity' ? { ...next, nodes: withSharedNames(next.nodes) } : next;
 }
@@ -112,21 +117,22 @@ export function applyContacts(state: ClusterState, contacts: ReadonlyMap<string,
     const node = state.nodes.byId[address];
     return node && !isDeepStrictEqual(node.contact, contact) ? [{ ...node, contact }] : [];
   });
-  return withNodes(state, changed);
+  return withUpdatedNodes(state, changed);
 }
 
-export type ListName = 'members' | 'etcdMembers' | 'clusterName';
-export type ListValue<K extends ListName | 'kubernetesNodes'> = ClusterState[K] extends Loaded<infer T> ? T : never;
+export type ClusterListName = 'members' | 'etcdMembers' | 'clusterName';
+export type ClusterListValue<K extends ClusterListName | 'kubernetesNodes'> =
+  ClusterState[K] extends Loaded<infer T> ? T : never;
 
 /** Stores a cluster-wide list as one node reported it, and updates the node inventory from it. */
-export function applyList<K extends ListName | 'kubernetesNodes'>(
+export function applyClusterList<K extends ClusterListName | 'kubernetesNodes'>(
   state: ClusterState,
   name: K,
-  result: { readonly value: ListValue<K> } | { readonly problem: Failure },
+  result: { readonly value: ClusterListValue<K> } | { readonly problem: Failure },
   at: number,
   fixedNodes: boolean,
 ): ClusterState {
-  const previous = state[name] as Loaded<ListValue<K>>;
+  const previous = state[name] as Loaded<ClusterListValue<K>>;
   const next =
     'value' in result
       ? withValue(previous, result.value, at, isDeepStrictEqual)
@@ -143,14 +149,14 @@ export function applyInventory(state: ClusterState, fixedNodes: boolean): Cluste
     kubernetes: getLastValue(state.kubernetesNodes),
   };
   const merged = withSharedNames(mergeInventory(state.nodes, lists, fixedNodes));
-  const same =
+  const isUnchanged =
     merged.ids.length === state.nodes.ids.length &&
     merged.ids.every((id, index) => id === state.nodes.ids[index] && merged.byId[id] === state.nodes.byId[id]);
-  return same ? state : { ...state, nodes: merged };
+  return isUnchanged ? state : { ...state, nodes: merged };
 }
 
 /** Moves a machine's row, with all its data, to its new address. */
-export function applyMoved(state: ClusterState, from: string, to: string): ClusterState {
+export function applyAddressChange(state: ClusterState, from: string, to: string): ClusterState {
   const { [from]: node, ...others } = state.nodes.byId;
   if (!node || others[to]) return state;
   const { [from]: answeredAt, ...answers } = state.answeredAt;

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../domain/command-line.ts';
 import { createLogArchive } from '../domain/logs/archive.ts';
 import { defaultUpgradeChoices } from '../domain/preflight/plan.ts';
-import { initialCluster } from '../state/cluster.ts';
+import { createInitialClusterState } from '../state/cluster.ts';
 import { createLogStore } from '../state/logs/log-tail.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
 import type { PageSources } from './core/data-sources.ts';
@@ -55,7 +55,7 @@ function withoutCluster({ releases }: DeploySource) {
     manifests: still({ lines: [], work: null, question: null, end: null }),
     editConfiguration: still(),
   };
-  const cluster = initialCluster({
+  const cluster = createInitialClusterState({
     context: '',
     readOnly: false,
     endpoints: [],

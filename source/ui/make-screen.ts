@@ -3,7 +3,7 @@ import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
 import { type CustomKeysByAction, setCustomKeys, withCustomKeys } from '../domain/own-keys.ts';
 import type { ClusterState } from '../state/cluster.ts';
-import { selectNodeNames, selectNodes } from '../state/selectors.ts';
+import { selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { tryOpenActionConfirm } from './actions/commands.ts';
 import { dropGoneMarks } from './actions/marks.ts';
 import { expiryNotice, withShortRemedy } from './certificate/certificate-page.ts';
@@ -283,7 +283,7 @@ export function makeScreen(options: ScreenOptions): Screen {
     },
     showLogs: options.showLogs,
   });
-  const nodeName = (address: string) => selectNodeNames(cluster.getState())(address);
+  const nodeName = (address: string) => selectNodeNameLookup(cluster.getState())(address);
 
   function logSize() {
     const { log: rows, needs } = layout();

@@ -5,8 +5,8 @@ import { assessNodeInDetail } from '../domain/health.ts';
 import { nodeName } from '../domain/node.ts';
 import { formatNameList, limitLines } from '../domain/words.ts';
 import type { ClusterState } from '../state/cluster.ts';
-import type { ContextsState } from '../state/contexts/context-list.ts';
-import { selectClusterVerdict, selectOtherReasons } from '../state/findings.ts';
+import type { ContextListState } from '../state/contexts/context-list.ts';
+import { selectClusterVerdict, selectOtherHealthReasons } from '../state/findings.ts';
 import { selectEtcd, selectNodes, selectTalosVersions } from '../state/selectors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { Detail, SheetRow, SheetTone } from './sheet.ts';
@@ -22,7 +22,7 @@ function listClusterProblems(cluster: ClusterState): readonly string[] {
     const [first] = assessNodeInDetail(node).reasons;
     return first ? `${nodeName(node)}: ${first.short}` : [];
   });
-  const others = selectOtherReasons(cluster);
+  const others = selectOtherHealthReasons(cluster);
   const known = [...assessEtcd(selectEtcd(cluster)).reasons, ...others, ...ofNodes];
   const all = known.length > 0 ? known : selectClusterVerdict(cluster).reasons;
   return limitLines(all, maxListedReasons);
@@ -108,7 +108,7 @@ function toContextRow(cluster: ClusterState, entry: ContextEntry, hasMarks: bool
 }
 
 /** This view lists all clusters of the talosconfig, sorted by name as talosctl lists them. */
-export const contextsView: View<ContextEntry, ContextsState> = {
+export const contextsView: View<ContextEntry, ContextListState> = {
   title: 'Contexts',
   isOfAll: true,
   key: 'C',

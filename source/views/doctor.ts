@@ -17,7 +17,7 @@ import { formatNameList, pluralize } from '../domain/words.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/findings.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
-import { selectEtcd, selectNodeNames, selectNodes } from '../state/selectors.ts';
+import { selectEtcd, selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { truncate } from '../text/width.ts';
 import { getFindingStyle, gravestSign } from './finding-signs.ts';
@@ -80,7 +80,7 @@ const sinceText = ({ since }: DoctorFinding, now: number): string => (since == n
 function changeText(change: RecentChange, input: Input): string {
   const { at, node, what, kind } = change;
   const hasFailed = 'end' in change && change.end === 'failed';
-  const who = node === null ? '' : `${selectNodeNames(input.cluster)(node)}${kind === 'boot' ? ' ' : ', '}`;
+  const who = node === null ? '' : `${selectNodeNameLookup(input.cluster)(node)}${kind === 'boot' ? ' ' : ', '}`;
   return `${formatTimeSince(at, input.now)} ago: ${who}${what}${hasFailed ? ' (failed)' : ''}`;
 }
 

@@ -95,7 +95,7 @@ export interface Section {
   readonly title?: string | null;
   readonly columns: readonly SheetColumn[];
   readonly rows: readonly SheetRow[];
-  /** These are the keys (`partKey`) of the parts that supply the data. Until they do, the section shows why. */
+  /** These are the keys (`getPartKey`) of the parts that supply the data. Until they do, the section shows why. */
   readonly from?: readonly string[];
   /** This text, e.g. "no static pod", is shown if everything was read but there are no rows. */
   readonly none?: string;

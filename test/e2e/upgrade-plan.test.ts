@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
 import { builtInReleases } from '../../source/domain/releases.ts';
 import { homelab } from '../../source/simulator/practice.ts';
-import { noteOwnCordons } from '../../source/state/run/own-cordons.ts';
+import { saveOwnCordons } from '../../source/state/run/own-cordons.ts';
 import { isLocalCommand, isReadOnlyCommand } from '../../source/talosctl/commands.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { cleanUp, type Ended, isRunning, runProgram } from '../helpers/program.ts';
@@ -360,7 +360,7 @@ describe.concurrent('upgrade in a terminal', () => {
 it.concurrent('knows the cordons that an interrupted run has left, as the wizard does', async () => {
   const lab = await openRunPractice({ faults: ['cordoned:intel'] });
   const intel = '192.168.1.102';
-  noteOwnCordons(lab.stateFolder, homelab(0).clusterId, { [intel]: true });
+  saveOwnCordons(lab.stateFolder, homelab(0).clusterId, { [intel]: true });
   const { stdout } = await lab.run('upgrade', '--dry-run', '--to', 'v1.13.3');
   expect(stdout).toContain('intel is still cordoned from an interrupted run');
   // It is drained like any other.

@@ -11,7 +11,7 @@ import {
 } from '../../source/domain/drift/assignment.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import type { RunningCluster } from '../../source/folder/running.ts';
-import { matchFolder } from '../../source/state/apply/from-folder.ts';
+import { matchFolderToNodes } from '../../source/state/apply/from-folder.ts';
 import { documentsOf } from '../helpers/configurations.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { expectedOf } from '../helpers/folders.ts';
@@ -156,13 +156,13 @@ describe('patches with any names', () => {
       'patches/b.yaml': sysctl('b'),
       'patches/c.yaml': sysctl('c'),
     };
-    expect(matchFolder((await read(files)).reading, []).kind).toBe('unconfirmed');
+    expect(matchFolderToNodes((await read(files)).reading, []).kind).toBe('unconfirmed');
     await store().keep(top, { 'patches/b.yaml': ['ash'], 'patches/a.yaml': 'all', 'patches/c.yaml': [] });
     const { reading, started } = await read({});
-    expect(matchFolder(reading, []).kind).toBe('matched');
+    expect(matchFolderToNodes(reading, []).kind).toBe('matched');
     expect(started.toSorted()).toEqual(['a', 'a', 'b a']);
     const added = await read({ 'patches/d.yaml': sysctl('d') });
-    expect(matchFolder(added.reading, []).kind).toBe('unconfirmed');
+    expect(matchFolderToNodes(added.reading, []).kind).toBe('unconfirmed');
   });
 });
 

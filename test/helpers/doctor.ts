@@ -1,9 +1,9 @@
 import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
 import type { InsecureProbeResult } from '../../source/domain/machine.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { nothingExamined } from '../../source/state/doctor/doctor.ts';
+import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import type { DoctorState } from '../../source/state/doctor/select-diagnosis.ts';
-import { partKey, type TabsState } from '../../source/state/tabs/tab-store.ts';
+import { getPartKey, type TabsState } from '../../source/state/tabs/tab-store.ts';
 import { clusterOf, homelabNodes } from './cluster.ts';
 import { readAt } from './nodes.ts';
 
@@ -31,7 +31,7 @@ const healthy: Partial<NodeDetails> = {
 /** A part with an argument is written "containerLog ID". */
 function readOf(address: string, exam: Partial<NodeDetails>): TabsState {
   const entries = Object.entries({ ...healthy, ...exam }).map(([name, value]) => [
-    partKey({ part: name.split(' ')[0] as 'links', words: name.split(' ').slice(1) }),
+    getPartKey({ part: name.split(' ')[0] as 'links', words: name.split(' ').slice(1) }),
     { loaded: { status: 'ok', value, at: readAt }, at: readAt, previous: null },
   ]);
   return { address, readings: Object.fromEntries(entries) };
@@ -62,7 +62,7 @@ export function doctorInput({
   );
   const none = { status: 'ok', value: [], at: readAt } as const;
   const state: DoctorState = {
-    ...nothingExamined,
+    ...initialDoctorState,
     nodes,
     warnings: warnings ?? none,
     insecureResponses,

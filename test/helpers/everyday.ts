@@ -1,9 +1,9 @@
 import { openExtensions } from '../../source/program/extensions/extensions.ts';
-import { nothingExamined } from '../../source/state/doctor/doctor.ts';
-import { createRecoveries } from '../../source/state/recovery/recoveries.ts';
-import { noReadings } from '../../source/state/tabs/tab-store.ts';
-import { noTimeline } from '../../source/state/timeline/recorder.ts';
-import { createManifestsSource } from '../../source/state/upgrade-k8s/manifests-source.ts';
+import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
+import { createRecoveryManager } from '../../source/state/recovery/recoveries.ts';
+import { emptyTabsState } from '../../source/state/tabs/tab-store.ts';
+import { emptyTimeline } from '../../source/state/timeline/recorder.ts';
+import { createManifestsUpdateSource } from '../../source/state/upgrade-k8s/manifests-source.ts';
 import type { PageSources } from '../../source/ui/core/data-sources.ts';
 
 const unexpected = (what: string) => (): never => {
@@ -37,7 +37,7 @@ export function fakeEveryday(given: Partial<PageSources> = {}): PageSources {
       begin: unexpected('power run'),
     },
     doctor: {
-      getState: () => nothingExamined,
+      getState: () => initialDoctorState,
       subscribe: () => () => {},
       start: () => {},
       stop: () => {},
@@ -47,7 +47,7 @@ export function fakeEveryday(given: Partial<PageSources> = {}): PageSources {
       url: 'https://factory.talos.dev',
       download: unexpected('a request to the factory'),
     }),
-    timeline: { getState: () => noTimeline, subscribe: () => () => {}, again: () => {} },
+    timeline: { getState: () => emptyTimeline, subscribe: () => () => {}, again: () => {} },
     files: {
       snapshotPath: () => '/state/snapshots/etcd.db',
       newestSnapshot: () => undefined,
@@ -72,9 +72,9 @@ export function fakeEveryday(given: Partial<PageSources> = {}): PageSources {
         close: () => {},
       },
     },
-    recovery: createRecoveries({ blocker: () => null, work: unexpected('a backup, restore or replacement') }),
+    recovery: createRecoveryManager({ blocker: () => null, work: unexpected('a backup, restore or replacement') }),
     tabs: {
-      getState: () => noReadings,
+      getState: () => emptyTabsState,
       subscribe: () => () => {},
       want: () => {},
       again: unexpected('read a tab again'),
@@ -118,7 +118,7 @@ export function fakeEveryday(given: Partial<PageSources> = {}): PageSources {
       open: unexpected('open a context'),
     },
     meters: { want: () => {}, wake: () => {}, setFocus: () => {} },
-    manifests: createManifestsSource(async () => 'current', Date.now),
+    manifests: createManifestsUpdateSource(async () => 'current', Date.now),
     editConfiguration: { edit: unexpected('edit a configuration') },
     ...given,
   };

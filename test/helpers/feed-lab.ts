@@ -1,8 +1,8 @@
 import { configSchema } from '../../source/config/schema.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import { type Fault, homelab, type Scenario } from '../../source/simulator/practice.ts';
-import { type ClusterState, initialCluster } from '../../source/state/cluster.ts';
-import { createFeed, type Feed } from '../../source/state/feed.ts';
+import { type ClusterState, createInitialClusterState } from '../../source/state/cluster.ts';
+import { type ClusterFeed, createClusterFeed } from '../../source/state/feed.ts';
 import type { PollIntervals } from '../../source/state/schedule.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
@@ -31,7 +31,7 @@ const intervals = {
 export interface FeedLab {
   readonly runner: SimulatedRunner;
   readonly store: ClusterStore;
-  readonly feed: Feed;
+  readonly feed: ClusterFeed;
   state(): ClusterState;
   node(address: string): NodeRecord;
 }
@@ -70,7 +70,7 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
   const { addresses: odd } = options;
   const runner = odd ? { ...simulated, run: (call: RunnerCall) => odd.run(call, simulated) } : simulated;
   const store = createClusterStore(
-    initialCluster({
+    createInitialClusterState({
       context: 'homelab',
       readOnly: false,
       endpoints,
@@ -81,7 +81,7 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
       now: Date.now(),
     }),
   );
-  const feed = createFeed({
+  const feed = createClusterFeed({
     client: createTalosClient({
       ...runner,
       run: (call) => intercept(call, () => runner.run(call)),

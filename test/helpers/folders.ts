@@ -6,7 +6,7 @@ import { formatConfigLocation } from '../../source/domain/drift/difference.ts';
 import { type DriftState, formatComparison } from '../../source/domain/drift/drift-state.ts';
 import { getDesiredVersions } from '../../source/domain/drift/node-drift.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
-import { compareNodes, matchedNode } from '../../source/state/drift/compare-nodes.ts';
+import { compareNodesWithFolder, toMatchedNode } from '../../source/state/drift/compare-nodes.ts';
 import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { clusterOf } from './cluster.ts';
@@ -103,7 +103,7 @@ export function openCompared(
 
   async function compare(): Promise<Compared> {
     const running = {
-      nodes: nodes.map(({ record }) => matchedNode(record)),
+      nodes: nodes.map(({ record }) => toMatchedNode(record)),
       refreshed: 0,
       ask: async () => ({ documents: nodes[0]?.documents ?? [], talos: null, kubernetes: null }),
     };
@@ -118,7 +118,7 @@ export function openCompared(
     );
     const readFromNodes = (async () => ({ values, errors: new Map(), endpointFailure: null })) as never;
     const client = { readConfigurations: (() => {}) as never };
-    await compareNodes(reading, { cluster, client, channel: { readFromNodes }, publicKeyOf }, store, signal);
+    await compareNodesWithFolder(reading, { cluster, client, channel: { readFromNodes }, publicKeyOf }, store, signal);
     const state = store.getState();
     const at = (machine: Machine) => state.nodes[addresses[machine]];
     return {

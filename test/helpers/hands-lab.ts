@@ -10,16 +10,16 @@ import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { GateOptions, GateResult } from '../../source/run-step/run-gate.ts';
 import { servesKubernetes } from '../../source/simulator/static-pods.ts';
 import {
-  createNewConfigurations,
-  type NewConfigurations,
-  type NewConfigurationsOptions,
+  type ConfigPreparer,
+  type ConfigPreparerOptions,
+  createConfigPreparer,
 } from '../../source/state/apply/new-configurations.ts';
-import { planInput } from '../../source/state/preflight/plan-input.ts';
-import { createSurvey, type SurveyReader } from '../../source/state/preflight/survey.ts';
+import { buildPlanInput } from '../../source/state/preflight/plan-input.ts';
+import { createSurveyReader, type SurveyReader } from '../../source/state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { createEffectHandlers } from '../../source/state/run/hands/create-hands.ts';
 import type { EffectHandlers, HandlerOptions } from '../../source/state/run/hands.ts';
-import { createControlPlanes } from '../../source/state/upgrade-k8s/control-planes.ts';
+import { createControlPlaneReader } from '../../source/state/upgrade-k8s/control-planes.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { createAddresses } from './addresses.ts';
@@ -88,7 +88,7 @@ export interface OpenHands {
   readonly handlers: EffectHandlers;
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
-  readonly configurations: NewConfigurations;
+  readonly configurations: ConfigPreparer;
 }
 
 /** @param options - what takes the place of the usual: e.g. the client, or who reads Kubernetes */
@@ -96,7 +96,7 @@ export function openHands(
   { store, feed, runner }: FeedLab,
   folder: string,
   options: Partial<HandlerOptions> &
-    Partial<Pick<NewConfigurationsOptions, 'editedText'>> & {
+    Partial<Pick<ConfigPreparerOptions, 'editedText'>> & {
       readonly readKubernetes?: () => Promise<KubernetesReport>;
     } = {},
 ): OpenHands {
@@ -110,7 +110,7 @@ export function openHands(
     return isReached && servesKubernetes(own, world) ? { kind: 'serving' } : { kind: 'silent', problem: 'no response' };
   };
   const { requestReadyz = askPractice } = options;
-  const survey: SurveyReader = createSurvey({
+  const survey: SurveyReader = createSurveyReader({
     readApiServers: (signal) => planes.readServers(signal),
     survey: surveyStore,
     cluster: store,
@@ -119,8 +119,8 @@ export function openHands(
     readProgramVersion: async () => ({ value: 'v1.13.3' }),
     readKubernetes,
   });
-  const planes = createControlPlanes({ cluster: store, client, feed, survey, requestReadyz, now: Date.now });
-  const configurations = createNewConfigurations({
+  const planes = createControlPlaneReader({ cluster: store, client, feed, survey, requestReadyz, now: Date.now });
+  const configurations = createConfigPreparer({
     checkText: async () => null,
     cluster: store,
     surveyStore,
@@ -195,7 +195,7 @@ export async function startHandsLab(options: Partial<HandlerOptions> = {}, odd =
     calls,
     intercept: () => undefined,
     begin(changes = {}) {
-      const input = planInput(feedLab.state(), surveyStore.getState(), choices, releases, Date.now());
+      const input = buildPlanInput(feedLab.state(), surveyStore.getState(), choices, releases, Date.now());
       const made = makePlan(input);
       const plan = buildUpgradeRunPlan(made, input, { soak: 0, gateCommand: null, gateRetries: 2 });
       if (!plan) throw new Error(`no run: ${made.verdict}`);

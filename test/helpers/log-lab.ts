@@ -1,8 +1,13 @@
 import { createLogArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
 import type { LogMark } from '../../source/domain/logs/ring.ts';
 import type { LogSource } from '../../source/domain/logs/source.ts';
-import type { Channel, Stream } from '../../source/state/channel.ts';
-import { createLogStore, createLogTail, type LogState, type LogTailOptions } from '../../source/state/logs/log-tail.ts';
+import type { FailoverChannel, StreamRequest } from '../../source/state/channel.ts';
+import {
+  createLogStore,
+  createLogTailer,
+  type LogState,
+  type LogTailerOptions,
+} from '../../source/state/logs/log-tail.ts';
 import type { StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 
 export const ended = (stderr = '', exitCode: number | null = 1): StreamResult => ({
@@ -30,14 +35,14 @@ export function marksOf(archive: LogArchive, source: LogSource): readonly LogMar
 }
 
 /** A log tail; who follows, and what is known of the cluster, is the test's. */
-export function openTail(follow: Channel['follow'], changes: Partial<LogTailOptions> = {}) {
+export function openTail(follow: FailoverChannel['follow'], changes: Partial<LogTailerOptions> = {}) {
   const store = createLogStore();
   const archive = createLogArchive(16_000_000);
   const states: LogState[] = [];
   store.subscribe((state) => states.push(state));
   const renewals = new Map<string, Set<() => void>>();
   const boots = new Map<string, string>();
-  const tail = createLogTail({
+  const tail = createLogTailer({
     store,
     archive,
     follow,
@@ -61,7 +66,7 @@ export function openTail(follow: Channel['follow'], changes: Partial<LogTailOpti
 /** A child that the test speaks for. */
 export interface SpokenChild {
   readonly nodes: readonly string[];
-  readonly stream: Stream;
+  readonly stream: StreamRequest;
   /** Lines of its first node. */
   print(...lines: readonly string[]): void;
   printOf(node: string, ...lines: readonly string[]): void;
@@ -69,10 +74,10 @@ export interface SpokenChild {
 }
 
 /** A tail whose children the test speaks for; readings of the end of a log (probes) stand apart. */
-export function openSpokenTail(changes: Partial<LogTailOptions> = {}) {
+export function openSpokenTail(changes: Partial<LogTailerOptions> = {}) {
   const children: SpokenChild[] = [];
   const readings: SpokenChild[] = [];
-  const follow: Channel['follow'] = (nodes, stream) => {
+  const follow: FailoverChannel['follow'] = (nodes, stream) => {
     const { promise, resolve } = Promise.withResolvers<StreamResult>();
     const printOf = (node: string, ...lines: readonly string[]) =>
       stream.onBytes(Buffer.from(lines.map((line) => `${node}: ${line}\n`).join('')));
@@ -99,6 +104,6 @@ export function openSpokenTail(changes: Partial<LogTailOptions> = {}) {
 }
 
 /** How a channel follows, for a runner: always through the same endpoint. */
-export function followThrough(runner: TalosctlRunner, endpoint: string): Channel['follow'] {
+export function followThrough(runner: TalosctlRunner, endpoint: string): FailoverChannel['follow'] {
   return (nodes, stream) => runner.follow({ ...stream, nodes, endpoint });
 }

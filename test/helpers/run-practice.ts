@@ -4,7 +4,7 @@ import type { RunEvent } from '../../source/domain/run/types.ts';
 import { actionReader } from '../../source/simulator/folder.ts';
 import { type KubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
 import { createPractice, homelab, type Practice, parseFault, type Scenario } from '../../source/simulator/practice.ts';
-import { type RunRecord, readJournalLines } from '../../source/state/run/journal.ts';
+import { parseJournal, type RunRecord } from '../../source/state/run/journal.ts';
 import { cleanUp, type Ended, isRunning, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';
@@ -108,7 +108,7 @@ function journalOf(folder: string): Pick<RunPractice, 'journals' | 'journal' | '
     const path = join(folder, name);
     if (last?.name === name && last.bytes === statSync(path).size) return last.record;
     const text = readFileSync(path);
-    last = { name, bytes: text.length, record: readJournalLines(name, text) };
+    last = { name, bytes: text.length, record: parseJournal(name, text) };
     return last.record;
   };
   return { journals, journal, events: () => journal()?.entries.map(({ event }) => event.type) ?? [] };

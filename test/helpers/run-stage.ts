@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { getStepFiles } from '../../source/run-step/step-state.ts';
-import { stepFolder } from '../../source/state/run/followed-step.ts';
+import { getStepFolder } from '../../source/state/run/followed-step.ts';
 import type { RunRecord } from '../../source/state/run/journal.ts';
 import { replayRun } from './replay-run.ts';
 import type { RunPractice } from './run-practice.ts';
@@ -62,7 +62,7 @@ function textOf(file: string): string {
 
 function stageOfStep(lab: RunPractice, ticket: number): Stage {
   const journal = join(lab.stateFolder, 'runs', lab.journals().at(-1) ?? '');
-  const files = getStepFiles(stepFolder(journal, ticket));
+  const files = getStepFiles(getStepFolder(journal, ticket));
   if (existsSync(files.exit)) return 'verify';
   if (!existsSync(files.child)) return 'confirmed';
   const said = textOf(files.stderr);

@@ -1,7 +1,11 @@
 import { vi } from 'vitest';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { createSurvey, type SurveyOptions, type SurveyReader } from '../../source/state/preflight/survey.ts';
+import {
+  createSurveyReader,
+  type SurveyReader,
+  type SurveyReaderOptions,
+} from '../../source/state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
@@ -19,7 +23,7 @@ export interface SurveyLab {
   readonly calls: string[];
   /** How many children run now, and at most ran at once. */
   readonly running: { now: number; max: number };
-  readonly readKubernetes: ReturnType<typeof vi.fn<SurveyOptions['readKubernetes']>>;
+  readonly readKubernetes: ReturnType<typeof vi.fn<SurveyReaderOptions['readKubernetes']>>;
 }
 
 export interface SurveyLabOptions {
@@ -27,7 +31,7 @@ export interface SurveyLabOptions {
   /** Instead of the recordings; undefined leaves it to them. */
   readonly run?: (call: RunnerCall) => Promise<CallResult> | undefined;
   readonly follow?: (call: StreamCall) => Promise<StreamResult> | undefined;
-  readonly readProgramVersion?: SurveyOptions['readProgramVersion'];
+  readonly readProgramVersion?: SurveyReaderOptions['readProgramVersion'];
   readonly programs?: Parameters<typeof createSurveyStore>[0];
 }
 
@@ -70,8 +74,8 @@ export function startSurveyLab(options: SurveyLabOptions = {}): SurveyLab {
   const endpoint = '127.0.0.1';
   const cluster = createClusterStore(options.cluster ?? clusterOf(homelabNodes));
   const survey = createSurveyStore(options.programs ?? [{ path: 'talosctl', minor: null }]);
-  const readKubernetes = vi.fn<SurveyOptions['readKubernetes']>(async () => noPods);
-  const reader = createSurvey({
+  const readKubernetes = vi.fn<SurveyReaderOptions['readKubernetes']>(async () => noPods);
+  const reader = createSurveyReader({
     readApiServers: async () => [],
     survey,
     cluster,

@@ -15,10 +15,10 @@ import type { RunPlan, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 import { servesKubernetes } from '../../source/simulator/static-pods.ts';
-import { openAudit } from '../../source/state/audit.ts';
-import { planInput } from '../../source/state/preflight/plan-input.ts';
-import type { RunLimits } from '../../source/state/run/run-tools.ts';
-import { createRunner, type RunDriver } from '../../source/state/run/runner.ts';
+import { openAuditLog } from '../../source/state/audit.ts';
+import { buildPlanInput } from '../../source/state/preflight/plan-input.ts';
+import type { RunTimings } from '../../source/state/run/run-tools.ts';
+import { createRunDriver, type RunDriver } from '../../source/state/run/runner.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { createWorld, exited, type World } from '../state/run/step-world.ts';
 import { type FeedLab, standardPoll, startLab } from './feed-lab.ts';
@@ -46,7 +46,7 @@ export interface WholeLab extends FeedLab {
   /** Pods that no drain can evict. */
   readonly stuck: string[];
   /** @param limits - slower than usual by default, because each observation reads whole configurations */
-  readonly open: (options?: Parameters<typeof openHands>[2], limits?: Partial<RunLimits>) => Program;
+  readonly open: (options?: Parameters<typeof openHands>[2], limits?: Partial<RunTimings>) => Program;
   /** Happens by itself at the end of the test. */
   readonly close: () => Promise<void>;
   /** Lets the time pass until it is so. */
@@ -119,7 +119,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
         },
         ...more,
       });
-      const runner = createRunner({
+      const runner = createRunDriver({
         stateFolder: folder,
         handlers: opened.handlers,
         stepCommandOf: ({ program, command, endpoint, node }) => ({
@@ -128,7 +128,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
           environment: {},
           hasInput: command.includes(configDescriptorPath),
         }),
-        audit: openAudit(folder),
+        audit: openAuditLog(folder),
         isReadOnly: false,
         now: Date.now,
         steps: {
@@ -194,7 +194,7 @@ export async function applyRun(
   const addresses = only ?? selectNodes(lab.state().nodes).map(({ address }) => address);
   const request: PowerRequest = { task, addresses, overrides: [] };
   if (task.kind === 'apply') await passUntil(configurations.make(task, addresses, never), stepMs);
-  const input = planInput(lab.state(), surveyStore.getState(), defaultUpgradeChoices, builtInReleases, Date.now());
+  const input = buildPlanInput(lab.state(), surveyStore.getState(), defaultUpgradeChoices, builtInReleases, Date.now());
   const made = buildPowerPlan(input, request);
   const plan = buildPowerRunPlan(made, input, options);
   if (plan) return plan;
@@ -217,7 +217,7 @@ export async function talosRun(
 ): Promise<RunPlan> {
   await readAll(lab, program);
   const choices = { ...defaultUpgradeChoices, leftOut, target: { version: target, image: null } };
-  const input = planInput(lab.state(), program.surveyStore.getState(), choices, builtInReleases, Date.now());
+  const input = buildPlanInput(lab.state(), program.surveyStore.getState(), choices, builtInReleases, Date.now());
   const made = makePlan(input);
   const plan = buildUpgradeRunPlan(made, input, options);
   if (plan) return plan;

@@ -6,7 +6,7 @@ import type { Settings } from '../../source/config/settings.ts';
 import { createNodeRecord, type NodeRecord } from '../../source/domain/node.ts';
 import { toKeep } from '../../source/program/remembered.ts';
 import { readRemembered, writeRemembered } from '../../source/program/remembered-file.ts';
-import { initialCluster } from '../../source/state/cluster.ts';
+import { createInitialClusterState } from '../../source/state/cluster.ts';
 
 const settings = { context: 'homelab', endpoints: ['10.0.0.1'] } as unknown as Settings;
 let folder = '';
@@ -22,7 +22,7 @@ const named = (address: string, hostname: string | null): NodeRecord => ({
 
 function namesOf(...nodes: readonly NodeRecord[]) {
   const start = { context: 'homelab', readOnly: false, endpoints: [], nodes: [], roles: null } as const;
-  const empty = initialCluster({ ...start, source: 'talosconfig', certificateNotAfter: null, now: 0 });
+  const empty = createInitialClusterState({ ...start, source: 'talosconfig', certificateNotAfter: null, now: 0 });
   const byId = Object.fromEntries(nodes.map((node) => [node.address, node]));
   return toKeep({ ...empty, nodes: { ids: nodes.map(({ address }) => address), byId } }, Date.now());
 }

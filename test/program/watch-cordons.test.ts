@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { watchCordons } from '../../source/program/watch-cordons.ts';
 import { createSurveyStore, updateSurvey } from '../../source/state/preflight/survey-store.ts';
-import { noteOwnCordons, ownCordons } from '../../source/state/run/own-cordons.ts';
+import { listOwnCordons, saveOwnCordons } from '../../source/state/run/own-cordons.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { homelabNode, ok } from '../helpers/nodes.ts';
@@ -15,8 +15,8 @@ it('a cordon of an earlier run is known to the plan until the node is seen uncor
   const nodeWith = (cordoned: boolean) =>
     homelabNode('intel', { kubernetes: { name: 'intel', ready: true, cordoned } });
   const { address } = nodeWith(true);
-  noteOwnCordons(folder, 'this', { [address]: true });
-  noteOwnCordons(folder, 'other', { [address]: true });
+  saveOwnCordons(folder, 'this', { [address]: true });
+  saveOwnCordons(folder, 'other', { [address]: true });
   const store = createClusterStore(clusterOf([nodeWith(true)]));
   const surveyStore = createSurveyStore([]);
   updateSurvey(surveyStore, (survey) => ({
@@ -45,6 +45,6 @@ it('a cordon of an earlier run is known to the plan until the node is seen uncor
   // Else the plan would keep it as an administrator's.
   expect(cluster.kubernetes).toMatchObject({ value: { nodes: [{ name: 'intel', cordoned: false }] } });
   stop();
-  expect(ownCordons(folder, 'this')).toEqual([]);
-  expect(ownCordons(folder, 'other')).toEqual([address]);
+  expect(listOwnCordons(folder, 'this')).toEqual([]);
+  expect(listOwnCordons(folder, 'other')).toEqual([address]);
 });

@@ -4,8 +4,8 @@ import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
 import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
-import { emptyNode } from '../../source/state/actions/node-objects.ts';
-import { actionLimits } from '../../source/state/actions/options.ts';
+import { evictUntilEmpty } from '../../source/state/actions/node-objects.ts';
+import { defaultActionTimings } from '../../source/state/actions/options.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { realKubeconfig } from './helpers/client.ts';
@@ -47,15 +47,15 @@ function startDrain(name: string, kubeconfig = cluster.kubeconfig) {
   const said: string[] = [];
   const stop = new AbortController();
   onTestFinished(() => stop.abort());
-  const options: Parameters<typeof emptyNode>[0] = {
+  const options: Parameters<typeof evictUntilEmpty>[0] = {
     survey: { programVersion: async () => null, readKubeconfig: async () => ({ value: kubeconfig }) },
     cluster: createClusterStore(clusterOf(homelabNodes)),
     evictPods,
     note: () => {},
-    limits: { ...actionLimits, evict: 100, kubernetes: unhurried.timeoutMs },
+    limits: { ...defaultActionTimings, evict: 100, kubernetes: unhurried.timeoutMs },
     now: Date.now,
   };
-  const ended = emptyNode(options, { name, address: null }, (words) => said.push(words), stop.signal);
+  const ended = evictUntilEmpty(options, { name, address: null }, (words) => said.push(words), stop.signal);
   return { said, ended };
 }
 

@@ -1,7 +1,7 @@
 import { copyFileSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { nodesIn } from '../../source/state/etcd-database.ts';
+import { listSnapshotNodeNames } from '../../source/state/etcd-database.ts';
 import { checkRestorable } from '../../source/state/snapshot-file.ts';
 import { type RealEtcd, startEtcd } from './helpers/etcd.ts';
 import { lacksEtcd } from './helpers/programs.ts';
@@ -45,7 +45,7 @@ describe.skipIf(lacksEtcd)('the reader of snapshots, with a live etcd', () => {
     await etcd.etcdctl('defrag');
     const file = await save();
     expect(await checkRestorable(file, signal)).toEqual({ isCopy: false, revision });
-    expect(await nodesIn(file, signal)).toEqual(['ryzen']);
+    expect(await listSnapshotNodeNames(file, signal)).toEqual(['ryzen']);
   });
 
   it('refuses a snapshot that is cut at any block boundary', async () => {

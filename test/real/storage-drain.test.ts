@@ -7,7 +7,7 @@ import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
 import { listWorkloads } from '../../source/kubernetes/node-workloads.ts';
 import { readKubernetesReport, readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
-import { drain } from '../../source/state/run/hands/drain.ts';
+import { drainRunNode } from '../../source/state/run/hands/drain.ts';
 import type { HandlerOptions } from '../../source/state/run/hands.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { foundAt, runNode, runPlan } from '../domain/run/run-lab.ts';
@@ -82,7 +82,7 @@ async function startDrain(command = byTalosctl) {
   };
   return {
     ...{ does: asked.does, warnings, audit },
-    ended: drain(parts as HandlerOptions, state, node, progress, stop.signal),
+    ended: drainRunNode(parts as HandlerOptions, state, node, progress, stop.signal),
     wording: (words: string) => expect.poll(() => said.at(-1)).toContain(words),
     skipMinutes(minutes: number) {
       skipped += minutes * 60_000;

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { actionReader, readScenario } from '../../source/simulator/folder.ts';
 import { createPractice, homelab, parseFault } from '../../source/simulator/practice.ts';
 import { worldAt } from '../../source/simulator/world.ts';
-import { zipEntries } from '../../source/state/support/zip-names.ts';
+import { readZipEntries } from '../../source/state/support/zip-names.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
 const node = '192.168.1.103';
@@ -88,7 +88,7 @@ describe('the simulated talosctl as a process of its own', () => {
     const { status, stdout, stderr } = run('support', '-n', node, '-O', path);
     expect([status, stderr]).toEqual([0, `Support bundle is written to ${path}\n`]);
     expect(stdout).toContain(`100% ${node}`);
-    const names = (await zipEntries(path))?.map(({ name }) => name);
+    const names = (await readZipEntries(path))?.map(({ name }) => name);
     expect(names).toContain(`${node}/dmesg.log`);
     expect(names).toContain(`${node}/service-logs/etcd.log`);
     expect(run('support', '-n', node, '-O', path)).toMatchObject({ status: 1, stderr: 'EOF\n' });

@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync,
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openAudit, readChanges, withIds } from '../../source/state/audit.ts';
+import { openAuditLog, readAuditedChanges, withAuditIds } from '../../source/state/audit.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { homelabNode, memberId } from '../helpers/nodes.ts';
@@ -20,9 +20,9 @@ const lines = () => readFileSync(file(), 'utf8').trimEnd().split('\n');
 
 describe('the audit log', () => {
   it('gets a line an entry, for nobody else to read', () => {
-    const { note } = openAudit(path.join(folder, 'state'), now);
+    const { note } = openAuditLog(path.join(folder, 'state'), now);
     note(entry);
-    openAudit(path.join(folder, 'state'), now).note({ ...entry, outcome: 'exit\ncode 0', node: null });
+    openAuditLog(path.join(folder, 'state'), now).note({ ...entry, outcome: 'exit\ncode 0', node: null });
     expect(lines().map((line) => JSON.parse(line))).toEqual([
       { at: '2026-11-23T04:20:00.000Z', pid: process.pid, ...entry },
       { at: '2026-11-23T04:20:00.000Z', pid: process.pid, ...entry, outcome: 'exit\ncode 0', node: null },
@@ -31,11 +31,11 @@ describe('the audit log', () => {
   });
 
   const changes = (clusterKey: string | null = null) =>
-    readChanges(path.join(folder, 'state'), { clusterKey, names: ['homelab'] });
+    readAuditedChanges(path.join(folder, 'state'), { clusterKey, names: ['homelab'] });
 
   it('names the cluster, the machine and a removed etcd member by what stays true later', () => {
     const ryzen = homelabNode('ryzen', { identity: 'id-ryzen' });
-    const { note } = withIds(openAudit(path.join(folder, 'state'), now), 'own', () => clusterOf([ryzen]));
+    const { note } = withAuditIds(openAuditLog(path.join(folder, 'state'), now), 'own', () => clusterOf([ryzen]));
     note({ ...entry, node: ryzen.address, what: ['talosctl', 'etcd', 'remove-member', memberId('intel')] });
     expect(changes('own')).toMatchObject([
       { clusterKey: 'own', machine: 'id-ryzen', name: 'intel', hosts: ['192.168.1.102'] },
@@ -44,14 +44,14 @@ describe('the audit log', () => {
   });
 
   it('tells what was begun, and how it ended if that is known', () => {
-    const { note } = openAudit(path.join(folder, 'state'), now);
+    const { note } = openAuditLog(path.join(folder, 'state'), now);
     for (const outcome of ['begun', 'exit code 1', 'begun', 'exit code 0', 'begun']) note({ ...entry, outcome });
     const change = { at: now(), node: '10.0.0.1', kind: 'reboot' };
     expect(changes()).toMatchObject(['failed', 'succeeded', 'unknown'].map((end) => ({ ...change, end })));
   });
 
   it('keeps escape sequences of its file off the screen', () => {
-    openAudit(path.join(folder, 'state'), now).note({
+    openAuditLog(path.join(folder, 'state'), now).note({
       ...entry,
       what: ['talosctl', 'x\u001b[2J'],
       member: '\u001b[2Jy',
@@ -60,7 +60,7 @@ describe('the audit log', () => {
   });
 
   it('begins a new line behind one that was cut off', () => {
-    const { note } = openAudit(path.join(folder, 'state'), now);
+    const { note } = openAuditLog(path.join(folder, 'state'), now);
     note(entry);
     appendFileSync(file(), '{"at":"2026');
     note(entry);
@@ -69,7 +69,7 @@ describe('the audit log', () => {
   });
 
   it('throws when it cannot be written, and follows no link', () => {
-    const { note } = openAudit(path.join(folder, 'state'), now);
+    const { note } = openAuditLog(path.join(folder, 'state'), now);
     mkdirSync(file(), { recursive: true });
     expect(() => note(entry)).toThrow(AppError);
     rmSync(file(), { recursive: true });

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { createChannel } from '../../source/state/channel.ts';
-import { createEndpoints } from '../../source/state/endpoints.ts';
+import { createFailoverChannel } from '../../source/state/channel.ts';
+import { createEndpointSelector } from '../../source/state/endpoints.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { answer } from '../helpers/fake-runner.ts';
@@ -16,7 +16,7 @@ const failing: TalosctlRunner = {
 function open() {
   const onFailure = vi.fn();
   const client = createTalosClient(failing);
-  const channel = createChannel(client, createEndpoints([node]), { onAnswer: () => {}, onFailure });
+  const channel = createFailoverChannel(client, createEndpointSelector([node]), { onAnswer: () => {}, onFailure });
   return { channel, client, onFailure };
 }
 

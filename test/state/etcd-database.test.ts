@@ -5,7 +5,7 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { buildSnapshotFile } from '../../source/simulator/etcd-data.ts';
-import { nodesIn, readSnapshotRevision } from '../../source/state/etcd-database.ts';
+import { listSnapshotNodeNames, readSnapshotRevision } from '../../source/state/etcd-database.ts';
 import { checkRestorable } from '../../source/state/snapshot-file.ts';
 import { snapshotFile } from '../helpers/etcd-snapshot.ts';
 
@@ -31,7 +31,7 @@ describe.each([
 ])('%s', (_, content, revision, isCopy) => {
   it('can be restored, and has its revision and its nodes', async () => {
     expect(await check(content)).toEqual({ isCopy, revision });
-    expect(await nodesIn(written(content), signal)).toContain('ryzen');
+    expect(await listSnapshotNodeNames(written(content), signal)).toContain('ryzen');
   });
 
   it('is refused if it is cut at any block boundary, or 32 bytes after one', async () => {
@@ -114,6 +114,6 @@ it('nodes are found, also where a piece of the file ends', async () => {
   const keys = '/registry/minions/first\n/registry/minions/second.example.org\x10';
   for (const before of [0, 2 ** 20 - 20, 2 ** 20 - 40]) {
     const file = written(Buffer.concat([Buffer.alloc(before, '.'), Buffer.from(keys, 'latin1')]));
-    expect(await nodesIn(file, signal)).toEqual(['first', 'second.example.org']);
+    expect(await listSnapshotNodeNames(file, signal)).toEqual(['first', 'second.example.org']);
   }
 });

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { initialCluster } from '../../source/state/cluster.ts';
-import { createEventFeed, pauseAfter } from '../../source/state/event-feed.ts';
-import { createClusterStore, update } from '../../source/state/store.ts';
+import { createInitialClusterState } from '../../source/state/cluster.ts';
+import { createEventFeed, getStreamRetryDelayMs } from '../../source/state/event-feed.ts';
+import { createClusterStore, updateStore } from '../../source/state/store.ts';
 import { applyContacts, applyReading } from '../../source/state/updates.ts';
 import type { NodeEvent } from '../../source/talosctl/parse/events.ts';
 import type { StreamResult } from '../../source/talosctl/runner.ts';
@@ -22,7 +22,7 @@ interface Asked {
 
 function open(nodes: readonly string[]) {
   const store = createClusterStore(
-    initialCluster({
+    createInitialClusterState({
       context: 'c',
       readOnly: false,
       endpoints: ['e1', 'e2'],
@@ -57,7 +57,9 @@ function open(nodes: readonly string[]) {
     },
   });
   const contact = (address: string, isUp: boolean) =>
-    update(store, (state) => applyContacts(state, new Map([[address, isUp ? answeringContact : failingContact(1)]])));
+    updateStore(store, (state) =>
+      applyContacts(state, new Map([[address, isUp ? answeringContact : failingContact(1)]])),
+    );
   feed.start();
   return { store, streams, heard, feed, contact, gaps: () => gaps };
 }
@@ -108,7 +110,7 @@ describe('the stream of events', () => {
     const read = (bootMarker: string) => {
       const value = { stage: 'running', ready: true, unmetConditions: [], bootMarker };
       const values = new Map([['a', value]]);
-      update(lab.store, (state) => applyReading(state, 'machineStatus', values, new Map(), 0));
+      updateStore(lab.store, (state) => applyReading(state, 'machineStatus', values, new Map(), 0));
     };
     read('x');
     lab.contact('a', true);
@@ -135,7 +137,7 @@ describe('the stream of events', () => {
     const lab = open(['a']);
     lab.contact('a', true);
     await pass(60 * second);
-    update(lab.store, (state) => ({ ...state, refreshed: state.refreshed + 1 }));
+    updateStore(lab.store, (state) => ({ ...state, refreshed: state.refreshed + 1 }));
     await pass(2 * second);
     expect([lab.streams.length, lab.gaps()]).toEqual([2, 1]);
     lab.feed.renew();
@@ -169,21 +171,21 @@ describe('the stream of events', () => {
 
   it('is not asked for where there is no node', async () => {
     const lab = open(['a']);
-    update(lab.store, (state) => ({ ...state, endpoint: 'e1' }));
+    updateStore(lab.store, (state) => ({ ...state, endpoint: 'e1' }));
     lab.contact('a', true);
     await pass(60 * second);
     lab.contact('a', false);
-    update(lab.store, (state) => ({ ...state, endpoint: 'e2' }));
+    updateStore(lab.store, (state) => ({ ...state, endpoint: 'e2' }));
     await pass(60 * second);
     expect(lab.streams).toHaveLength(1);
   });
 
   it('begins again through another endpoint', async () => {
     const lab = open(['a']);
-    update(lab.store, (state) => ({ ...state, endpoint: 'e1' }));
+    updateStore(lab.store, (state) => ({ ...state, endpoint: 'e1' }));
     lab.contact('a', true);
     await pass(20 * second);
-    update(lab.store, (state) => ({ ...state, endpoint: 'e2' }));
+    updateStore(lab.store, (state) => ({ ...state, endpoint: 'e2' }));
     await pass(2 * second);
     expect(lab.streams).toHaveLength(2);
     expect(lab.streams[0]?.isWanted()).toBe(false);
@@ -228,6 +230,6 @@ describe('the pause before the next stream', () => {
     ['is long where there are no events', 'rpc error: code = Unimplemented desc = no', false, 0, 600_000],
     ['is short where one node of many has none', '* a: rpc error: code = Unimplemented', true, 0, 1000],
   ])('%s', (_, stderr, wasConnected, previous, pause) => {
-    expect(pauseAfter(end(stderr), wasConnected, previous)).toBe(pause);
+    expect(getStreamRetryDelayMs(end(stderr), wasConnected, previous)).toBe(pause);
   });
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createReactions, factsTouchedBy } from '../../source/state/event-reactions.ts';
+import { createEventReadScheduler, listFactsAffectedBy } from '../../source/state/event-reactions.ts';
 import type { NodeEvent } from '../../source/talosctl/parse/events.ts';
 
 beforeEach(() => vi.useFakeTimers());
@@ -23,7 +23,7 @@ describe('an event', () => {
     ['PhaseEvent', 'cleanup', []],
     ['SomethingNewEvent', '', []],
   ])('%s of %s has these read again: %j', (kind, subject, facts) => {
-    expect(factsTouchedBy(event(kind, subject))).toEqual(facts);
+    expect(listFactsAffectedBy(event(kind, subject))).toEqual(facts);
   });
 });
 
@@ -36,7 +36,7 @@ describe('reactions', () => {
     release.resolve();
   });
   const reactions = () =>
-    createReactions((fact, nodes) => {
+    createEventReadScheduler((fact, nodes) => {
       reads.push(`${fact} ${nodes.join()}`);
       return release.promise;
     });

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../source/domain/loaded.ts';
 import { type Fault, homelab } from '../../source/simulator/practice.ts';
 import { selectClusterVerdict } from '../../source/state/findings.ts';
-import { selectEtcd, selectVerdict } from '../../source/state/selectors.ts';
-import { isSettled } from '../../source/state/settled.ts';
+import { selectEtcd, selectNodeVerdict } from '../../source/state/selectors.ts';
+import { isClusterFullyRead } from '../../source/state/settled.ts';
 import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
@@ -28,7 +28,7 @@ describe('a healthy cluster', () => {
   it('is read whole, each kind of value in one call for all nodes', async () => {
     lab = startLab();
     await pass(second);
-    expect(isSettled(lab.state())).toBe(true);
+    expect(isClusterFullyRead(lab.state())).toBe(true);
     expect(selectClusterVerdict(lab.state())).toEqual({ health: 'healthy', reasons: [] });
     const texts = lab.runner.calls.map(({ text }) => text.replace(/ -e .*/, ''));
     // Each of the first three goes through another endpoint.
@@ -86,7 +86,7 @@ describe('a healthy cluster', () => {
     lab = startLab({ nodes: [intel] });
     await pass(2 * second);
     expect(lab.state().nodes.ids).toEqual([intel, m1mac, ryzen]);
-    expect(isSettled(lab.state())).toBe(true);
+    expect(isClusterFullyRead(lab.state())).toBe(true);
     expect(lab.node(m1mac).sources).toEqual(['members', 'etcd']);
   });
 
@@ -94,7 +94,7 @@ describe('a healthy cluster', () => {
     lab = startLab({ nodes: [intel], source: 'configuration' });
     await pass(2 * second);
     expect(lab.state().nodes.ids).toEqual([intel]);
-    expect(isSettled(lab.state())).toBe(true);
+    expect(isClusterFullyRead(lab.state())).toBe(true);
   });
 
   it('replaces an endpoint that stands in for the cluster by its members', async () => {
@@ -137,7 +137,7 @@ describe.each([
     await pass(15 * second);
     expect(contact(m1mac).failures).toBeGreaterThanOrEqual(2);
     expect(contact(m1mac).error?.kind).toBe(kind);
-    expect(selectVerdict(lab.node(m1mac)).health).toBe('unhealthy');
+    expect(selectNodeVerdict(lab.node(m1mac)).health).toBe('unhealthy');
     expect(selectEtcd(lab.state()).quorum).toEqual({ needed: 2, held: true, tolerates: 0 });
     lab.runner.clear();
     await pass(20 * second);
@@ -153,7 +153,7 @@ describe('a node that goes away later', () => {
     lab.runner.fault(on(fault, ryzen));
     await pass(20 * second);
     expect(getLastValue(lab.node(ryzen).facts.version)?.talosVersion).toBe('v1.13.1');
-    expect(selectVerdict(lab.node(ryzen)).health).toBe('unhealthy');
+    expect(selectNodeVerdict(lab.node(ryzen)).health).toBe('unhealthy');
     const before = Date.now();
     await pass(30 * second);
     for (const address of [intel, m1mac]) {
@@ -194,7 +194,7 @@ describe('a node that goes away later', () => {
       .slice(before)
       .filter(({ text }) => text === `version --json -n ${intel} -e ${lab.state().endpoint}`);
     expect(versions).toHaveLength(1);
-    expect(selectVerdict(lab.node(intel))).toMatchObject({ health: 'degraded' });
+    expect(selectNodeVerdict(lab.node(intel))).toMatchObject({ health: 'degraded' });
   });
 });
 
@@ -302,7 +302,7 @@ describe('what the view itself has lost', () => {
     const etcd = selectEtcd(lab.state());
     expect(etcd).toMatchObject({ quorum: null, healthyVoters: null, alarms: null });
     for (const address of addresses) {
-      expect(['unhealthy', 'unknown']).toContain(selectVerdict(lab.node(address)).health);
+      expect(['unhealthy', 'unknown']).toContain(selectNodeVerdict(lab.node(address)).health);
     }
     expect(lab.state().trouble).not.toBeNull();
     expect(selectClusterVerdict(lab.state()).reasons.join()).not.toContain('quorum');
@@ -317,7 +317,7 @@ describe('what the view itself has lost', () => {
     await pass(10 * second);
     broke = true;
     await pass(minute);
-    expect(selectVerdict(lab.node(ryzen)).health).toBe('unknown');
+    expect(selectNodeVerdict(lab.node(ryzen)).health).toBe('unknown');
     expect(getLastValue(lab.node(ryzen).facts.services)).toHaveLength(11);
   });
 });

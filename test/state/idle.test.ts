@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
-import { isSettled } from '../../source/state/settled.ts';
+import { isClusterFullyRead } from '../../source/state/settled.ts';
 import { type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
 const now = Date.parse('2026-11-23T05:00:00Z');
@@ -38,7 +38,7 @@ describe('at idle', () => {
         ...(nodes ? { nodes, endpoints: endpoints ?? nodes } : {}),
       });
       await pass(2 * minute);
-      expect(isSettled(lab.state())).toBe(true);
+      expect(isClusterFullyRead(lab.state())).toBe(true);
       const settled = Date.now();
       await pass(12 * minute);
       expect(maxInAMinute(settled)).toBeLessThanOrEqual(8);
@@ -56,7 +56,7 @@ describe('500 nodes that nothing is known of', () => {
     await vi.waitFor(
       () => {
         expect(lab.state().nodes.ids).toHaveLength(500);
-        expect(isSettled(lab.state())).toBe(true);
+        expect(isClusterFullyRead(lab.state())).toBe(true);
       },
       { interval: 500, timeout: 60_000 },
     );

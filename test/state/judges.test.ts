@@ -20,10 +20,10 @@ import {
 import { trackPeriods } from '../../source/domain/timeline/observe.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { publishProblems } from '../../source/state/doctor/publish.ts';
+import { publishDoctorProblems } from '../../source/state/doctor/publish.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict, selectLiveProblems, selectProblems } from '../../source/state/findings.ts';
-import { otherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
+import { listOtherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
 import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
 import { diagnosticsTab } from '../../source/views/tabs/diagnostics-tab.ts';
@@ -110,7 +110,7 @@ function examined(faultOf: Partial<Record<Name, Fault>>) {
   const read = Object.fromEntries(names.map((name) => [name, { kernelLog: [], ...faultOf[name]?.getDetail }]));
   const { cluster, own } = doctorInput({ cluster: clusterOf(nodes), read });
   const [live, doctor] = [createStore(() => cluster), createStore(() => own)];
-  const stop = publishProblems(live, doctor);
+  const stop = publishDoctorProblems(live, doctor);
   doctor.setState({ readAt });
   return { cluster: live.getState(), own, live, stop };
 }
@@ -207,7 +207,7 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
     Math.min(getHealthSeverity(getImpliedHealth(problem)), getHealthSeverity('degraded')),
   );
   expect(header.reasons.join(), 'header').toContain(name);
-  const checks = [...selectTalosChecks(cluster), ...otherProblemChecks(cluster)];
+  const checks = [...selectTalosChecks(cluster), ...listOtherProblemChecks(cluster)];
   expect(checks.flatMap(({ findings }) => findings.map(({ reason }) => reason)).join(), 'health').toContain(name);
   expect(tabOf(now, name), 'diagnostics').toContain(`"id":"${problem.key}"`);
 

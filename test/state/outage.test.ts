@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
-import { applyReplaced } from '../../source/state/replaced.ts';
-import { isSettled } from '../../source/state/settled.ts';
-import { update } from '../../source/state/store.ts';
+import { applyReloadedTalosconfig } from '../../source/state/replaced.ts';
+import { isClusterFullyRead } from '../../source/state/settled.ts';
+import { updateStore } from '../../source/state/store.ts';
 import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
@@ -87,7 +87,7 @@ it.each([
   await pass(8000);
   expect(lab.node(ryzen).facts.etcdStatus.status).toBe('ok');
   expect(lab.node(m1mac).facts.etcdStatus.status).toBe('failed');
-  expect(isSettled(lab.state())).toBe(true);
+  expect(isClusterFullyRead(lab.state())).toBe(true);
 });
 
 describe('an outage of the network', () => {
@@ -163,7 +163,7 @@ describe('a certificate that has expired', () => {
       roles: null,
       certificateNotAfter: null,
     } as const;
-    update(lab.store, (state) => applyReplaced(state, replaced));
+    updateStore(lab.store, (state) => applyReloadedTalosconfig(state, replaced));
     lab.feed.replaceEndpoints(endpoints);
     await pass(10_000);
     expect(states()).toEqual(['answering', 'answering', 'answering']);

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createArrivals } from '../../source/state/arrivals.ts';
+import { createArrivalBatcher } from '../../source/state/arrivals.ts';
 import { maxNodesPerCall, planBatches } from '../../source/state/batches.ts';
-import { createEndpoints } from '../../source/state/endpoints.ts';
-import { createPace } from '../../source/state/pace.ts';
-import { afterFailure, retryDelay, whileWaiting } from '../../source/state/retries.ts';
-import { createSchedule } from '../../source/state/schedule.ts';
+import { createEndpointSelector } from '../../source/state/endpoints.ts';
+import { createLatencyTracker } from '../../source/state/pace.ts';
+import { getRetryDelayMs, toFailingContact, toWaitingContact } from '../../source/state/retries.ts';
+import { createPollScheduler } from '../../source/state/schedule.ts';
 import { answeringContact } from '../helpers/nodes.ts';
 
 beforeEach(() => vi.useFakeTimers());
@@ -33,18 +33,18 @@ describe('contacts', () => {
   const error = { kind: 'refused', message: 'refused', hint: null } as const;
 
   it('count failed tries from when the silence began', () => {
-    const once = afterFailure(answeringContact, error, 100);
+    const once = toFailingContact(answeringContact, error, 100);
     expect(once).toEqual({ state: 'failing', failures: 1, error, since: 100 });
-    expect(afterFailure(once, error, 200)).toMatchObject({ failures: 2, since: 100 });
+    expect(toFailingContact(once, error, 200)).toMatchObject({ failures: 2, since: 100 });
   });
 
   it('waiting is no failed try, and hides none', () => {
-    const waiting = whileWaiting(answeringContact, 100);
+    const waiting = toWaitingContact(answeringContact, 100);
     expect(waiting).toMatchObject({ state: 'waiting', failures: 0, since: 100 });
-    expect(whileWaiting(waiting, 200)).toBe(waiting);
-    const failing = afterFailure(answeringContact, error, 100);
-    expect(whileWaiting(failing, 200)).toBe(failing);
-    expect(afterFailure(waiting, error, 300)).toMatchObject({ failures: 1, since: 100 });
+    expect(toWaitingContact(waiting, 200)).toBe(waiting);
+    const failing = toFailingContact(answeringContact, error, 100);
+    expect(toWaitingContact(failing, 200)).toBe(failing);
+    expect(toFailingContact(waiting, error, 300)).toMatchObject({ failures: 1, since: 100 });
   });
 
   it.each([
@@ -56,24 +56,24 @@ describe('contacts', () => {
     [21, 60_000],
     [5000, 60_000],
   ])('after %i failures the next try is %i ms away, give or take a fifth', (failures, ms) => {
-    expect(retryDelay(failures, 1, () => 0.5)).toBe(ms);
-    expect(retryDelay(failures, 8, () => 0)).toBe(ms * 0.8);
-    expect(retryDelay(failures, 8, () => 0.999_999)).toBeLessThanOrEqual(ms * 1.2);
+    expect(getRetryDelayMs(failures, 1, () => 0.5)).toBe(ms);
+    expect(getRetryDelayMs(failures, 8, () => 0)).toBe(ms * 0.8);
+    expect(getRetryDelayMs(failures, 8, () => 0.999_999)).toBeLessThanOrEqual(ms * 1.2);
     const max = failures > 20 ? 480_000 : 120_000;
-    expect(retryDelay(failures, 64, () => 0.5)).toBe(Math.min(1000 * 2 ** Math.min(20, failures - 1), max));
+    expect(getRetryDelayMs(failures, 64, () => 0.5)).toBe(Math.min(1000 * 2 ** Math.min(20, failures - 1), max));
   });
 });
 
 describe('a node that went to reboot', () => {
   it('is asked every few seconds for some minutes', () => {
-    const delay = (failures: number) => retryDelay(failures, 1, () => 0.5, true);
+    const delay = (failures: number) => getRetryDelayMs(failures, 1, () => 0.5, true);
     expect([1, 3, 4, 80, 81].map(delay)).toEqual([1000, 4000, 4000, 4000, 60_000]);
   });
 });
 
 describe('endpoints', () => {
   it('ask an endpoint through itself until one has answered, then all through that one', () => {
-    const endpoints = createEndpoints(['a', 'b']);
+    const endpoints = createEndpointSelector(['a', 'b']);
     expect([endpoints.for('b'), endpoints.for('x'), endpoints.current()]).toEqual(['b', 'a', null]);
     endpoints.answered('b', 1);
     expect([endpoints.for('a'), endpoints.for('x'), endpoints.current()]).toEqual(['b', 'b', 'b']);
@@ -82,7 +82,7 @@ describe('endpoints', () => {
   });
 
   it('of those that answer at the start the first of the list is used, not the quickest', () => {
-    const endpoints = createEndpoints(['a', 'b', 'c']);
+    const endpoints = createEndpointSelector(['a', 'b', 'c']);
     endpoints.answered('b', 1);
     endpoints.answered('c', 2);
     endpoints.answered('a', 900);
@@ -95,7 +95,7 @@ describe('endpoints', () => {
   });
 
   it('go on to the next when one fails, and round', () => {
-    const endpoints = createEndpoints(['a', 'b', 'c']);
+    const endpoints = createEndpointSelector(['a', 'b', 'c']);
     endpoints.answered('a', 1);
     endpoints.failed('a');
     expect(endpoints.for('x')).toBe('b');
@@ -107,7 +107,7 @@ describe('endpoints', () => {
   });
 
   it('keep the one in use when another fails', () => {
-    const endpoints = createEndpoints(['a', 'b']);
+    const endpoints = createEndpointSelector(['a', 'b']);
     endpoints.answered('a', 5);
     endpoints.failed('b');
     expect(endpoints.current()).toBe('a');
@@ -119,7 +119,7 @@ describe('endpoints', () => {
 
 describe('pace', () => {
   it('learns from the median what is slow, so that a few slow nodes among good ones move nothing', () => {
-    const pace = createPace();
+    const pace = createLatencyTracker();
     expect([pace.slowRequestMs(), pace.slowBatchMs('services', 3)]).toEqual([1500, 2000]);
     for (let i = 0; i < 20; i++) pace.recordResponse(100);
     for (let i = 0; i < 5; i++) pace.recordResponse(9000);
@@ -129,7 +129,7 @@ describe('pace', () => {
   });
 
   it('learns how long each kind of batch takes, so that a long one is looked into once only', () => {
-    const pace = createPace();
+    const pace = createLatencyTracker();
     pace.recordBatch('services', 3000, 3);
     expect([pace.slowBatchMs('services', 3), pace.slowBatchMs('memory', 3)]).toEqual([9000, 2000]);
     pace.recordBatch('get memory', 1000, 10);
@@ -137,7 +137,7 @@ describe('pace', () => {
   });
 
   it('lets a poll have as many nodes as it takes some seconds for, one call costing a process', () => {
-    const pace = createPace();
+    const pace = createLatencyTracker();
     expect(pace.nodesPerPoll()).toBe(1000);
     pace.recordBatch('get memory', 750, 25);
     expect(pace.nodesPerPoll()).toBe(500);
@@ -147,11 +147,11 @@ describe('pace', () => {
 
   it('gives a get as many nodes as it has time for, but not so few that only talosctl starts', () => {
     const nodesAt = (durationMs: number, nodes: number) => {
-      const pace = createPace();
+      const pace = createLatencyTracker();
       pace.recordBatch('get kubernetes', durationMs, nodes);
       return pace.nodesPerGet();
     };
-    expect(createPace().nodesPerGet()).toBe(25);
+    expect(createLatencyTracker().nodesPerGet()).toBe(25);
     expect(nodesAt(1000, 25)).toBe(50);
     expect(nodesAt(300, 100)).toBe(250);
     expect(nodesAt(2700, 12)).toBe(12);
@@ -160,7 +160,7 @@ describe('pace', () => {
   });
 
   it('leaves out what a call takes with one node alone, up to half of it', () => {
-    const pace = createPace();
+    const pace = createLatencyTracker();
     pace.recordResponse(200);
     pace.recordBatch('get kubernetes', 700, 25);
     expect(pace.nodesPerGet()).toBe(100);
@@ -169,7 +169,7 @@ describe('pace', () => {
   });
 
   it('lets more calls wait at once where the nodes are far away', () => {
-    const pace = createPace();
+    const pace = createLatencyTracker();
     expect(pace.callsAtOnce(8)).toBe(8);
     pace.recordBatch('get kubernetes', 3000, 25);
     expect(pace.callsAtOnce(8)).toBe(20);
@@ -179,7 +179,7 @@ describe('pace', () => {
 describe('arrivals', () => {
   it('who come together are read together, as soon as nobody is waited for', () => {
     const flushed: string[][] = [];
-    const arrivals = createArrivals((addresses) => flushed.push([...addresses]));
+    const arrivals = createArrivalBatcher((addresses) => flushed.push([...addresses]));
     for (const node of ['a', 'b']) arrivals.expect(node);
     arrivals.add('a');
     arrivals.settle('a');
@@ -191,7 +191,7 @@ describe('arrivals', () => {
 
   it('nobody waits long for those who do not come', async () => {
     const flushed: string[][] = [];
-    const arrivals = createArrivals((addresses) => flushed.push([...addresses]));
+    const arrivals = createArrivalBatcher((addresses) => flushed.push([...addresses]));
     arrivals.expect('silent');
     arrivals.add('a');
     await pass(149);
@@ -202,7 +202,7 @@ describe('arrivals', () => {
 
   it('many who come one by one are read in few groups, then the next one soon again', async () => {
     const flushed: string[][] = [];
-    const arrivals = createArrivals((addresses) => flushed.push([...addresses]));
+    const arrivals = createArrivalBatcher((addresses) => flushed.push([...addresses]));
     const arrive = async (names: readonly string[]) => {
       for (const name of names) {
         await pass(100);
@@ -244,7 +244,7 @@ describe('the schedule', () => {
     const tasks = [task('often', 30_000), task('often too', 30_000)];
     for (const name of ['a', 'b', 'c', 'd']) tasks.push(task(name, 90_000));
     for (const name of ['e', 'f', 'g', 'h']) tasks.push(task(name, 600_000));
-    const schedule = createSchedule(tasks, () => 0.5);
+    const schedule = createPollScheduler(tasks, () => 0.5);
     const since = start();
     schedule.start();
     await pass(3_600_000);
@@ -268,7 +268,7 @@ describe('the schedule', () => {
       running--;
       return true;
     };
-    const schedule = createSchedule([{ name: 'slow', intervalMs: () => 1000, read }], () => 0.5);
+    const schedule = createPollScheduler([{ name: 'slow', intervalMs: () => 1000, read }], () => 0.5);
     schedule.start();
     await pass(1500);
     schedule.now();
@@ -281,7 +281,7 @@ describe('the schedule', () => {
   it('slows down while a reading fails, never stops, and is fast again after one success', async () => {
     let good = false;
     const since = start();
-    const schedule = createSchedule([task('failing', 1000, () => good, 0)], () => 0.5);
+    const schedule = createPollScheduler([task('failing', 1000, () => good, 0)], () => 0.5);
     schedule.start();
     await pass(40_000);
     expect(timesOf('failing', since)).toEqual([1000, 3000, 7000, 15_000, 31_000]);
@@ -296,7 +296,7 @@ describe('the schedule', () => {
   });
 
   it('reads everything at once when asked to, and nothing after it was stopped', async () => {
-    const schedule = createSchedule([task('a', 60_000), task('b', 90_000)], () => 0.5);
+    const schedule = createPollScheduler([task('a', 60_000), task('b', 90_000)], () => 0.5);
     schedule.start();
     await pass(10);
     schedule.now();

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../source/domain/loaded.ts';
 import {
+  selectClusterDataAge,
   selectEtcd,
-  selectIsVirtual,
-  selectLate,
-  selectLateness,
+  selectIsVirtualEndpoint,
+  selectStaleNodeAges,
   selectTalosVersions,
 } from '../../source/state/selectors.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -19,16 +19,16 @@ describe('late data', () => {
 
   it('is told of each node that has it, and of the cluster only when no newer came', () => {
     const state = clusterOf(homelabNodes, { answeredAt: answers(0, 6, 1) });
-    expect(selectLate(state)).toEqual({ '192.168.1.102': '5 min' });
-    expect(selectLateness(state)).toBeNull();
-    expect(selectLateness(clusterOf(homelabNodes, { answeredAt: answers(12, 2, 90) }))).toBe('2 min');
-    expect(selectLateness(clusterOf(homelabNodes, { answeredAt: {} }))).toBeNull();
+    expect(selectStaleNodeAges(state)).toEqual({ '192.168.1.102': '5 min' });
+    expect(selectClusterDataAge(state)).toBeNull();
+    expect(selectClusterDataAge(clusterOf(homelabNodes, { answeredAt: answers(12, 2, 90) }))).toBe('2 min');
+    expect(selectClusterDataAge(clusterOf(homelabNodes, { answeredAt: {} }))).toBeNull();
   });
 
   it('is the same object while every step is', () => {
-    const before = selectLate(clusterOf(homelabNodes, { answeredAt: answers(0, 6, 1) }));
-    expect(selectLate(clusterOf(homelabNodes, { answeredAt: answers(0, 7, 0) }))).toBe(before);
-    expect(selectLate(clusterOf(homelabNodes, { answeredAt: answers(0, 11, 0) }))).not.toBe(before);
+    const before = selectStaleNodeAges(clusterOf(homelabNodes, { answeredAt: answers(0, 6, 1) }));
+    expect(selectStaleNodeAges(clusterOf(homelabNodes, { answeredAt: answers(0, 7, 0) }))).toBe(before);
+    expect(selectStaleNodeAges(clusterOf(homelabNodes, { answeredAt: answers(0, 11, 0) }))).not.toBe(before);
   });
 });
 
@@ -45,15 +45,15 @@ describe('the endpoint in use', () => {
     ['cluster.lan', 'a name', false],
     ['127.0.0.1', 'a tunnel', false],
   ])('%s is %s', (endpoint, _, isVirtual) => {
-    expect(selectIsVirtual(clusterOf([homelabNode('ryzen')], { endpoint, members }))).toBe(isVirtual);
+    expect(selectIsVirtualEndpoint(clusterOf([homelabNode('ryzen')], { endpoint, members }))).toBe(isVirtual);
   });
 
   it('is not judged before the members are known, or with discovery off', () => {
     for (const unread of [loadingState, ok([])]) {
       const state = clusterOf(homelabNodes, { endpoint: '192.168.1.100', members: unread });
-      expect(selectIsVirtual(state)).toBe(false);
+      expect(selectIsVirtualEndpoint(state)).toBe(false);
     }
-    expect(selectIsVirtual(clusterOf(homelabNodes, { endpoint: null, members }))).toBe(false);
+    expect(selectIsVirtualEndpoint(clusterOf(homelabNodes, { endpoint: null, members }))).toBe(false);
   });
 });
 

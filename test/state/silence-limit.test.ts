@@ -2,15 +2,15 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
 import { homelab } from '../../source/simulator/practice.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
-import { whenSettled } from '../../source/state/settled.ts';
-import { limitSilence } from '../../source/state/silence-limit.ts';
+import { waitUntilFullyRead } from '../../source/state/settled.ts';
+import { failSilentNodesEarly } from '../../source/state/silence-limit.ts';
 import { type FeedLab, startLab } from '../helpers/feed-lab.ts';
 import { simulatedRunner } from '../helpers/simulated-runner.ts';
 
 const now = Date.parse('2026-11-23T05:00:00Z');
 beforeEach(() => vi.useFakeTimers({ now }));
 let lab: FeedLab;
-let limit: ReturnType<typeof limitSilence>;
+let limit: ReturnType<typeof failSilentNodesEarly>;
 afterEach(() => {
   limit.stop();
   lab.feed.stop();
@@ -31,9 +31,9 @@ it.each([
   const faults = dead.map((index) => ({ name: 'node-blackholed', node: all[index] ?? '' }) as const);
   const nodes = all.slice(0, count);
   lab = startLab({ scenario, faults, nodes, endpoints: all.slice(0, 3), source: 'configuration' });
-  limit = limitSilence(lab.store, () => 0);
+  limit = failSilentNodesEarly(lab.store, () => 0);
   let tookMs = 0;
-  void whenSettled(lab.store, 60_000).then(() => {
+  void waitUntilFullyRead(lab.store, 60_000).then(() => {
     tookMs = Date.now() - now;
   });
   while (tookMs === 0) await vi.advanceTimersByTimeAsync(100);
@@ -57,9 +57,9 @@ it('does not take machines for dead because this one is busy', async () => {
     intercept: (_, answer) => late(busy.other).then(answer),
     follow: (call) => late(busy.events).then(() => simulated.follow(call)),
   });
-  limit = limitSilence(lab.store, () => 0);
+  limit = failSilentNodesEarly(lab.store, () => 0);
   let isRead = false;
-  void whenSettled(lab.store, 60_000).then(() => {
+  void waitUntilFullyRead(lab.store, 60_000).then(() => {
     isRead = true;
   });
   while (!isRead) await vi.advanceTimersByTimeAsync(100);
@@ -69,7 +69,7 @@ it('does not take machines for dead because this one is busy', async () => {
 it('nor because talosctl gets no processor for longer than that', async () => {
   const late = () => new Promise((resolve) => setTimeout(resolve, 9000));
   lab = startLab({ intercept: (_, answer) => late().then(answer) });
-  limit = limitSilence(lab.store, () => Math.min(8000, Date.now() - now));
+  limit = failSilentNodesEarly(lab.store, () => Math.min(8000, Date.now() - now));
   await vi.advanceTimersByTimeAsync(8500);
   expect(selectNodes(lab.state().nodes).map(({ contact }) => contact.failures)).toEqual([0, 0, 0]);
   await vi.advanceTimersByTimeAsync(1500);

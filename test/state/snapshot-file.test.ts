@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { takeSnapshot } from '../../source/state/snapshot-file.ts';
+import { takeEtcdSnapshot } from '../../source/state/snapshot-file.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { snapshotFile } from '../helpers/etcd-snapshot.ts';
@@ -34,7 +34,7 @@ function take(file: string, does: (unverified: string) => CallResult, signal = n
     follow: () => Promise.reject(new Error('no stream')),
     stop: async () => {},
   });
-  return takeSnapshot({
+  return takeEtcdSnapshot({
     node,
     path: file,
     signal,

@@ -5,10 +5,10 @@ import { afterEach, expect, it } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import { getConfigTrustStatus } from '../../source/config/trust.ts';
 import { hasRunSucceeded } from '../../source/domain/run/turn.ts';
-import { openAudit } from '../../source/state/audit.ts';
+import { openAuditLog } from '../../source/state/audit.ts';
 import { findRun } from '../../source/state/run/find-run.ts';
-import { journalFiles, readJournal } from '../../source/state/run/journal.ts';
-import { replayTrack } from '../../source/state/run/run-progress.ts';
+import { listJournalFiles, readJournal } from '../../source/state/run/journal.ts';
+import { replayJournal } from '../../source/state/run/run-progress.ts';
 import { fixture, put, temporaryPlaces } from '../config/temporary-places.ts';
 
 /** What version 0.1 has stored: every later version must open it. */
@@ -39,7 +39,7 @@ it('offers to resume an upgrade that was left half-way', () => {
 
 it('takes a finished upgrade for finished', () => {
   const folder = copyOf('finished');
-  expect(journalFiles(folder)).toHaveLength(1);
+  expect(listJournalFiles(folder)).toHaveLength(1);
   expect(findRun(folder, clusterId).kind).toBe('none');
 });
 
@@ -47,7 +47,7 @@ it('keeps the audit log, and adds to it', () => {
   const folder = copyOf('finished');
   const file = join(folder, 'audit.jsonl');
   const before = readFileSync(file, 'utf8');
-  openAudit(folder).note({
+  openAuditLog(folder).note({
     cluster: 'homelab',
     node: '127.0.0.1',
     what: ['talosctl', 'reboot'],
@@ -74,6 +74,6 @@ it('still trusts a folder, and reads its config.json', async () => {
 it('replays a journal of version 4 to its end, without the final check of later versions', () => {
   const record = readJournal('test/fixtures/journals/version-4.jsonl');
   if (!record) throw new Error('no journal');
-  const { state } = replayTrack(record.plan, record.entries);
+  const { state } = replayJournal(record.plan, record.entries);
   expect([record.plan.storage?.systems[0]?.id, hasRunSucceeded(state)]).toEqual(['longhorn', true]);
 });

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadingState } from '../../source/domain/loaded.ts';
 import { isNonNodeEndpoint } from '../../source/domain/own-endpoint.ts';
-import { createClock } from '../../source/state/clock.ts';
-import { createEndpoints } from '../../source/state/endpoints.ts';
-import { applyReplaced, onRenewal } from '../../source/state/replaced.ts';
-import { createClusterStore, update } from '../../source/state/store.ts';
-import { createTransitions } from '../../source/state/transitions.ts';
+import { startCoarseClock } from '../../source/state/clock.ts';
+import { createEndpointSelector } from '../../source/state/endpoints.ts';
+import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../../source/state/replaced.ts';
+import { createClusterStore, updateStore } from '../../source/state/store.ts';
+import { pollTransitioningNodes } from '../../source/state/transitions.ts';
 import { applyContacts, applyReading } from '../../source/state/updates.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode } from '../helpers/nodes.ts';
@@ -20,7 +20,7 @@ describe('the clock', () => {
     const store = createClusterStore(clusterOf(homelabNodes, { clock: 0 }));
     let changes = 0;
     store.subscribe(() => changes++);
-    const clock = createClock(store, () => expect.unreachable());
+    const clock = startCoarseClock(store, () => expect.unreachable());
     await pass(3 * minute + 59_000);
     expect(changes).toBe(3);
     expect(store.getState().clock).toBe(1_000_000 + 3 * minute);
@@ -31,7 +31,7 @@ describe('the clock', () => {
 
   it('notices that the machine slept', async () => {
     let woken = 0;
-    const clock = createClock(createClusterStore(clusterOf(homelabNodes)), () => woken++);
+    const clock = startCoarseClock(createClusterStore(clusterOf(homelabNodes)), () => woken++);
     await pass(30_000);
     vi.setSystemTime(1_000_000 + 8 * 60 * minute);
     await pass(5000);
@@ -48,11 +48,11 @@ describe('a node on its way', () => {
   it('is asked again and again, ever less often, until it runs or is gone', async () => {
     const store = createClusterStore(clusterOf([homelabNode('ryzen'), homelabNode('intel')]));
     const asked: string[] = [];
-    const transitions = createTransitions(store, async (address) => {
+    const transitions = pollTransitioningNodes(store, async (address) => {
       asked.push(address);
     });
     const put = (node: ReturnType<typeof makeNode>) =>
-      update(store, (state) => ({
+      updateStore(store, (state) => ({
         ...state,
         nodes: { ...state.nodes, byId: { ...state.nodes.byId, [node.address]: node } },
       }));
@@ -66,7 +66,7 @@ describe('a node on its way', () => {
     await pass(20 * minute);
     expect(asked.length - early).toBeLessThan(26);
     expect(asked.length - early).toBeGreaterThan(15);
-    update(store, (state) => applyContacts(state, new Map([['192.168.1.102', failingContact(1)]])));
+    updateStore(store, (state) => applyContacts(state, new Map([['192.168.1.102', failingContact(1)]])));
     await pass(2 * minute);
     const until = asked.length;
     await pass(20 * minute);
@@ -80,7 +80,7 @@ describe('a node on its way', () => {
 
 describe('endpoints', () => {
   it('offer a better one to try, but not one that has just failed, and ever less often', () => {
-    const endpoints = createEndpoints(['vip', 'own-1', 'own-2']);
+    const endpoints = createEndpointSelector(['vip', 'own-1', 'own-2']);
     const isOwn = (endpoint: string) => endpoint.startsWith('own');
     expect(endpoints.better(isOwn)).toBeNull();
     endpoints.answered('vip', 0);
@@ -103,13 +103,13 @@ describe('endpoints', () => {
   });
 
   it('offer none where none is better', () => {
-    const endpoints = createEndpoints(['vip', 'vip-2']);
+    const endpoints = createEndpointSelector(['vip', 'vip-2']);
     endpoints.answered('vip-2', 0);
     expect(endpoints.better(() => false)).toBeNull();
   });
 
   it('may be replaced: the one in use stays where it is still named', () => {
-    const endpoints = createEndpoints(['a', 'b']);
+    const endpoints = createEndpointSelector(['a', 'b']);
     endpoints.answered('b', 0);
     endpoints.replace(['b', 'c']);
     expect([endpoints.current(), endpoints.alternatives('x', 'b')]).toEqual(['b', ['c']]);
@@ -144,7 +144,7 @@ describe('a replaced talosconfig', () => {
     const before = clusterOf(homelabNodes, {
       trouble: { kind: 'certificate-expired', message: 'expired', hint: null },
     });
-    const after = applyReplaced(before, {
+    const after = applyReloadedTalosconfig(before, {
       endpoints: ['192.168.1.104'],
       nodes: ['192.168.1.104', '192.168.1.101'],
       source: 'talosconfig',
@@ -168,11 +168,11 @@ describe('reasons to begin a stream again', () => {
     const store = createClusterStore(clusterOf(homelabNodes));
     const [, intel] = homelabNodes;
     let count = 0;
-    const stop = onRenewal(store, intel.address, () => count++);
+    const stop = onStreamRestartNeeded(store, intel.address, () => count++);
     const change = (changes: Partial<ReturnType<typeof store.getState>>) =>
-      update(store, (state) => ({ ...state, ...changes }));
+      updateStore(store, (state) => ({ ...state, ...changes }));
     const contact = (one: typeof intel.contact) =>
-      update(store, (state) => applyContacts(state, new Map([[intel.address, one]])));
+      updateStore(store, (state) => applyContacts(state, new Map([[intel.address, one]])));
     change({ clock: 5 });
     expect(count).toBe(0);
     change({ endpoint: null });
@@ -185,7 +185,9 @@ describe('reasons to begin a stream again', () => {
     contact(intel.contact);
     expect(count).toBe(3);
     const booted = { stage: 'running', ready: true, unmetConditions: [], bootMarker: 'another' };
-    update(store, (state) => applyReading(state, 'machineStatus', new Map([[intel.address, booted]]), new Map(), 0));
+    updateStore(store, (state) =>
+      applyReading(state, 'machineStatus', new Map([[intel.address, booted]]), new Map(), 0),
+    );
     expect(count).toBe(4);
     stop();
     change({ refreshed: 2 });
@@ -197,11 +199,11 @@ describe('reasons to begin a stream again', () => {
     const unread = { ...intel, facts: { ...intel.facts, machineStatus: loadingState } };
     const store = createClusterStore(clusterOf([unread]));
     let count = 0;
-    onRenewal(store, intel.address, () => count++);
+    onStreamRestartNeeded(store, intel.address, () => count++);
     const read = (bootMarker: string) => {
       const status = { stage: 'running', ready: true, unmetConditions: [], bootMarker };
       const values = new Map([[intel.address, status]]);
-      update(store, (state) => applyReading(state, 'machineStatus', values, new Map(), 0));
+      updateStore(store, (state) => applyReading(state, 'machineStatus', values, new Map(), 0));
     };
     read('first');
     expect(count).toBe(0);

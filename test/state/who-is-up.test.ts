@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Stream } from '../../source/state/channel.ts';
-import { whoIsUp } from '../../source/state/roll-call.ts';
+import type { StreamRequest } from '../../source/state/channel.ts';
+import { detectRespondingNodes } from '../../source/state/roll-call.ts';
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
@@ -11,9 +11,9 @@ const eventOf = (node: string) =>
 
 function listen(nodes: readonly string[]) {
   const reported: unknown[] = [];
-  let stream: Stream | undefined;
+  let stream: StreamRequest | undefined;
   let end = () => {};
-  const ended = whoIsUp(
+  const ended = detectRespondingNodes(
     {
       follow: (_, opened) =>
         new Promise((resolve) => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nextLines } from '../../source/commands/run/next-lines.ts';
-import { nothingExamined } from '../../source/state/doctor/doctor.ts';
+import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';
 import { miscounted } from '../helpers/miscounted.ts';
@@ -17,7 +17,7 @@ it.each([
 ])('the pages of %i control planes and %i workers count as people do', async (cps, ws) => {
   const nodes = [...controlPlanes(cps), ...workers(ws)];
   const state = clusterOf(nodes, { etcdMembers: ok(membersOf(nodes)) });
-  const examined = { ...nothingExamined, readAt };
+  const examined = { ...initialDoctorState, readAt };
   const doctor = {
     getState: () => examined,
     subscribe: () => () => {},

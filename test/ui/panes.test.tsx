@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { getLastValue, loadingState } from '../../source/domain/loaded.ts';
 import { serviceLogSource } from '../../source/domain/logs/source.ts';
 import type { TalosService } from '../../source/domain/node.ts';
-import { applyMoved } from '../../source/state/updates.ts';
+import { applyAddressChange } from '../../source/state/updates.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import type { FaultLine } from '../../source/ui/core/page-states.ts';
 import { type AppFrame, renderApp } from '../helpers/app.tsx';
@@ -282,7 +282,7 @@ describe('the log that is wanted', () => {
     await press('etcd · intel');
     await press('\r');
     expect(logs.at(-1)).toBe('192.168.1.102 etcd');
-    show(applyMoved(healthy, '192.168.1.102', '192.168.1.112'));
+    show(applyAddressChange(healthy, '192.168.1.102', '192.168.1.112'));
     expect(logs.at(-1)).toBe('192.168.1.112 etcd');
   });
 

@@ -5,8 +5,8 @@ import { openActions } from '../../program/actions/actions.ts';
 import { getActionPhase, whenIn } from '../../program/actions/when-in.ts';
 import { findClusterId } from '../../program/run/unfinished-run.ts';
 import { shownCommand } from '../../program/shown-command.ts';
-import { unfinishedRun } from '../../state/run/find-run.ts';
-import { noteOwnCordons } from '../../state/run/own-cordons.ts';
+import { describeUnfinishedRun } from '../../state/run/find-run.ts';
+import { saveOwnCordons } from '../../state/run/own-cordons.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { RequestedChange } from './command.ts';
@@ -57,7 +57,7 @@ export const logCommandHint = (service: string, node: string): string =>
 function forgetOwnCordon({ setup, target }: ActionJob, clusterId: string | null): void {
   if (clusterId === null) return;
   try {
-    noteOwnCordons(setup.stateFolder, clusterId, { [target.address]: false });
+    saveOwnCordons(setup.stateFolder, clusterId, { [target.address]: false });
   } catch {
     // The next run reads the cordon state from the cluster.
   }
@@ -66,7 +66,7 @@ function forgetOwnCordon({ setup, target }: ActionJob, clusterId: string | null)
 /** Warns of an unfinished run, which may have left the node in this state or be active in another talos-tui. */
 function unfinishedRunWarnings({ engine, setup }: ActionJob, clusterId: string | null): readonly string[] {
   const { clusterName, context } = engine.store.getState();
-  const text = unfinishedRun(setup.stateFolder, getLastValue(clusterName) ?? context, clusterId);
+  const text = describeUnfinishedRun(setup.stateFolder, getLastValue(clusterName) ?? context, clusterId);
   return text === null ? [] : [text];
 }
 

@@ -5,7 +5,7 @@ import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openUpgrade } from '../../program/upgrade/upgrade.ts';
-import { whenIs } from '../../state/pause.ts';
+import { waitForState } from '../../state/pause.ts';
 import { findRun } from '../../state/run/find-run.ts';
 import { hasClusterFacts } from '../../state/run/hands/read.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -35,7 +35,7 @@ const clusterIdMs = 120_000;
 /** Waits for the survey to read the cluster ID. Returns null if no control plane responds in time. */
 async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
   const id = (): string | null => getLastValue(surveyStore.getState().cluster.clusterId);
-  await whenIs(surveyStore, () => id() !== null, AbortSignal.timeout(clusterIdMs));
+  await waitForState(surveyStore, () => id() !== null, AbortSignal.timeout(clusterIdMs));
   return id();
 }
 

@@ -18,8 +18,13 @@ import { getImageFactory, typedEdit } from '../../program/extensions/extensions.
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { settleDeadlineMs } from '../../program/upgrade/choices.ts';
-import { newestVersion, propose, readOfficial, sendProposal } from '../../state/extensions/factory.ts';
-import type { ImageFactory } from '../../state/releases/read-lists.ts';
+import {
+  fetchOfficialExtensions,
+  findNewestTalosVersion,
+  proposeSchematics,
+  registerProposal,
+} from '../../state/extensions/factory.ts';
+import type { ImageFactoryClient } from '../../state/releases/read-lists.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
@@ -36,7 +41,7 @@ import type { ExtensionsRequest } from './command.ts';
  * @throws AppError `configuration` for an unknown name
  */
 async function resolveEdits(
-  factory: ImageFactory,
+  factory: ImageFactoryClient,
   typed: readonly SchematicEdit[],
   nodes: readonly NodeRecord[],
   version: string | null,
@@ -46,7 +51,7 @@ async function resolveEdits(
     .map(({ name }) => `siderolabs/${name}`);
   const needsList = (edit: SchematicEdit): boolean =>
     edit.kind === 'extension' && (edit.isAdded || typeof typedEdit(edit, installed) === 'string');
-  const official = typed.some(needsList) ? await readOfficial(factory, version) : [];
+  const official = typed.some(needsList) ? await fetchOfficialExtensions(factory, version) : [];
   if ('problem' in official) warn(`${official.problem}; the names are not checked`);
   const names = 'problem' in official ? null : official.map(({ name }) => name);
   return typed.map((one) => {
@@ -67,8 +72,8 @@ async function proposalFor(request: ExtensionsRequest, setup: ClusterSetup, engi
   const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
   // A target version in config.json applies only to upgrades, so it is ignored here.
   const version = request.to === null ? null : choices.target.version;
-  const edits = await resolveEdits(factory, request.edits, nodes, version ?? newestVersion(nodes));
-  const proposal = await propose(factory, nodes, edits);
+  const edits = await resolveEdits(factory, request.edits, nodes, version ?? findNewestTalosVersion(nodes));
+  const proposal = await proposeSchematics(factory, nodes, edits);
   if ('problem' in proposal) throw new AppError('unavailable', proposal.problem);
   return { factory, proposal, version, notes: version === null ? upgradeNoticeLines(proposal) : [] };
 }
@@ -127,7 +132,7 @@ async function forRun(
     return version === null ? exitCodes.healthy : toUpgradeChoices(proposal, given, version);
   }
   if (!(await agrees('send', [...notes, uploadNoticeText(proposal)]))) return exitCodes.notHealthy;
-  const sent = await sendProposal(factory, proposal);
+  const sent = await registerProposal(factory, proposal);
   if (!('problem' in sent)) return toUpgradeChoices(sent, given, version);
   await dialogue.say([sent.problem]);
   // This bypasses the dialogue, which would drop the indentation of the YAML.

@@ -3,8 +3,8 @@ import { normalizeExtensionName } from '../../domain/schematic-change.ts';
 import { getImageFactory } from '../../program/extensions/extensions.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { emptyDraft } from '../../state/extensions/draft.ts';
-import { newestVersion, readOfficial } from '../../state/extensions/factory.ts';
+import { emptyExtensionsDraft } from '../../state/extensions/draft.ts';
+import { fetchOfficialExtensions, findNewestTalosVersion } from '../../state/extensions/factory.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { formatPlainTable } from '../../text/width.ts';
@@ -20,8 +20,8 @@ async function search(
   words: readonly string[],
   isJson: boolean,
 ): Promise<Output> {
-  const version = newestVersion(nodes);
-  const official = await readOfficial(getImageFactory(setup), version);
+  const version = findNewestTalosVersion(nodes);
+  const official = await fetchOfficialExtensions(getImageFactory(setup), version);
   if ('problem' in official) throw new AppError('unavailable', official.problem);
   const extensions = official.filter(({ name, description }) =>
     words.every((word) => `${name} ${description}`.toLowerCase().includes(word.toLowerCase())),
@@ -40,7 +40,7 @@ export function listExtensions(program: ProgramOptions, request: ExtensionsReque
     const { engine, nodes } = await readNodes(setup, request.nodes, shutdown);
     if (request.search) return search(setup, nodes, request.search, program.json);
     const addresses = nodes.map(({ address }) => address);
-    const input = { cluster: engine.store.getState(), own: emptyDraft, nodes: addresses, now: Date.now() };
+    const input = { cluster: engine.store.getState(), own: emptyExtensionsDraft, nodes: addresses, now: Date.now() };
     for (const warning of extensionsView.warnings?.(input) ?? []) warn(warning);
     return (program.json ? reportJson : reportText)(extensionsView, input);
   });

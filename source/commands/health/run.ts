@@ -5,9 +5,9 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openHealth } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { selectUnavailable } from '../../state/findings.ts';
-import { otherProblemChecks, selectTalosChecks } from '../../state/health/select-checks.ts';
-import { selectNodeNames, selectNodes, selectStorage } from '../../state/selectors.ts';
+import { selectUnavailableData } from '../../state/findings.ts';
+import { listOtherProblemChecks, selectTalosChecks } from '../../state/health/select-checks.ts';
+import { selectNodeNameLookup, selectNodes, selectStorage } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { endWith, findPlainly, openPrint, type Print, warn } from '../shared/print.ts';
@@ -49,12 +49,12 @@ interface Job {
 /** Runs the Talos checks, then `talosctl health`. Each check is printed as soon as its result is known. */
 async function check({ engine, talosOnly, say: printLines }: Job): Promise<HealthOutcome> {
   const state = engine.store.getState();
-  const nameOf = selectNodeNames(state);
-  const isMuted = selectUnavailable(state).length === 0;
+  const nameOf = selectNodeNameLookup(state);
+  const isMuted = selectUnavailableData(state).length === 0;
   const talos = [
     ...selectTalosChecks(state),
     ...storageHealthChecks(selectStorage(state), isMuted),
-    ...otherProblemChecks(state),
+    ...listOtherProblemChecks(state),
   ];
   const cluster = getLastValue(state.clusterName) ?? state.context;
   printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => checkLines(one, nameOf))]);

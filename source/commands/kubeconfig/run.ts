@@ -14,7 +14,7 @@ import { type Engine, startEngine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { kubeconfigFiles, userKubeconfig } from '../../program/kubeconfig/kubeconfig.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import type { KubeconfigFiles, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';
+import type { KubeconfigExporter, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -75,7 +75,7 @@ function formatWriteResult(
 }
 
 async function write(
-  files: KubeconfigFiles,
+  files: KubeconfigExporter,
   request: KubeconfigRequest,
   offered: AdminKubeconfigInfo,
   isJson: boolean,

@@ -3,8 +3,8 @@ import { explainEndpointFailure } from '../../domain/endpoint-trouble.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { openClient } from '../../program/client.ts';
 import type { Transport } from '../../program/way.ts';
-import { type Channel, createChannel } from '../../state/channel.ts';
-import { createEndpoints } from '../../state/endpoints.ts';
+import { createFailoverChannel, type FailoverChannel } from '../../state/channel.ts';
+import { createEndpointSelector } from '../../state/endpoints.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 
@@ -14,10 +14,10 @@ import type { Reading } from '../../talosctl/reading.ts';
  * @param nodes - the nodes to read
  */
 export function explainedChannel(
-  channel: Channel,
+  channel: FailoverChannel,
   endpoints: readonly string[],
   nodes: readonly Pick<NodeRecord, 'sources'>[],
-): Channel {
+): FailoverChannel {
   function explain<T>(reading: Reading<T>): Reading<T> {
     // This failure is returned only after every endpoint has been tried.
     if (!reading.endpointFailure?.certain) return reading;
@@ -36,7 +36,7 @@ export function explainedChannel(
 export interface LoggedCluster {
   readonly client: TalosClient;
   /** The channel reads through whichever endpoint works. */
-  readonly channel: Channel;
+  readonly channel: FailoverChannel;
   /** Ends all child processes. */
   stop(): Promise<void>;
 }
@@ -51,7 +51,7 @@ export function openCluster(settings: Settings, transport: Transport, named: rea
   // No listener is needed, because each reading reports its errors to the caller.
   const unheard = { onAnswer: () => {}, onFailure: () => {} };
   const isNamed = named.length > 0 || settings.nodesFrom !== 'none';
-  const channel = createChannel(client, createEndpoints(settings.endpoints), unheard);
+  const channel = createFailoverChannel(client, createEndpointSelector(settings.endpoints), unheard);
   let stopped: Promise<void> | null = null;
   return {
     client,

@@ -1,11 +1,11 @@
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import { nearestName } from '../../program/node-names.ts';
-import { saysNoLog } from '../../state/logs/follow-end.ts';
+import { isNoLogMessage } from '../../state/logs/follow-end.ts';
 import { shortName, sourceLabel } from './format.ts';
 import type { LogReading } from './read-log.ts';
 
 function hasNoLog({ failure }: LogReading): boolean {
-  return failure !== null && saysNoLog(failure.message);
+  return failure !== null && isNoLogMessage(failure.message);
 }
 
 function logName(source: LogSource): string {

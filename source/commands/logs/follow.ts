@@ -3,7 +3,7 @@ import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
-import { pause } from '../../state/pause.ts';
+import { abortableDelay } from '../../state/pause.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { nodesText } from './failures.ts';
 import { shortName } from './format.ts';
@@ -119,7 +119,7 @@ export async function followAll(options: FollowOptions): Promise<void> {
   log.subscribe(errorReporter.look);
   logTail.show(sources);
   for (;;) {
-    await pause(collectMs, signal);
+    await abortableDelay(collectMs, signal);
     if (signal.aborted) return;
     errorReporter.notify();
     reportStartupError();

@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { toCanonicalHost } from '../../domain/address.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
-import { saysNoLog } from '../../state/logs/follow-end.ts';
+import { isNoLogMessage } from '../../state/logs/follow-end.ts';
 import { attributeResponse } from '../../talosctl/attribute.ts';
 import { type ClassifiedFailure, parseErrorReport } from '../../talosctl/failures.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
@@ -43,7 +43,7 @@ function findMissingLogs(
   const silent = others.filter((taking) => !taking.track().hasLines);
   const [first] = anonymous;
   if (!first || anonymous.length !== silent.length) return null;
-  if (!anonymous.every(({ message }) => saysNoLog(message))) return null;
+  if (!anonymous.every(({ message }) => isNoLogMessage(message))) return null;
   const { kind, message, hint } = first;
   return new Map(silent.map((taking) => [taking, { kind, message, hint, connection: false, answered: true }]));
 }

@@ -1,11 +1,11 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LogKind, LogSource } from '../../domain/logs/source.ts';
-import { dialledMs } from '../../state/channel.ts';
-import { logCommand } from '../../state/logs/commands.ts';
-import { readEarlierBoot } from '../../state/logs/earlier-boot.ts';
-import { createFeeder } from '../../state/logs/intake.ts';
-import { recover } from '../../state/logs/recover.ts';
-import { createTrack, type Track } from '../../state/logs/track.ts';
+import { defaultCallTimeoutMs } from '../../state/channel.ts';
+import { buildLogCommand } from '../../state/logs/commands.ts';
+import { readEarlierBootLog } from '../../state/logs/earlier-boot.ts';
+import { createLogDispatcher } from '../../state/logs/intake.ts';
+import { recoverStalledLog } from '../../state/logs/recover.ts';
+import { createLogTrack, type LogTrack } from '../../state/logs/track.ts';
 import { attributeResponse } from '../../talosctl/attribute.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
@@ -38,12 +38,12 @@ function createSilence(firstMs: number, nextMs: () => number, onSilence: () => v
 /** The first timeout for a single log is longer, because talosctl has to connect. */
 function getIdleTimerFactory(kind: LogKind): Silence {
   const nextMs = kind === 'events' ? eventsEndMs : silenceMs;
-  return (onSilence) => createSilence(dialledMs + silenceMs / 2, () => nextMs, onSilence);
+  return (onSilence) => createSilence(defaultCallTimeoutMs + silenceMs / 2, () => nextMs, onSilence);
 }
 
 /** With several nodes, the responsive ones stay silent while talosctl is still dialling another. */
 export const groupSilence: Silence = (onSilence) => {
-  const dialledAt = performance.now() + dialledMs + silenceMs / 2;
+  const dialledAt = performance.now() + defaultCallTimeoutMs + silenceMs / 2;
   const nextMs = (): number => Math.max(silenceMs, dialledAt - performance.now());
   return createSilence(nextMs(), nextMs, onSilence);
 };
@@ -51,9 +51,9 @@ export const groupSilence: Silence = (onSilence) => {
 /** Collects one log in the archive. Each new process reads the log from the beginning. */
 export interface Taking {
   readonly source: LogSource;
-  track(): Track;
+  track(): LogTrack;
   /** Returns the track for a process that has received data, discarding what the previous process read. */
-  begin(): Track;
+  begin(): LogTrack;
 }
 
 interface TakingOptions {
@@ -63,9 +63,9 @@ interface TakingOptions {
 }
 
 export function createTaking(source: LogSource, { archive, tail }: TakingOptions): Taking {
-  function open(): Track {
+  function open(): LogTrack {
     const bootMarker = (): null => null;
-    const track = createTrack({ source, archive, tailLines: tail ?? 0, bootMarker, onChange: () => {} });
+    const track = createLogTrack({ source, archive, tailLines: tail ?? 0, bootMarker, onChange: () => {} });
     track.begin(tail ?? Number.POSITIVE_INFINITY);
     return track;
   }
@@ -116,13 +116,13 @@ export async function readLogOnce(
   let feed: ((chunk: Buffer) => void) | null = null;
   const watch = silence(() => abort.abort());
   const end = await cluster.client.follow({
-    command: logCommand(first.source, { tail, follow: false }),
+    command: buildLogCommand(first.source, { tail, follow: false }),
     nodes: takings.map(({ source }) => source.address),
     endpoint,
     signal: AbortSignal.any([signal, abort.signal]),
     onBytes(chunk) {
       lastAt = Date.now();
-      feed ??= createFeeder(takings.map((taking) => taking.begin()));
+      feed ??= createLogDispatcher(takings.map((taking) => taking.begin()));
       feed(chunk);
       watch.broken();
     },
@@ -157,7 +157,7 @@ export async function readLog(
   const reading = await cluster.channel.ask(address, read);
   // The lines after the one that stalls talosctl can still be read from the end of the log.
   if (stalledSince !== null && kind !== 'kernel') {
-    await recover(taking.track(), cluster.channel.follow, stalledSince, signal);
+    await recoverStalledLog(taking.track(), cluster.channel.follow, stalledSince, signal);
   }
   return { source, failure: reading.errors.get(address) ?? null };
 }
@@ -169,7 +169,7 @@ async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOp
 
   async function read(_: string, { endpoint }: RequestOptions): Promise<Reading<true>> {
     let end: StreamResult = { stderr: '', exitCode: 0, durationMs: 0, failure: null };
-    const boot = await readEarlierBoot(
+    const boot = await readEarlierBootLog(
       async (nodes, stream) => {
         end = await cluster.client.follow({ ...stream, nodes, endpoint });
         return end;

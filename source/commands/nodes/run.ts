@@ -5,17 +5,17 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { beginCluster } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { problemText, selectOtherProblems, selectUnavailable } from '../../state/findings.ts';
+import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   selectEtcd,
-  selectLate,
   selectMachinesVerdict,
   selectNodes,
+  selectStaleNodeAges,
   selectStorage,
   selectUncertainReason,
 } from '../../state/selectors.ts';
-import { buildJsonSnapshot, isNothingRead } from '../../state/snapshot.ts';
+import { buildJsonSnapshot, hasNoNodeData } from '../../state/snapshot.ts';
 import { applyContacts } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -32,7 +32,7 @@ const sinceBoot = 'CPU SINCE BOOT';
 
 function getExitCode(state: ClusterState, now: number): number {
   const snapshot = buildJsonSnapshot(state, now);
-  if (isNothingRead(snapshot)) return exitCodes.nothingRead;
+  if (hasNoNodeData(snapshot)) return exitCodes.nothingRead;
   return snapshot.cluster.health === 'healthy' ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
@@ -47,7 +47,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
     etcd: selectEtcd(state),
     members: getLastValue(state.etcdMembers),
     clock: now,
-    late: selectLate(state),
+    late: selectStaleNodeAges(state),
     configs: null,
   };
   const rows = selectNodes(state.nodes).map((node) => {
@@ -65,8 +65,8 @@ export function tableOutput(state: ClusterState, now: number): Output {
   const { reasons } = selectMachinesVerdict(state);
   const incomplete = selectUncertainReason(state);
   const data = [
-    ...selectUnavailable(state).map(({ message }) => `✖ ${message}`),
-    ...selectOtherProblems(state).map((one) => `▲ ${problemText(state, one)}`),
+    ...selectUnavailableData(state).map(({ message }) => `✖ ${message}`),
+    ...selectOtherProblems(state).map((one) => `▲ ${formatProblemWithNode(state, one)}`),
     ...describeUnknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
   ];
   const due = releaseLines(selectReleaseNotices(state));

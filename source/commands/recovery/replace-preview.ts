@@ -12,7 +12,7 @@ import { whenIn } from '../../program/actions/when-in.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { shownCommand } from '../../program/shown-command.ts';
-import { remainsIn } from '../../state/selectors.ts';
+import { findNodeRemains } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import { type ActionTarget, type Preview, previewOfStep } from '../actions/preview.ts';
@@ -53,7 +53,7 @@ async function buildReplacementPreview(
   const shown = (step: ActionStep): Preview =>
     previewOfStep(step, (command) => shownCommand(command, setup.transport.identity), []);
   await engine.kubernetesNodes.read();
-  const remains = remainsIn(engine.store.getState(), node, actions.plan);
+  const remains = findNodeRemains(engine.store.getState(), node, actions.plan);
   const next = nextReplacementStep(remains, emptyReplacementHistory, Date.now());
   const target = { name: nodeName(node), address: node.address };
   if (next.kind === 'join') return { verdict: 'nothing to do', node: target, steps: [], findings: [] };

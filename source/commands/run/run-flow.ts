@@ -1,7 +1,7 @@
 import { getLastValue } from '../../domain/loaded.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
 import { hasRunSucceeded } from '../../domain/run/turn.ts';
-import { whenIs } from '../../state/pause.ts';
+import { waitForState } from '../../state/pause.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
@@ -29,7 +29,7 @@ export interface RunFlowOptions {
 
 /** Resolves once it is known whether a run exists. */
 export async function waitForRunLookup(run: RunSource): Promise<void> {
-  await whenIs(run, ({ kind }) => kind !== 'looking');
+  await waitForState(run, ({ kind }) => kind !== 'looking');
 }
 
 /** `quit` means that the user left while the run continues. */

@@ -7,7 +7,7 @@ import { findChangedKubernetesParts } from '../../domain/upgrade-k8s/images.ts';
 import { formatNameList, pluralize } from '../../domain/words.ts';
 import { folderOpener, openDrift } from '../../program/drift/drift.ts';
 import type { ClusterSetup } from '../../program/find.ts';
-import { readLive } from '../../state/preflight/read-live.ts';
+import { refreshLiveData } from '../../state/preflight/read-live.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
@@ -119,6 +119,6 @@ export function hasUpgraded(view: RunView): boolean {
 export async function updateFolder({ engine, dialogue }: PlainSession, setup: ClusterSetup): Promise<void> {
   // The user is not waiting for the folder, so its program must not ask for a password now.
   const { reader, source } = openDrift(engine, folderOpener(setup, false));
-  await readLive(engine, new AbortController().signal);
+  await refreshLiveData(engine, new AbortController().signal);
   await offerVersions(dialogue, { ...source, read: reader.read });
 }

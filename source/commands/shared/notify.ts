@@ -1,7 +1,7 @@
 import type { NotifySettings } from '../../config/settings.ts';
 import { describeHealthChanges, isHealthChange } from '../../domain/changes/looks.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { followOwnWork, type OwnWorkOptions } from '../../state/changes/own-work.ts';
+import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/own-work.ts';
 import { reportHealthChanges } from '../../state/changes/tell-changes.ts';
 import { reportUnansweredQuestions } from '../../state/changes/tell-questions.ts';
 import type { ClusterStore } from '../../state/store.ts';
@@ -56,7 +56,9 @@ export function createNotifier(options: NotifierOptions): (text: string) => void
   };
 }
 
-export interface NotifyOptions extends Pick<NotifierOptions, 'write' | 'onFailure'>, Omit<OwnWorkOptions, 'now'> {
+export interface NotifyOptions
+  extends Pick<NotifierOptions, 'write' | 'onFailure'>,
+    Omit<UserChangeTrackerOptions, 'now'> {
   readonly settings: NotifySettings;
   readonly cluster: ClusterStore;
   /** Returns when the user last typed something, in ms since the epoch, or 0 if they never have. */
@@ -93,7 +95,7 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
   if (settings.questions && run)
     stops.push(reportUnansweredQuestions({ run, awayMs, timeoutMs: presentMs, notify: notifyAboutCluster }));
   if (settings.health) {
-    const own = followOwnWork({ run, actions, now: Date.now });
+    const own = trackUserChanges({ run, actions, now: Date.now });
     const stopChanges = reportHealthChanges({
       cluster,
       steadyMs,

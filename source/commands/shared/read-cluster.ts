@@ -9,7 +9,7 @@ import { resolveNodeAddress } from '../../program/upgrade/choices.ts';
 import { readDeadlineMs, withAllNodes } from '../../program/whole-cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { whenSettled } from '../../state/settled.ts';
+import { waitUntilFullyRead } from '../../state/settled.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError } from '../../text/errors.ts';
 import { warn } from './print.ts';
@@ -57,7 +57,7 @@ export async function readCluster(
   shutdown.onCleanUp('processes', engine.stop);
   showReleases(engine.store, setup);
   const whole = whenWhole(engine, readDeadlineMs);
-  const enough = isEnough ? whenSettled(engine.store, readDeadlineMs, isEnough) : whole;
+  const enough = isEnough ? waitUntilFullyRead(engine.store, readDeadlineMs, isEnough) : whole;
   if (!(await Promise.race([whole, enough]))) warn('some requests timed out');
   return engine;
 }

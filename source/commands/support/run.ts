@@ -10,10 +10,10 @@ import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { supportFiles } from '../../program/support/support.ts';
 import {
-  bundleName,
-  encryptsBundles,
-  type SupportFiles,
-  type SupportPart,
+  type BundleCollector,
+  type BundleStatus,
+  buildBundleFileName,
+  canEncryptBundles,
   type SupportTarget,
 } from '../../state/support/support-bundle.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -47,12 +47,12 @@ function buildSupportTargets(
   const isPlace = typed === null || typed.endsWith('/') || isFolder(place);
   const at = Date.now();
   return withUniqueNames(nodes).map(({ address, name }) => {
-    const own = bundleName(name, at, isEncrypted);
+    const own = buildBundleFileName(name, at, isEncrypted);
     return { address, name, file: isPlace ? path.join(place, own) : ofNode(place, name, nodes.length === 1) };
   });
 }
 
-function reportProgress(files: SupportFiles): () => void {
+function reportProgress(files: BundleCollector): () => void {
   const reported = new Set<string>();
   return files.subscribe(() => {
     const part = files.getState().parts.find(({ state }) => state === 'collecting');
@@ -62,15 +62,15 @@ function reportProgress(files: SupportFiles): () => void {
   });
 }
 
-const getBundle = ({ collected }: SupportPart) => (collected && 'bundle' in collected ? collected.bundle : null);
+const getBundle = ({ collected }: BundleStatus) => (collected && 'bundle' in collected ? collected.bundle : null);
 
-function listBundleProblems({ collected }: SupportPart): readonly string[] {
+function listBundleProblems({ collected }: BundleStatus): readonly string[] {
   if (!collected) return ['it was not collected'];
   if ('problem' in collected) return [collected.problem];
   return collected.bundle.problems.map(({ source, message }) => `${source}: ${message}`);
 }
 
-function formatBundlePaths(parts: readonly SupportPart[]): string {
+function formatBundlePaths(parts: readonly BundleStatus[]): string {
   const lines = parts.flatMap((part) => {
     const bundle = getBundle(part);
     return bundle ? [`${part.name}: ${bundle.file} (${describeBundle(bundle)[0]})`] : [];
@@ -78,7 +78,7 @@ function formatBundlePaths(parts: readonly SupportPart[]): string {
   return lines.map((line) => `${sanitizeLine(line)}\n`).join('');
 }
 
-function formatBundlesJson(parts: readonly SupportPart[]): string {
+function formatBundlesJson(parts: readonly BundleStatus[]): string {
   const bundles = parts.map((part) => {
     const { file = null, bytes = null, entries = null } = getBundle(part) ?? {};
     return {
@@ -93,7 +93,7 @@ function formatBundlesJson(parts: readonly SupportPart[]): string {
   return jsonText({ bundles });
 }
 
-function getExitCode(parts: readonly SupportPart[]): number {
+function getExitCode(parts: readonly BundleStatus[]): number {
   if (parts.every((part) => getBundle(part) === null)) return exitCodes.nothingRead;
   return parts.every((part) => listBundleProblems(part).length === 0) ? exitCodes.healthy : exitCodes.notHealthy;
 }
@@ -126,7 +126,7 @@ async function run(
   const files = supportFiles(engine);
   await files.open();
   const { version } = files.getState();
-  const isEncrypted = wanted.encrypts && encryptsBundles(version);
+  const isEncrypted = wanted.encrypts && canEncryptBundles(version);
   const targets = buildSupportTargets(nodes, wanted.file, isEncrypted);
   const stopTelling = process.stderr.isTTY ? reportProgress(files) : () => {};
   await files.start({ targets, encrypts: wanted.encrypts });

@@ -2,10 +2,10 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openPodReports } from '../../program/tabs/pod-reports.ts';
-import { pause } from '../../state/pause.ts';
+import { abortableDelay } from '../../state/pause.ts';
 import { readTabs } from '../../state/tabs/read-tabs.ts';
-import { apartMs } from '../../state/tabs/tab-reader.ts';
-import { partKey, type TabsState } from '../../state/tabs/tab-store.ts';
+import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
+import { getPartKey, type TabsState } from '../../state/tabs/tab-store.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { tabs } from '../../views/tabs/tabs.ts';
 import type { PartRequest } from '../../views/tabs/wanted.ts';
@@ -19,9 +19,9 @@ function wantedParts(nodes: readonly NodeRecord[], command: TabCommand, engine: 
   const [first = null] = nodes;
   // Nodes with another version or role may need other parts. Parts that a node does not support are not read.
   const wanted = nodes.flatMap((node) => tab.parts(command.choices, node));
-  const parts = [...new Map(wanted.map((part) => [partKey(part), part])).values()];
+  const parts = [...new Map(wanted.map((part) => [getPartKey(part), part])).values()];
   const keys = first && partsOfSection(tab, command, first, engine.store.getState());
-  return keys === null ? parts : parts.filter((part) => keys.has(partKey(part)));
+  return keys === null ? parts : parts.filter((part) => keys.has(getPartKey(part)));
 }
 
 async function readTabOnNodes(
@@ -34,7 +34,7 @@ async function readTabOnNodes(
   const parts = wantedParts(nodes, command, engine);
   let readings: ReadonlyMap<string, TabsState> = await readTabs(nodes, parts, options);
   if (tabs[command.tab].hasRates) {
-    await pause(apartMs, signal);
+    await abortableDelay(minRateSampleGapMs, signal);
     readings = await readTabs(nodes, parts, options, readings);
   }
   return nodes.map((node) => ({

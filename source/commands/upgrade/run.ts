@@ -12,8 +12,8 @@ import { openReleases } from '../../program/releases/releases.ts';
 import { choicesFrom, settleDeadlineMs } from '../../program/upgrade/choices.ts';
 import { readTarget } from '../../program/upgrade/target.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { planInput } from '../../state/preflight/plan-input.ts';
-import { whenSurveyed } from '../../state/preflight/survey.ts';
+import { buildPlanInput } from '../../state/preflight/plan-input.ts';
+import { waitForCompleteSurvey } from '../../state/preflight/survey.ts';
 import { withOwnCordons } from '../../state/run/own-cordons.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -104,7 +104,7 @@ async function readPlan(context: Job, engine: Engine): Promise<PlanOutcome & Par
   const adjusted = await context.adjust?.(context.setup, engine, typed);
   survey.start();
   const stopTelling = process.stderr.isTTY ? reportSlowSurvey(surveyStore, warn) : () => {};
-  const isSurveyed = await whenSurveyed(survey, surveyDeadlineMs);
+  const isSurveyed = await waitForCompleteSurvey(survey, surveyDeadlineMs);
   stopTelling();
   if (!isSettled || !isSurveyed) warn('some requests timed out');
   const state = store.getState();
@@ -112,7 +112,7 @@ async function readPlan(context: Job, engine: Engine): Promise<PlanOutcome & Par
   const { target } = readTarget(context.upgrade, context.setup.settings.upgrade, context.releases);
   const choices = adjusted?.choices ?? choose(withTarget({ ...context, target }, state), state);
   const known = withOwnCordons(surveyStore.getState(), context.setup.stateFolder);
-  const input = planInput(state, known, choices, context.releases, Date.now());
+  const input = buildPlanInput(state, known, choices, context.releases, Date.now());
   return { ...adjusted, plan: makePlan(input), isAnswered: isAnswered(state) };
 }
 

@@ -175,7 +175,7 @@ export interface PendingConfirmation {
   readonly before: NodeBeforeStep;
   /** Exactly this command runs, and nothing else. */
   readonly command: PlannedCommand;
-  /** If true, the command targets a different address of the node than planned (see `aimCommand`). */
+  /** If true, the command targets a different address of the node than planned (see `resolveCommandTarget`). */
   readonly isAimed?: boolean | undefined;
   /** Each sentence describes one effect on the node. The list is empty for an upgrade. */
   readonly does: readonly string[];

@@ -1,8 +1,8 @@
 import { defaultUpgradeChoices } from '../../domain/preflight/plan.ts';
 import { builtInReleases } from '../../domain/releases.ts';
-import { createActions } from '../../state/actions/actions.ts';
-import { type ActionOptions, actionLimits } from '../../state/actions/options.ts';
-import { planInput } from '../../state/preflight/plan-input.ts';
+import { createActionRunner } from '../../state/actions/actions.ts';
+import { type ActionDependencies, defaultActionTimings } from '../../state/actions/options.ts';
+import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -17,17 +17,17 @@ export function openActions(
   engine: Engine,
   { settings, transport }: Pick<ClusterSetup, 'settings' | 'transport'>,
   getBusyReason: (address: string) => string | null,
-  forLog?: ActionOptions['logHint'],
+  forLog?: ActionDependencies['logHint'],
 ): ActionsSource {
   const { store, feed, client, survey, surveyStore, audit } = engine;
-  const actions = createActions({
+  const actions = createActionRunner({
     cluster: store,
     feed,
     client,
     survey,
     surveyStore,
     input: () =>
-      planInput(
+      buildPlanInput(
         store.getState(),
         surveyStore.getState(),
         { ...defaultUpgradeChoices, drainTimeout: settings.upgrade.drainTimeout },
@@ -62,8 +62,8 @@ export function openActions(
     getBusyReason,
     logHint: forLog,
     limits: {
-      ...actionLimits,
-      command: { ...actionLimits.command, drain: settings.upgrade.drainTimeout * 1000 },
+      ...defaultActionTimings,
+      command: { ...defaultActionTimings.command, drain: settings.upgrade.drainTimeout * 1000 },
     },
     now: Date.now,
   });

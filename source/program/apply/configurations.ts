@@ -6,8 +6,8 @@ import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
 import type { KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
-import { createCheck } from '../../state/apply/make-change.ts';
-import { createNewConfigurations, type NewConfigurations } from '../../state/apply/new-configurations.ts';
+import { createConfigValidator } from '../../state/apply/make-change.ts';
+import { type ConfigPreparer, createConfigPreparer } from '../../state/apply/new-configurations.ts';
 import { updateSurvey } from '../../state/preflight/survey-store.ts';
 import type { RunDriver } from '../../state/run/runner.ts';
 import { runLocalProgram } from '../../talosctl/child.ts';
@@ -24,7 +24,7 @@ interface ConfigurationsOptions extends Pick<ClusterSetup, 'stateFolder' | 'prog
 }
 
 export interface OpenConfigurations {
-  readonly all: NewConfigurations;
+  readonly all: ConfigPreparer;
   /** Generates the configurations for a plan. They stay valid until another plan needs different ones. */
   readonly prepare: (request: PowerRequest) => void;
   /** Deletes edit files once a run has applied them. Returns a function that unsubscribes. */
@@ -43,14 +43,14 @@ export function openConfigurations(
     const node = state.nodes.byId[address];
     return editFileFor(stateFolder, state, node ? nodeName(node) : address);
   };
-  const all = createNewConfigurations({
+  const all = createConfigPreparer({
     cluster,
     surveyStore,
     client,
     channel,
     publicKeyOf: getCertificatePublicKey,
     releases,
-    checkText: createCheck({
+    checkText: createConfigValidator({
       run: runLocalProgram,
       programFor(talosVersion) {
         const { path, minor, version } = chooseTalosctl(talosVersion, surveyStore.getState().cluster.programs);

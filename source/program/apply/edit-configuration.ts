@@ -2,7 +2,7 @@ import path from 'node:path';
 import { getHostEnvironment } from '../../config/paths.ts';
 import type { NodeConfigurations } from '../../domain/drift/node-drift.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { pendingOn } from '../../state/apply/node-has.ts';
+import { findPendingConfig } from '../../state/apply/node-has.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker } from '../../state/drift/compare-nodes.ts';
 import type { ProgramRunner } from '../../talosctl/child.ts';
@@ -47,7 +47,7 @@ export function editFileFor(
 
 /** Returns the text that an edit starts from, or the reason why the node's configuration cannot be edited. */
 function startFrom(configurations: NodeConfigurations): Omit<Start, 'platform'> | { readonly problem: string } {
-  const pending = pendingOn(configurations);
+  const pending = findPendingConfig(configurations);
   if (pending !== null) return { problem: pendingReasons[pending] };
   const whole = (configurations.disk ?? configurations.active)?.text;
   if (whole === undefined) return { problem: 'the node has no configuration that can be read' };

@@ -2,7 +2,7 @@ import { getHostEnvironment } from '../../config/paths.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/talosconfig.ts';
-import { createRenewal } from '../../state/certificate/renewal.ts';
+import { createCertificateRenewer } from '../../state/certificate/renewal.ts';
 import { describeFileError, formatDisplayPath, formatFileTimestamp } from '../../text/file-words.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';
 import { isOnJumpHost } from '../contexts/other-contexts.ts';
@@ -23,7 +23,7 @@ export function openCertificate(
   const { settings, practiceConfiguration } = setup;
   const { talosconfig, context } = settings;
   if (!talosconfig || context === null) throw new Error('no talosconfig');
-  const renewal = createRenewal({
+  const renewal = createCertificateRenewer({
     cluster,
     channel,
     client,

@@ -8,7 +8,7 @@ import { findOldTalosctlPins } from '../../folder/convert/other-users.ts';
 import { readSourceFolder, type SourceFolderOptions } from '../../folder/convert/read-folder.ts';
 import { openConfigFolder } from '../../folder/open-folder.ts';
 import { findUncommittedFiles, writeConvertedFiles } from '../../folder/write.ts';
-import { matchedNode } from '../../state/drift/compare-nodes.ts';
+import { toMatchedNode } from '../../state/drift/compare-nodes.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { runLocalProgram } from '../../talosctl/child.ts';
 import { AppError } from '../../text/errors.ts';
@@ -55,7 +55,7 @@ async function readConversionMachines(engine: Engine, signal: AbortSignal): Prom
       const own = security?.get(node.address);
       // Talos omits the field if it is false.
       return {
-        ...matchedNode(node),
+        ...toMatchedNode(node),
         version: getVersion(node),
         bootsWithUki: own ? own.bootedWithUki === true : undefined,
       };

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { findJoinVersionBlocker } from '../../domain/upgrade-k8s/version-changes.ts';
-import type { DeployedRecord } from '../../state/deploy/record.ts';
+import type { DeployedMachineRecord } from '../../state/deploy/record.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../../text/errors.ts';
 
-type JoiningMachine = Pick<DeployedRecord, 'hostname' | 'role'>;
+type JoiningMachine = Pick<DeployedMachineRecord, 'hostname' | 'role'>;
 
 /**
  * A folder often still names the Kubernetes version from before an upgrade.

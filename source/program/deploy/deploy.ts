@@ -8,11 +8,11 @@ import { openConfigFolder } from '../../folder/open-folder.ts';
 import { openPreparedFolder, type PreparedFolder } from '../../folder/prepared-folder.ts';
 import { type RenderTools, withRenderedConfig } from '../../folder/render-machine.ts';
 import { dialViaJumpHost, openConnectProxy } from '../../jump/dial.ts';
-import { openAudit } from '../../state/audit.ts';
-import { createDeployment, type DeployTools } from '../../state/deploy/deployment.ts';
-import { createMembers, type Members } from '../../state/deploy/members.ts';
-import { type DeployRecord, openDeployRecords } from '../../state/deploy/record.ts';
-import { registerImages } from '../../state/deploy/register-images.ts';
+import { openAuditLog } from '../../state/audit.ts';
+import { createDeployment, type DeployDependencies } from '../../state/deploy/deployment.ts';
+import { createMemberClient, type MemberClient } from '../../state/deploy/members.ts';
+import { type DeployRecord, openDeployRecordFile } from '../../state/deploy/record.ts';
+import { registerImageSchematics } from '../../state/deploy/register-images.ts';
 import { lockCluster } from '../../state/run/lock.ts';
 import { createAuditedRunner } from '../../talosctl/audited-runner.ts';
 import { runLocalProgram } from '../../talosctl/child.ts';
@@ -94,10 +94,10 @@ function memberSource(
   let opened: {
     readonly identity: TalosctlIdentity;
     readonly runner: TalosctlRunner;
-    readonly members: Members;
+    readonly members: MemberClient;
   } | null = null;
   return {
-    get(record: DeployRecord | null): Members | null {
+    get(record: DeployRecord | null): MemberClient | null {
       const { talosconfig, context } = setup.settings;
       const known = talosconfig && context !== null ? { talosconfig: talosconfig.path, context } : null;
       const identity = record ? { talosconfig: record.talosconfig, context: record.name } : known;
@@ -107,7 +107,7 @@ function memberSource(
       if (!opened || !isSame) {
         void opened?.runner.stop();
         const runner = createAuditedRunner(createProcessRunner(program, identity), note);
-        opened = { identity, runner, members: createMembers(createTalosClient(runner)) };
+        opened = { identity, runner, members: createMemberClient(createTalosClient(runner)) };
       }
       return opened.members;
     },
@@ -175,8 +175,8 @@ export async function openDeployment(
   const { program } = reach;
   const isPractice = setup.faults !== null;
   const folder = await resolveDeployFolder(setup);
-  const records = openDeployRecords(stateFolder, folder);
-  const audit = openAudit(stateFolder);
+  const records = openDeployRecordFile(stateFolder, folder);
+  const audit = openAuditLog(stateFolder);
   const factoryUrl = settings.upgrade.imageFactory;
   const factory = new URL(factoryUrl).host;
   const createTools = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runLocalProgram, signal });
@@ -192,7 +192,7 @@ export async function openDeployment(
 
   /** This says whether the machines join the running cluster. It is undefined until the user has chosen. */
   let joins: boolean | undefined;
-  const tools: DeployTools = {
+  const tools: DeployDependencies = {
     now: Date.now,
     maintenance: createMaintenanceClient(program, runLocalProgram),
     members: () => members.get(deployment.store.getState().record),
@@ -208,7 +208,7 @@ export async function openDeployment(
       // A practice cluster installs nothing that would have to be downloaded.
       if (!prepared && !isPractice) {
         const download = downloader(process.env, factoryLimitMs);
-        await registerImages(
+        await registerImageSchematics(
           { url: factoryUrl, download },
           choices.cluster.talos,
           listMachineImages(choices, machines),

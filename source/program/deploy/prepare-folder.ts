@@ -15,8 +15,8 @@ import type { DiscoveredCluster } from '../../folder/find-cluster.ts';
 import type { PreparedFolder } from '../../folder/prepared-folder.ts';
 import { generateSecrets, type RenderTools, renderTalosconfig } from '../../folder/render-machine.ts';
 import { encryptIfSetUp } from '../../folder/sops.ts';
-import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts';
-import { readKubeconfigTarget, writeTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
+import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
+import { readKubeconfigTarget, writeKubeconfigTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
 import { formatFileTimestamp } from '../../text/file-words.ts';
 import type { ClusterSetup } from '../find.ts';
 
@@ -29,11 +29,11 @@ async function addContext({ talosconfig, name, machines }: DeployRecord, made: s
     nodes: machines.map(({ address }) => address),
   });
   const writers = { createFile: createFileAtomically, replaceFile: replaceFileAtomically };
-  await writeTarget(target, text, { writers, backupSuffix: `.bak-${formatFileTimestamp(Date.now())}` });
+  await writeKubeconfigTarget(target, text, { writers, backupSuffix: `.bak-${formatFileTimestamp(Date.now())}` });
 }
 
 /** Control planes come first, because workers need one in order to join. */
-function recordedMachines(choices: DeployChoices, machines: readonly BareMachine[]): readonly DeployedRecord[] {
+function recordedMachines(choices: DeployChoices, machines: readonly BareMachine[]): readonly DeployedMachineRecord[] {
   const workers = choices.machines.filter(({ role }) => role === 'worker');
   return [...listChosenControlPlanes(choices), ...workers].map(({ address, hostname, role, disk: id }) => {
     const disks = machines.find((one) => one.address === address)?.disks ?? [];

@@ -3,11 +3,11 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { describeDowngradeOption } from '../../domain/run/report.ts';
 import { getKubeUpgrade } from '../../domain/run/turn.ts';
-import { createDoctor, type Doctor } from '../../state/doctor/doctor.ts';
+import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
-import { endedRuns } from '../../state/run/find-run.ts';
-import { whenSettled } from '../../state/settled.ts';
-import { update } from '../../state/store.ts';
+import { listEndedRuns } from '../../state/run/find-run.ts';
+import { waitUntilFullyRead } from '../../state/settled.ts';
+import { updateStore } from '../../state/store.ts';
 import { runLocalProgram } from '../../talosctl/child.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError } from '../../text/errors.ts';
@@ -26,7 +26,11 @@ const kubernetesMs = 10_000;
 const directMs = 5000;
 
 /** Sets up the doctor's reads that go beyond the live view. The doctor stops with the engine at the latest. */
-export function openDoctor(engine: Engine, setup: ClusterSetup, timeline = openTimeline(engine, setup)): Doctor {
+export function openDoctor(
+  engine: Engine,
+  setup: ClusterSetup,
+  timeline = openTimeline(engine, setup),
+): DoctorController {
   const { program, transport, settings, stateFolder } = setup;
   const { store: cluster, client, feed, surveyStore, storage, beforeStop } = engine;
   const maintenance = createMaintenanceClient(program, runLocalProgram);
@@ -34,7 +38,7 @@ export function openDoctor(engine: Engine, setup: ClusterSetup, timeline = openT
   /** This also reads the storage systems, using the same kubeconfig. */
   async function readWarnings(signal: AbortSignal, isSmall: boolean): Promise<readonly PodWarning[]> {
     // Just after startup, it is not yet known which node can provide the kubeconfig.
-    await whenSettled(cluster, kubernetesMs, (state) => selectControlPlanesToTry(state) !== null);
+    await waitUntilFullyRead(cluster, kubernetesMs, (state) => selectControlPlanesToTry(state) !== null);
     const kubeconfig = await engine.readKubeconfig(signal);
     if ('problem' in kubeconfig) {
       const error = new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
@@ -51,7 +55,9 @@ export function openDoctor(engine: Engine, setup: ClusterSetup, timeline = openT
   async function readRollback(): Promise<KubernetesRollback | null> {
     const known = () => getLastValue(surveyStore.getState().cluster.clusterId);
     if (known() === null) await loadClusterIdIntoSurvey(engine);
-    const last = endedRuns(stateFolder, known() ?? '').find(({ state }) => getKubeUpgrade(state.plan.task) !== null);
+    const last = listEndedRuns(stateFolder, known() ?? '').find(
+      ({ state }) => getKubeUpgrade(state.plan.task) !== null,
+    );
     const { from, to } = (last && getKubeUpgrade(last.state.plan.task)) ?? {};
     return last && from && to && describeDowngradeOption(last.state).length > 0 ? { from, to } : null;
   }
@@ -90,7 +96,7 @@ export function openDoctor(engine: Engine, setup: ClusterSetup, timeline = openT
 
 /** Mutes one more finding, or unmutes all if `id` is null. File system errors are thrown. */
 export async function changeMuted(
-  doctor: Doctor,
+  doctor: DoctorController,
   { store }: Engine,
   setup: ClusterSetup,
   id: string | null,
@@ -99,6 +105,6 @@ export async function changeMuted(
   // Another talos-tui may have muted something since this one started.
   await writeMutedIds(setup, cluster, id === null ? [] : [...new Set([...readMutedIds(setup, cluster), id])]);
   const muted = readMuted(setup, cluster);
-  update(store, (state) => ({ ...state, muted }));
+  updateStore(store, (state) => ({ ...state, muted }));
   doctor.store.setState({ muted });
 }

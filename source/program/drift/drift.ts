@@ -10,7 +10,7 @@ import { watchFolder } from '../../folder/list-files.ts';
 import type { ConfigFolder, FolderOptions } from '../../folder/open-folder.ts';
 import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '../../folder/running.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { findConfigReadBlocker, matchedNode } from '../../state/drift/compare-nodes.ts';
+import { findConfigReadBlocker, toMatchedNode } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { runLocalProgram } from '../../talosctl/child.ts';
@@ -81,7 +81,7 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
 
   return {
     refreshed: state.refreshed,
-    nodes: nodes.map(matchedNode),
+    nodes: nodes.map(toMatchedNode),
     async readFromNodes(signal) {
       const addresses =
         findConfigReadBlocker(state) === null ? nodes.filter(isAnswering).map(({ address }) => address) : [];

@@ -1,23 +1,29 @@
 import { findSimilarName } from '../../config/names.ts';
 import { isUnquotedKernelArg } from '../../domain/extensions/edit-schematic.ts';
 import { normalizeExtensionName, type SchematicEdit } from '../../domain/schematic-change.ts';
-import { createDraftStore, emptyDraft } from '../../state/extensions/draft.ts';
-import { isExtensionName, newestVersion, propose, readOfficial, sendProposal } from '../../state/extensions/factory.ts';
-import type { Download, ImageFactory } from '../../state/releases/read-lists.ts';
+import { createExtensionsDraftStore, emptyExtensionsDraft } from '../../state/extensions/draft.ts';
+import {
+  fetchOfficialExtensions,
+  findNewestTalosVersion,
+  isExtensionName,
+  proposeSchematics,
+  registerProposal,
+} from '../../state/extensions/factory.ts';
+import type { Downloader, ImageFactoryClient } from '../../state/releases/read-lists.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ExtensionsSource } from '../../ui/core/data-sources.ts';
 import type { ClusterSetup } from '../find.ts';
 
 const factoryTimeoutMs = 15_000;
 
-const download: Download = async (...request) =>
+const download: Downloader = async (...request) =>
   (await import('../releases/download.ts')).downloader(process.env, factoryTimeoutMs)(...request);
 
 /** Returns the configured Image Factory. A practice cluster has its own, which makes no network requests. */
 export const getImageFactory = ({
   settings,
   practiceFactory,
-}: Pick<ClusterSetup, 'settings' | 'practiceFactory'>): ImageFactory => ({
+}: Pick<ClusterSetup, 'settings' | 'practiceFactory'>): ImageFactoryClient => ({
   url: settings.upgrade.imageFactory,
   download: practiceFactory ?? download,
 });
@@ -45,8 +51,8 @@ export function typedEdit(typed: SchematicEdit, known: readonly string[] | null)
 }
 
 /** Creates the data source for the extensions page. */
-export function openExtensions(factory: ImageFactory): ExtensionsSource {
-  const store = createDraftStore();
+export function openExtensions(factory: ImageFactoryClient): ExtensionsSource {
+  const store = createExtensionsDraftStore();
   let latest = 0;
 
   /** Returns null if the request failed, or if the user has since left or requested something else. */
@@ -63,20 +69,20 @@ export function openExtensions(factory: ImageFactory): ExtensionsSource {
     getState: store.getState,
     subscribe: store.subscribe,
     async list(nodes) {
-      const official = await trackRequest(readOfficial(factory, newestVersion(nodes)));
+      const official = await trackRequest(fetchOfficialExtensions(factory, findNewestTalosVersion(nodes)));
       if (official) store.setState({ official });
     },
     typed: (edit) => typedEdit(edit, store.getState().official?.map(({ name }) => name) ?? null),
     mark: (edits) => store.setState({ edits, problem: null }),
     async propose(nodes) {
-      const proposal = await trackRequest(propose(factory, nodes, store.getState().edits));
+      const proposal = await trackRequest(proposeSchematics(factory, nodes, store.getState().edits));
       store.setState({ proposal });
       return proposal;
     },
-    send: (proposal) => trackRequest(sendProposal(factory, proposal)),
+    send: (proposal) => trackRequest(registerProposal(factory, proposal)),
     close() {
       latest++;
-      store.setState(emptyDraft);
+      store.setState(emptyExtensionsDraft);
     },
   };
 }

@@ -4,14 +4,14 @@ import { listKubeconfigPaths } from '../../config/kubectl-context.ts';
 import { expandPath, getHostEnvironment, type HostEnvironment } from '../../config/paths.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { createKubeconfigFiles, type KubeconfigFiles } from '../../state/kubeconfig/kubeconfig.ts';
+import { createKubeconfigExporter, type KubeconfigExporter } from '../../state/kubeconfig/kubeconfig.ts';
 import { describeFileError, formatDisplayPath, toFileNamePart } from '../../text/file-words.ts';
 import type { KubeconfigSource, KubeconfigWanted } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
-export function kubeconfigFiles({ store, survey, beforeStop }: Engine): KubeconfigFiles {
-  const files = createKubeconfigFiles({
+export function kubeconfigFiles({ store, survey, beforeStop }: Engine): KubeconfigExporter {
+  const files = createKubeconfigExporter({
     cluster: store,
     survey,
     // This is imported lazily, because TLS is not needed earlier.

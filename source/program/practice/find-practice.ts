@@ -6,7 +6,7 @@ import type { Settings } from '../../config/settings.ts';
 import { simulateImageFactory } from '../../simulator/factory.ts';
 import { readScenario } from '../../simulator/folder.ts';
 import { neighbourMarks } from '../../simulator/practice.ts';
-import { timelineFolder } from '../../state/timeline/note-files.ts';
+import { getTimelineFolder } from '../../state/timeline/note-files.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterSetup } from '../find.ts';
 import type { Demo, ProgramOptions } from '../program-options.ts';
@@ -65,7 +65,7 @@ export async function findPractice(wanted: ProgramOptions, demo: Demo, places: H
     const settings = await settle(wanted, places, world, context);
     if (demo === 'homelab' && context === world.first) {
       const cluster = { clusterKey: settings.talosconfig?.clusterKey ?? null, context };
-      recordPracticeNight(timelineFolder(stateFolder, cluster), readScenario(practice.directory));
+      recordPracticeNight(getTimelineFolder(stateFolder, cluster), readScenario(practice.directory));
     }
     return {
       settings,

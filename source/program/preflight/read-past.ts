@@ -4,7 +4,7 @@ import { listKnownBoots } from '../../domain/timeline/known-boots.ts';
 import { groupNotesByMachine } from '../../domain/timeline/notes.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { ClusterStore } from '../../state/store.ts';
-import { type NoteFile, readNoteFiles, timelineFolder } from '../../state/timeline/note-files.ts';
+import { getTimelineFolder, type NoteFile, readNoteFiles } from '../../state/timeline/note-files.ts';
 
 /** Reads the audit log and the timeline, from which a plan learns what else is on a node's disk. */
 export function createPastReader(
@@ -16,7 +16,7 @@ export function createPastReader(
   return () => {
     const state = cluster.getState();
     const nodes = selectNodes(state.nodes);
-    files = readNoteFiles(timelineFolder(stateFolder, state), '', Date.now(), files);
+    files = readNoteFiles(getTimelineFolder(stateFolder, state), '', Date.now(), files);
     const { of } = groupNotesByMachine(
       files.flatMap(({ notes }) => notes),
       nodes,

@@ -1,8 +1,8 @@
 import type { Settings } from '../../config/settings.ts';
-import { createSurvey, type SurveyOptions, type SurveyReader } from '../../state/preflight/survey.ts';
+import { createSurveyReader, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../state/preflight/survey-store.ts';
 import type { ClusterStore } from '../../state/store.ts';
-import { createControlPlanes } from '../../state/upgrade-k8s/control-planes.ts';
+import { createControlPlaneReader } from '../../state/upgrade-k8s/control-planes.ts';
 import type { OpenClient } from '../client.ts';
 import { readHistory } from '../history.ts';
 import { readyzThrough } from '../readyz.ts';
@@ -22,7 +22,7 @@ export interface OpenSurveyOptions {
   readonly opened: OpenClient;
   readonly beforeKubernetes: () => Promise<void>;
   readonly cluster: ClusterStore;
-  readonly channel: SurveyOptions['channel'];
+  readonly channel: SurveyReaderOptions['channel'];
 }
 
 /** Creates the store for the data that a plan needs, and the reader that fills it once started. */
@@ -37,7 +37,7 @@ export function openSurvey(options: OpenSurveyOptions): {
     await beforeKubernetes();
     return client.readKubeconfig(node, transport, via);
   };
-  const survey: SurveyReader = createSurvey({
+  const survey: SurveyReader = createSurveyReader({
     survey: surveyStore,
     cluster,
     client: { ...client, readKubeconfig },
@@ -56,6 +56,6 @@ export function openSurvey(options: OpenSurveyOptions): {
     readApiServers: (signal) => planes.readServers(signal),
   });
   const requestReadyz = readyzThrough(transport);
-  const planes = createControlPlanes({ cluster, client, feed: channel, survey, requestReadyz, now: Date.now });
+  const planes = createControlPlaneReader({ cluster, client, feed: channel, survey, requestReadyz, now: Date.now });
   return { survey, surveyStore };
 }

@@ -6,9 +6,9 @@ import { hasUpToDateMember, rankSnapshotSources } from '../../domain/recovery/sn
 import { formatConfigNewCommand } from '../../domain/talosconfig.ts';
 import { pluralize } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import type { TakenBackup } from '../../state/recovery/backup.ts';
+import type { CompletedBackup } from '../../state/recovery/backup.ts';
 import { selectMembers } from '../../state/selectors.ts';
-import type { NotTaken } from '../../state/snapshot-file.ts';
+import type { SnapshotFailure } from '../../state/snapshot-file.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { findClusterSecrets, secretsSentence } from '../deploy/cluster-secrets.ts';
 import type { Engine } from '../engine.ts';
@@ -20,7 +20,7 @@ export interface BackupWanted extends BackupWishes {
   readonly path: string;
 }
 
-type TakenFrom = TakenBackup & { readonly node: string };
+type TakenFrom = CompletedBackup & { readonly node: string };
 type Warn = (message: string) => void;
 
 /** A scheduled job fails once its certificate expires, and has no screen header to show the warning. */
@@ -45,8 +45,8 @@ export async function takeFrom(
   warn: Warn,
   path: string,
   wishes?: BackupWishes,
-): Promise<TakenFrom | NotTaken> {
-  let last: NotTaken | null = null;
+): Promise<TakenFrom | SnapshotFailure> {
+  let last: SnapshotFailure | null = null;
   for (const node of sources) {
     const taken = await snapshots.take(node, path, wishes);
     if ('snapshot' in taken) return { ...taken, node };

@@ -1,5 +1,5 @@
 import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
-import { pause } from '../../state/pause.ts';
+import { abortableDelay } from '../../state/pause.ts';
 import { getActionPhase, whenIn } from '../actions/when-in.ts';
 import { shownCommand } from '../shown-command.ts';
 import type { RecoveryWork } from './work.ts';
@@ -67,7 +67,7 @@ export async function change(work: RecoveryWork, request: ActionRequest): Promis
       return isDone;
     }
     tries += 1;
-    await pause(againMs);
+    await abortableDelay(againMs);
     actions.retry();
   }
 }

@@ -16,7 +16,7 @@ import type { SettingsFlags } from '../../config/settings.ts';
 import type { SecretsFile } from '../../domain/talosconfig.ts';
 import { findSecrets, findSecretsUpwards, readSecretsFile } from '../../folder/find-secrets.ts';
 import { readTalosAuthority } from '../../folder/talos-authority.ts';
-import { readKubeconfigTarget, writeTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
+import { readKubeconfigTarget, writeKubeconfigTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
 import { runLocalProgram } from '../../talosctl/child.ts';
 import { AppError } from '../../text/errors.ts';
 import { formatFileTimestamp } from '../../text/file-words.ts';
@@ -112,6 +112,9 @@ export async function regainTalosconfig(
     throw readOnly(`config.json sets readOnly for the context ${sanitizeLine(made.context)}`);
   }
   const writers = { createFile: createFileAtomically, replaceFile: replaceFileAtomically };
-  const backup = await writeTarget(target, text, { writers, backupSuffix: `.bak-${formatFileTimestamp(Date.now())}` });
+  const backup = await writeKubeconfigTarget(target, text, {
+    writers,
+    backupSuffix: `.bak-${formatFileTimestamp(Date.now())}`,
+  });
   return { path: target.path, backup, ...made, from: path.resolve(secrets.path) };
 }

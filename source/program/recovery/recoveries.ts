@@ -1,6 +1,6 @@
 import { guardedCommandByTask } from '../../domain/recovery/guide.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { createRecoveries, type Recoveries } from '../../state/recovery/recoveries.ts';
+import { createRecoveryManager, type RecoveryManager } from '../../state/recovery/recoveries.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
@@ -14,7 +14,7 @@ export function openRecoveries(
   setup: ClusterSetup,
   getBusyReason: (address: string) => string | null,
   onEnd: () => void,
-): Recoveries {
+): RecoveryManager {
   const quitting = new AbortController();
   const cleanUps: (() => Promise<void>)[] = [];
   const started: Promise<unknown>[] = [];
@@ -26,7 +26,7 @@ export function openRecoveries(
     cleanUp();
     await Promise.all(started);
   });
-  return createRecoveries({
+  return createRecoveryManager({
     blocker: ({ task }) => findPermissionBlocker(engine.store.getState(), guardedCommandByTask[task]),
     async work(request, guide, ended) {
       const signal = AbortSignal.any([ended, quitting.signal]);

@@ -9,8 +9,8 @@ import {
   recordReplacementStep,
 } from '../../domain/recovery/replacement.ts';
 import { rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
-import { pause } from '../../state/pause.ts';
-import { remainsIn, selectMembers } from '../../state/selectors.ts';
+import { abortableDelay } from '../../state/pause.ts';
+import { findNodeRemains, selectMembers } from '../../state/selectors.ts';
 import { takeFrom } from './back-up.ts';
 import { change } from './change.ts';
 import { openSnapshots, savingBefore, snapshotSentences } from './snapshots.ts';
@@ -53,7 +53,7 @@ async function take(
   switch (step.kind) {
     case 'wait':
       await guide.announce(step.message);
-      await pause(nodePollIntervalMs);
+      await abortableDelay(nodePollIntervalMs);
       return true;
     case 'ask':
       await guide.notify('loss', step.message);
@@ -73,7 +73,7 @@ export async function replaceMachine(work: RecoveryWork, node: NodeRecord): Prom
   for (let history = emptyReplacementHistory; ; ) {
     await engine.kubernetesNodes.read();
     const now = Date.now();
-    const step = nextReplacementStep(remainsIn(engine.store.getState(), node, actions.plan), history, now);
+    const step = nextReplacementStep(findNodeRemains(engine.store.getState(), node, actions.plan), history, now);
     // The etcd member is gone, so any blocker from here on concerns the Node object.
     if (step.kind !== 'join' && history.removed.length > 0) guide.phase('delete node');
     if (step.kind === 'join') return { kind: 'complete', lines: joinLines(node) };

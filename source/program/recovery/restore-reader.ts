@@ -21,7 +21,7 @@ import type {
 } from '../../domain/recovery/restore-state.ts';
 import { findNewerBackup, listClusterBackups } from '../../domain/recovery/snapshots.ts';
 import { listFoldersLostInWipe } from '../../domain/recovery/wipe-loss.ts';
-import { openAnswers, type StoredAnswers } from '../../state/recovery/restore-answers.ts';
+import { openRestoreAnswerStore, type RestoreAnswerStore } from '../../state/recovery/restore-answers.ts';
 import { selectEtcd, selectIncompleteReason, selectNodes } from '../../state/selectors.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 import { toFileNamePart } from '../../text/file-words.ts';
@@ -40,7 +40,7 @@ export interface RestoreReader {
     memory: RestoreProgress,
     planes: readonly NodeRecord[],
   ): Promise<RestoreProgress>;
-  readonly answers: StoredAnswers;
+  readonly answers: RestoreAnswerStore;
 }
 
 /** A control plane without quorum can be overloaded, and Talos scans every file to report disk usage. */
@@ -142,7 +142,7 @@ export function openRestoreReader(
 
   const { settings } = setup;
   return {
-    answers: openAnswers(
+    answers: openRestoreAnswerStore(
       setup.stateFolder,
       toFileNamePart(settings.talosconfig?.clusterKey ?? settings.context ?? 'cluster'),
       `${snapshot.encrypted ?? snapshot.file} ${snapshot.revision}`,

@@ -23,7 +23,7 @@ import {
   saveFailedLines,
 } from '../../domain/recovery/restore-words.ts';
 import { describeWipeLosses } from '../../domain/recovery/wipe-loss.ts';
-import { pause } from '../../state/pause.ts';
+import { abortableDelay } from '../../state/pause.ts';
 import { takeFrom } from './back-up.ts';
 import { change } from './change.ts';
 import type { RestoreReader } from './restore-reader.ts';
@@ -160,7 +160,7 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
     }
     case 'wait':
       await work.guide.announce(describeRestoreWait(step));
-      await pause(pollIntervalMs, signal);
+      await abortableDelay(pollIntervalMs, signal);
       return memory;
     case 'save':
       return save(tools, step);

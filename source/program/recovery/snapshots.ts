@@ -16,18 +16,18 @@ import {
 import { pluralize } from '../../domain/words.ts';
 import { getProcessIdentity } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { nodesIn } from '../../state/etcd-database.ts';
+import { listSnapshotNodeNames } from '../../state/etcd-database.ts';
 import { detectAgeFormat } from '../../state/recovery/age-format.ts';
 import {
   type BackupJob,
-  findNewest,
+  type CompletedBackup,
+  findNewestBackup,
   type NewestBackup,
-  noteNewest,
-  type TakenBackup,
+  saveNewestBackupNote,
   takeBackup,
 } from '../../state/recovery/backup.ts';
-import { chooseSnapshot } from '../../state/recovery/choose-snapshot.ts';
-import { checkRestorable, type NotTaken } from '../../state/snapshot-file.ts';
+import { chooseSnapshotToRestore } from '../../state/recovery/choose-snapshot.ts';
+import { checkRestorable, type SnapshotFailure } from '../../state/snapshot-file.ts';
 import { explainError, toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Engine } from '../engine.ts';
@@ -58,7 +58,7 @@ export interface Snapshots {
   /** Returns the cluster's newest snapshot saved from this user account, or null if none is known. */
   newest(): Promise<NewestBackup | null>;
   /** @param typed - the path as the user typed it; in a folder, the file is named by date and revision */
-  take(address: string, typed: string, wishes?: BackupWishes): Promise<TakenBackup | NotTaken>;
+  take(address: string, typed: string, wishes?: BackupWishes): Promise<CompletedBackup | SnapshotFailure>;
 }
 
 /** Returns null if the path is missing or inaccessible. The later write then reports the reason. */
@@ -71,7 +71,11 @@ function isDirectory(file: string): boolean | null {
 }
 
 /** Decides between a file and a folder. Returns `refused` if a folder is required but the path is a file. */
-function resolveBackupTarget(file: string, typed: string, { keep }: BackupWishes): BackupJob['target'] | NotTaken {
+function resolveBackupTarget(
+  file: string,
+  typed: string,
+  { keep }: BackupWishes,
+): BackupJob['target'] | SnapshotFailure {
   const isFolder = isDirectory(file);
   if (isFolder || (isFolder === null && (keep !== null || typed.endsWith('/')))) return { folder: file };
   return keep === null ? { file } : { problem: `--keep needs a directory, and ${file} is a file`, isRefused: true };
@@ -116,14 +120,14 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
   const cluster = (): SnapshotOwner => clusterIn(store);
 
   /** An unwritable home directory is not an error, because the snapshot itself was saved. */
-  function note({ snapshot }: TakenBackup): void {
+  function note({ snapshot }: CompletedBackup): void {
     try {
-      noteNewest({ privateFolder: folder, cluster: cluster() }, { path: snapshot.path, at: Date.now() });
+      saveNewestBackupNote({ privateFolder: folder, cluster: cluster() }, { path: snapshot.path, at: Date.now() });
     } catch {}
   }
 
   return {
-    newest: () => findNewest({ privateFolder: folder, cluster: cluster() }, Date.now()),
+    newest: () => findNewestBackup({ privateFolder: folder, cluster: cluster() }, Date.now()),
     suggestedPath: () => path.join(folder, buildOneOffFileName(cluster(), Date.now())),
     async take(address, typed, wishes = { keep: null, recipients: [] }) {
       const wanted = typed.trim();
@@ -135,7 +139,7 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
       const { recipients, keep, before } = wishes;
       // This is imported lazily, because the library is large and rarely needed.
       const age = recipients.length === 0 ? null : await import('../../state/recovery/encrypt.ts');
-      const wrong = age && recipients.map(age.recipientProblem).find((problem) => problem !== null);
+      const wrong = age && recipients.map(age.validateAgeRecipient).find((problem) => problem !== null);
       if (wrong) return { problem: wrong, isRefused: true };
       const job = takeBackup({
         node: address,
@@ -260,7 +264,9 @@ export async function openSnapshot(
 ): Promise<OpenedSnapshot | { readonly problem: string }> {
   const typedPath = fullPath(typed);
   try {
-    const chosen = isDirectory(typedPath) ? await chooseSnapshot(typedPath, clusterIn(engine.store), Date.now()) : null;
+    const chosen = isDirectory(typedPath)
+      ? await chooseSnapshotToRestore(typedPath, clusterIn(engine.store), Date.now())
+      : null;
     if (chosen && 'problem' in chosen) return chosen;
     const named = chosen ? path.join(typedPath, chosen.file) : typedPath;
     const isEncrypted = (await detectAgeFormat(named)) !== null;
@@ -282,14 +288,14 @@ export async function openSnapshot(
       ...checked,
       why: chosen?.why ?? null,
       encrypted: isEncrypted ? named : null,
-      nodes: await nodesIn(file, signal),
+      nodes: await listSnapshotNodeNames(file, signal),
     };
   } catch (error) {
     return { problem: `${typedPath} cannot be read: ${explainError(error)}` };
   }
 }
 
-export function snapshotSentences({ snapshot, info, decrypted, deleted }: TakenBackup): readonly string[] {
+export function snapshotSentences({ snapshot, info, decrypted, deleted }: CompletedBackup): readonly string[] {
   const { path: file, bytes, sha256 } = snapshot;
   const verified = `Verified: ${(decrypted ?? snapshot).bytes} bytes, and the etcd checksum at its end is correct.`;
   return [

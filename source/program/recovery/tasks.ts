@@ -3,7 +3,7 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../domain/recovery/session.ts';
 import { pluralize } from '../../domain/words.ts';
-import { isSettled, whenSettled } from '../../state/settled.ts';
+import { isClusterFullyRead, waitUntilFullyRead } from '../../state/settled.ts';
 import { openActions } from '../actions/actions.ts';
 import { secretsSentence } from '../deploy/cluster-secrets.ts';
 import { type Engine, startEngine } from '../engine.ts';
@@ -19,7 +19,7 @@ interface TaskTools extends Pick<RecoveryWork, 'engine' | 'setup' | 'guide'> {
 }
 
 async function doBackup(wanted: BackupWanted, { engine, setup, guide }: TaskTools): Promise<RecoveryResult> {
-  await whenSettled(engine.store, readDeadlineMs, (state) => canSave(state) || isSettled(state));
+  await waitUntilFullyRead(engine.store, readDeadlineMs, (state) => canSave(state) || isClusterFullyRead(state));
   if (wanted.keep !== null) {
     await guide.confirm('delete', `keep only the newest ${pluralize(wanted.keep, 'snapshot')}`);
   }

@@ -1,8 +1,8 @@
 import { getLastValue } from '../../domain/loaded.ts';
 import type { RecoveryResult, RecoveryTask, RecoveryUi } from '../../domain/recovery/guide.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { unfinishedRun } from '../../state/run/find-run.ts';
-import { isSettled, whenSettled } from '../../state/settled.ts';
+import { describeUnfinishedRun } from '../../state/run/find-run.ts';
+import { isClusterFullyRead, waitUntilFullyRead } from '../../state/settled.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import { type Engine, whenWhole } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -24,7 +24,7 @@ export interface RecoveryWork {
 export const stoppedWith = (...lines: readonly string[]): RecoveryResult => ({ kind: 'stopped', lines });
 
 /** A restore waits only for the cluster name, because neither etcd nor Kubernetes responds without quorum. */
-export const isNamed = (state: ClusterState): boolean => isSettled(state) || state.clusterName.status === 'ok';
+export const isNamed = (state: ClusterState): boolean => isClusterFullyRead(state) || state.clusterName.status === 'ok';
 
 /** Waits until enough of the cluster is known, and returns the warnings to show with every change. */
 export async function readForRecovery(
@@ -32,9 +32,13 @@ export async function readForRecovery(
   setup: ClusterSetup,
   task: Exclude<RecoveryTask, 'backup'>,
 ): Promise<readonly string[]> {
-  if (task === 'restore') await whenSettled(engine.store, readDeadlineMs, isNamed);
+  if (task === 'restore') await waitUntilFullyRead(engine.store, readDeadlineMs, isNamed);
   else await whenWhole(engine, readDeadlineMs);
   const { clusterName, context } = engine.store.getState();
-  const run = unfinishedRun(setup.stateFolder, getLastValue(clusterName) ?? context, await findClusterId(engine));
+  const run = describeUnfinishedRun(
+    setup.stateFolder,
+    getLastValue(clusterName) ?? context,
+    await findClusterId(engine),
+  );
   return run === null ? [] : [run];
 }

@@ -2,7 +2,7 @@ import http from 'node:http';
 import https from 'node:https';
 import { getProxyFromEnvironment } from '../../kubernetes/proxy.ts';
 import { openProxyTunnel } from '../../kubernetes/tunnel.ts';
-import type { Download } from '../../state/releases/read-lists.ts';
+import type { Downloader } from '../../state/releases/read-lists.ts';
 import { AppError } from '../../text/errors.ts';
 
 /** The longest list has a few hundred entries. */
@@ -70,7 +70,7 @@ function describeDownloadError(error: unknown): string {
  * Downloads small public files and posts schematics, through the proxy that kubectl would use.
  * @param timeoutMs - applies to each file, including its redirects
  */
-export function downloader(environment: NodeJS.ProcessEnv, timeLimitMs = 10_000): Download {
+export function downloader(environment: NodeJS.ProcessEnv, timeLimitMs = 10_000): Downloader {
   async function follow(url: URL, redirects: number, signal: AbortSignal, body?: string): Promise<string> {
     const response = await send(url, environment, signal, body);
     const { statusCode = 0, headers } = response;

@@ -7,10 +7,10 @@ import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../.
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
-import { planInput } from '../../state/preflight/plan-input.ts';
+import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { createEffectHandlers } from '../../state/run/hands/create-hands.ts';
 import type { HandlerOptions } from '../../state/run/hands.ts';
-import { createRunner, type RunDriver } from '../../state/run/runner.ts';
+import { createRunDriver, type RunDriver } from '../../state/run/runner.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { RunSource } from '../../ui/core/screen.ts';
@@ -108,7 +108,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
   if (!talosconfig) throw new Error('no talosconfig');
   const ofPower: UpgradeChoices = { ...defaultUpgradeChoices, drainTimeout: upgrade.drainTimeout };
   const inputFor = (choices: UpgradeChoices): PlanInput =>
-    planInput(store.getState(), surveyStore.getState(), choices, releases, Date.now());
+    buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now());
   const configurations = openConfigurations(engine, options.folder, options);
   const handlers = createEffectHandlers({
     configurations: configurations.all,
@@ -144,7 +144,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     now: Date.now,
   });
-  const runner = createRunner({
+  const runner = createRunDriver({
     stateFolder,
     handlers,
     stepCommandOf: ({ program, command, endpoint, node }) =>

@@ -3,10 +3,10 @@ import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import { nodeName } from '../../domain/node.ts';
 import { withUniqueNames } from '../../domain/support/distinct-names.ts';
 import {
-  bundleName,
-  createSupportFiles,
-  encryptsBundles,
-  type SupportFiles,
+  type BundleCollector,
+  buildBundleFileName,
+  canEncryptBundles,
+  createBundleCollector,
 } from '../../state/support/support-bundle.ts';
 import { buildSupportCommand } from '../../talosctl/run-client.ts';
 import { formatDisplayPath } from '../../text/file-words.ts';
@@ -14,8 +14,8 @@ import type { SupportPlan, SupportSource, SupportWanted } from '../../ui/core/da
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
-export function supportFiles({ client, feed, survey, beforeStop }: Engine): SupportFiles {
-  const files = createSupportFiles({ client, channel: feed, survey });
+export function supportFiles({ client, feed, survey, beforeStop }: Engine): BundleCollector {
+  const files = createBundleCollector({ client, channel: feed, survey });
   // A partly written bundle is deleted before the program exits.
   beforeStop(files.close);
   return files;
@@ -27,7 +27,7 @@ export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSe
 
   function canEncrypt(): boolean | null {
     const { version } = files.getState();
-    return version === null ? null : encryptsBundles(version);
+    return version === null ? null : canEncryptBundles(version);
   }
 
   function plan({ addresses, folder, encrypts, at }: SupportWanted): readonly SupportPlan[] {
@@ -39,7 +39,7 @@ export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSe
       return { address, name: node ? nodeName(node) : address };
     });
     return withUniqueNames(named).map(({ address, name }) => {
-      const file = path.join(place, bundleName(name, at, encrypts && canEncrypt() === true));
+      const file = path.join(place, buildBundleFileName(name, at, encrypts && canEncrypt() === true));
       const command = {
         program: settings.talosctlPath,
         command: buildSupportCommand(file, isPlain),

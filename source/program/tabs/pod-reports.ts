@@ -1,9 +1,9 @@
 import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
 import { loadingState, withError, withValue } from '../../domain/loaded.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { pause } from '../../state/pause.ts';
-import { kubeconfigNow } from '../../state/preflight/survey.ts';
-import { update } from '../../state/store.ts';
+import { abortableDelay } from '../../state/pause.ts';
+import { fetchAdminKubeconfig } from '../../state/preflight/survey.ts';
+import { updateStore } from '../../state/store.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -22,7 +22,7 @@ export function openPodReports(
   async function getKubeconfig(signal: AbortSignal): Promise<string> {
     const refusal = findPermissionBlocker(store.getState(), 'read secrets');
     if (refusal !== null) throw new AppError('permission', 'reading Kubernetes needs the role os:admin');
-    const kubeconfig = await kubeconfigNow(survey, store, signal);
+    const kubeconfig = await fetchAdminKubeconfig(survey, store, signal);
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     return kubeconfig.value;
   }
@@ -36,12 +36,12 @@ export function openPodReports(
       const name = node ? getKubernetesName(node) : null;
       const pods = await listNodePods(kubeconfig, name, dialled(transport, { signal, timeoutMs }));
       const podReports = withValue(loadingState, pods, Date.now(), () => false);
-      if (!signal.aborted) update(store, (state) => ({ ...state, podReports }));
+      if (!signal.aborted) updateStore(store, (state) => ({ ...state, podReports }));
       return kubeconfig;
     } catch (error) {
       if (signal.aborted) return null;
       if (!(error instanceof AppError)) throw error;
-      update(store, (state) => ({
+      updateStore(store, (state) => ({
         ...state,
         podReports: withError(state.podReports ?? loadingState, error.toFailure(), Date.now()),
       }));
@@ -53,7 +53,7 @@ export function openPodReports(
     let kubeconfig: string | null = null;
     while (!signal.aborted) {
       kubeconfig = await read(address, signal, kubeconfig);
-      await pause(everyMs, signal);
+      await abortableDelay(everyMs, signal);
     }
   }
 

@@ -1,19 +1,22 @@
 import type { Timeline } from '../../domain/timeline/types.ts';
-import { timelineFolder } from '../../state/timeline/note-files.ts';
-import { readBoots } from '../../state/timeline/read-boots.ts';
-import { createRecorder, type Recorder } from '../../state/timeline/recorder.ts';
+import { getTimelineFolder } from '../../state/timeline/note-files.ts';
+import { readBootHistory } from '../../state/timeline/read-boots.ts';
+import { createTimelineRecorder, type TimelineRecorder } from '../../state/timeline/recorder.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { readHistory } from '../history.ts';
 
 /** The recorder stops when the engine does. */
-export function openTimeline({ store: cluster, client, feed, beforeStop }: Engine, setup: ClusterSetup): Recorder {
-  const recorder = createRecorder({
+export function openTimeline(
+  { store: cluster, client, feed, beforeStop }: Engine,
+  setup: ClusterSetup,
+): TimelineRecorder {
+  const recorder = createTimelineRecorder({
     cluster,
     client,
     readFromNodes: feed.readFromNodes,
-    readBoots: (address, options) => readBoots(feed.follow, address, options),
-    folder: timelineFolder(setup.stateFolder, cluster.getState()),
+    readBoots: (address, options) => readBootHistory(feed.follow, address, options),
+    folder: getTimelineFolder(setup.stateFolder, cluster.getState()),
     ...(setup.settings.nodesFrom === 'configuration' && { only: setup.settings.nodes }),
     readChanges: () => readHistory(setup, cluster.getState()),
     now: Date.now,

@@ -13,9 +13,9 @@ import {
 import { uncheckedApiServerText } from '../../domain/upgrade-k8s/serving.ts';
 import { findApiServersToRepair, findKubernetesStepBlockers } from '../../domain/upgrade-k8s/step-blockers.ts';
 import { formatNameList } from '../../domain/words.ts';
-import { kubeconfigNow } from '../../state/preflight/survey.ts';
+import { fetchAdminKubeconfig } from '../../state/preflight/survey.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { createControlPlanes } from '../../state/upgrade-k8s/control-planes.ts';
+import { createControlPlaneReader } from '../../state/upgrade-k8s/control-planes.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { folderOpener, runningCluster } from '../drift/drift.ts';
@@ -36,7 +36,7 @@ async function inCluster(
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
   try {
-    const kubeconfig = await kubeconfigNow(survey, store, signal);
+    const kubeconfig = await fetchAdminKubeconfig(survey, store, signal);
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     const { readRemovedApiUsage } = await import('../../kubernetes/removed-apis.ts');
     const limits = dialled(transport, { signal, timeoutMs: kubernetesMs });
@@ -105,7 +105,7 @@ async function ofControlPlanes(
   signal: AbortSignal,
 ): Promise<KubernetesUpgradeSurvey> {
   const options = { cluster, feed, client, survey, requestReadyz: readyzThrough(transport), now: Date.now };
-  const all = await createControlPlanes(options).readAll(signal);
+  const all = await createControlPlaneReader(options).readAll(signal);
   const remedy = `wait, or look for the cause: ${talosTuiLine('doctor')}`;
   const unasked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));
   const names = unasked.map(({ name }) => name);

@@ -18,12 +18,12 @@ import {
   planManifestsCommand,
 } from '../../domain/upgrade-k8s/manifests.ts';
 import type { ManifestsOutcome, ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-guide.ts';
-import { pendingOn, readKept } from '../../state/apply/node-has.ts';
+import { findPendingConfig, readCurrentConfigs } from '../../state/apply/node-has.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { aimCommand } from '../../state/find-machine.ts';
-import { planInput } from '../../state/preflight/plan-input.ts';
+import { resolveCommandTarget } from '../../state/find-machine.ts';
+import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { selectNodes, selectTalosVersions } from '../../state/selectors.ts';
-import { readDeployed } from '../../state/upgrade-k8s/deployed-images.ts';
+import { readDeployedImages } from '../../state/upgrade-k8s/deployed-images.ts';
 import type { UpgradeSource } from '../../ui/core/screen.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -52,8 +52,8 @@ async function readControlPlanes(engine: Engine) {
   const records = selectNodes(store.getState().nodes).filter((one) => getNodeRole(one) === 'controlplane');
   const addresses = records.map(({ address }) => address);
   const [kept, { proxies, older }] = await Promise.all([
-    readKept({ client, channel: feed }, addresses, signal),
-    readDeployed(store, { client, readFromNodes: feed.readFromNodes, signal, now: Date.now }),
+    readCurrentConfigs({ client, channel: feed }, addresses, signal),
+    readDeployedImages(store, { client, readFromNodes: feed.readFromNodes, signal, now: Date.now }),
   ]);
   const read = records.flatMap((record): readonly (ManifestsControlPlane & { readonly version: string | null })[] => {
     const there = kept.get(record.address);
@@ -65,7 +65,7 @@ async function readControlPlanes(engine: Engine) {
       {
         name: nodeName(record),
         documents,
-        pending: there.disk ? pendingOn(there) : 'unknown',
+        pending: there.disk ? findPendingConfig(there) : 'unknown',
         proxy,
         version,
       },
@@ -89,7 +89,13 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
   const { read, unread, older, reporter } = await readControlPlanes(engine);
   const [version, ...others] = new Set(read.map((one) => one.version));
   if (!version || others.length > 0) return null;
-  const input = planInput(store.getState(), surveyStore.getState(), upgrade.defaults, upgrade.releases, Date.now());
+  const input = buildPlanInput(
+    store.getState(),
+    surveyStore.getState(),
+    upgrade.defaults,
+    upgrade.releases,
+    Date.now(),
+  );
   const program = chooseTalosctl(reporter ? getTalosVersion(reporter) : null, input.survey.cluster.programs);
   const planned = reporter ? planCommandOnNode(input, reporter, []) : null;
   const shownAt =
@@ -111,7 +117,12 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
   const isReady = command !== null && !('instead' in command);
   if (!isReady || !planned || !reporter) return { input: manifests, command, target: planned };
   const meant = { name: nodeName(reporter), identity: getNodeIdentity(reporter) };
-  const aim = await aimCommand({ cluster: store, feed, client }, planned, meant, new AbortController().signal);
+  const aim = await resolveCommandTarget(
+    { cluster: store, feed, client },
+    planned,
+    meant,
+    new AbortController().signal,
+  );
   return 'problem' in aim
     ? { input: manifests, command: { instead: [outdatedManifestsText(manifests), aim.problem] }, target: planned }
     : { input: { ...manifests, shown: shownAt(aim.command) }, command, target: aim.command };

@@ -1,5 +1,5 @@
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
-import { planInput } from '../../state/preflight/plan-input.ts';
+import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { UpgradeSource } from '../../ui/core/screen.ts';
 import { type FolderOpener, folderOpener } from '../drift/drift.ts';
@@ -72,7 +72,8 @@ export function openUpgrade(
     },
     refresh: survey.refresh,
     pull: survey.pull,
-    plan: (choices) => makePlan(planInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
+    plan: (choices) =>
+      makePlan(buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
     shown: (command) => shownCommand(command, transport.identity),
   };
   return { upgrade, power, folder, warnings: note === null ? [] : [note] };

@@ -10,10 +10,10 @@ import type {
 } from '../../domain/actions/types.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { type ActionEffects, createActionEffects } from './effects.ts';
-import type { ActionOptions } from './options.ts';
+import type { ActionDependencies } from './options.ts';
 
 /** Handles one request at a time: plans, checks, confirms, runs and verifies it. */
-export interface Actions {
+export interface ActionRunner {
   readonly getState: () => ActionState | null;
   readonly subscribe: (listener: () => void) => () => void;
   readonly plan: (request: ActionRequest) => ActionPlan;
@@ -26,7 +26,7 @@ export interface Actions {
   readonly stop: () => void;
 }
 
-const guarded: Readonly<Record<ActionRequest['kind'], GuardedCommand>> = {
+const guardedCommandByKind: Readonly<Record<ActionRequest['kind'], GuardedCommand>> = {
   service: 'service',
   defragment: 'etcd defragment',
   'forfeit leadership': 'etcd forfeit leadership',
@@ -41,25 +41,29 @@ const guarded: Readonly<Record<ActionRequest['kind'], GuardedCommand>> = {
 };
 
 /** Caches plans, because a page requests the same ones many times before anything changes. */
-function createPlanner({ cluster, surveyStore, input }: ActionOptions): (request: ActionRequest) => ActionPlan {
-  let from: readonly unknown[] = [];
-  const made = new Map<string, ActionPlan>();
+function createCachingPlanner({
+  cluster,
+  surveyStore,
+  input,
+}: ActionDependencies): (request: ActionRequest) => ActionPlan {
+  let cachedInputs: readonly unknown[] = [];
+  const plansByRequest = new Map<string, ActionPlan>();
   return (request) => {
     const now = [cluster.getState(), surveyStore.getState()];
-    if (now.some((part, index) => part !== from[index])) made.clear();
-    from = now;
+    if (now.some((part, index) => part !== cachedInputs[index])) plansByRequest.clear();
+    cachedInputs = now;
     const key = JSON.stringify(request);
-    const plan = made.get(key) ?? planAction(request, input());
-    made.set(key, plan);
+    const plan = plansByRequest.get(key) ?? planAction(request, input());
+    plansByRequest.set(key, plan);
     return plan;
   };
 }
 
-export function createActions(options: ActionOptions): Actions {
+export function createActionRunner(options: ActionDependencies): ActionRunner {
   const { cluster, feed, getBusyReason, limits, now } = options;
-  const plannedOnce = createPlanner(options);
+  const getCachedPlan = createCachingPlanner(options);
   const listeners = new Set<() => void>();
-  const ended = new AbortController();
+  const shutdown = new AbortController();
   let state: ActionState | null = null;
   /** These effects belong to the current request. Late results of earlier requests are ignored. */
   let effects: ActionEffects | null = null;
@@ -67,15 +71,15 @@ export function createActions(options: ActionOptions): Actions {
   let askedAt = 0;
 
   /** A node that a run has taken down must not be treated as dead or as available. */
-  function busyWith({ address, about }: ActionStep): string | null {
+  function findBusyReason({ address, about }: ActionStep): string | null {
     const nodes = [address, about].filter((node) => node !== null);
     return nodes.map(getBusyReason).find((reason) => reason !== null) ?? null;
   }
 
   function plan(request: ActionRequest): ActionPlan {
-    const planned = plannedOnce(request);
+    const planned = getCachedPlan(request);
     const steps = planned.steps.map((step) => {
-      const busy = busyWith(step);
+      const busy = findBusyReason(step);
       return busy === null ? step : { ...step, blocked: [...step.blocked, busy] };
     });
     return { ...planned, steps };
@@ -87,32 +91,32 @@ export function createActions(options: ActionOptions): Actions {
     for (const listener of [...listeners]) listener();
   }
 
-  function takeOn({ state: next, effects: wanted }: ActionTransition): void {
+  function applyAdvance({ state: next, effects: requestedEffects }: ActionTransition): void {
     const isAsked = next.progress[next.at]?.state === 'confirming' && next.ticket !== state?.ticket;
     if (isAsked) askedAt = now();
     // If any step was started, the live view is refreshed afterwards, including the member lists.
     const wasTouched = next.progress.some(({ startedAt }) => startedAt !== null);
-    if (next.isOver && state?.isOver === false && wasTouched) void feed.readNow(ended.signal);
+    if (next.isOver && state?.isOver === false && wasTouched) void feed.readNow(shutdown.signal);
     effects?.abortStale(next.ticket);
     set(next);
-    for (const effect of wanted) effects?.begin(effect, next.plan);
+    for (const effect of requestedEffects) effects?.begin(effect, next.plan);
   }
 
   function dispatch(event: ActionEvent): void {
-    if (state !== null && !ended.signal.aborted) takeOn(reduceActionEvent(state, event, now()));
+    if (state !== null && !shutdown.signal.aborted) applyAdvance(reduceActionEvent(state, event, now()));
   }
 
-  function beginWith(planned: ActionPlan): void {
+  function startWithPlan(planned: ActionPlan): void {
     const own = createActionEffects({
       options,
       replan: () => plan(planned.request),
       answer: (event) => {
         if (own === effects) dispatch(event);
       },
-      signal: ended.signal,
+      signal: shutdown.signal,
     });
     effects = own;
-    takeOn(createInitialActionState(planned));
+    applyAdvance(createInitialActionState(planned));
   }
 
   /** Returns whether the check has expired, or newer live data now blocks or removes the step. */
@@ -123,14 +127,14 @@ export function createActions(options: ActionOptions): Actions {
   }
 
   function findStartBlocker(request: ActionRequest, planned: ActionPlan): string | null {
-    if (ended.signal.aborted) return 'talos-tui is quitting';
+    if (shutdown.signal.aborted) return 'talos-tui is quitting';
     if (state !== null && (!state.isOver || isActionInProgress(state)))
       return `${state.plan.title} is still in progress`;
     const { readOnly, roles } = cluster.getState();
-    const forbidden = findPermissionBlocker({ readOnly, roles }, guarded[request.kind]);
+    const forbidden = findPermissionBlocker({ readOnly, roles }, guardedCommandByKind[request.kind]);
     if (forbidden !== null) return forbidden;
     if (planned.steps.length === 0) return 'nothing is selected';
-    const busy = planned.steps.map(busyWith);
+    const busy = planned.steps.map(findBusyReason);
     return busy.find((reason) => reason !== null) ?? null;
   }
 
@@ -145,7 +149,7 @@ export function createActions(options: ActionOptions): Actions {
       const planned = plan(request);
       const reason = findStartBlocker(request, planned);
       if (reason !== null) return reason;
-      beginWith(planned);
+      startWithPlan(planned);
       return null;
     },
     confirm(ticket, typed) {
@@ -165,6 +169,6 @@ export function createActions(options: ActionOptions): Actions {
       dispatch({ type: 'closed' });
       if (state !== null && !isActionInProgress(state)) set(null);
     },
-    stop: () => ended.abort(),
+    stop: () => shutdown.abort(),
   };
 }

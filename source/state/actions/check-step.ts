@@ -15,13 +15,13 @@ import { toCanonicalHost } from '../../domain/address.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';
-import { aimCommand } from '../find-machine.ts';
-import { findStaleEtcdListBlocker, readLive } from '../preflight/read-live.ts';
+import { resolveCommandTarget } from '../find-machine.ts';
+import { findStaleEtcdListBlocker, refreshLiveData } from '../preflight/read-live.ts';
 import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
 import { selectMembers, selectNodes } from '../selectors.ts';
 import { observeActionTarget } from './look.ts';
-import { changesNodeObject, nodeObjects } from './node-objects.ts';
-import type { ActionOptions } from './options.ts';
+import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
+import type { ActionDependencies } from './options.ts';
 
 /** A freshly planned step, with the state of its target before the step runs. */
 export interface CheckedStep {
@@ -30,7 +30,7 @@ export interface CheckedStep {
   readonly before: StepObservation | null;
 }
 
-export interface StepCheck {
+export interface StepCheckInput {
   readonly request: ActionRequest;
   /** The step as it was planned earlier. */
   readonly step: ActionStep;
@@ -40,7 +40,11 @@ export interface StepCheck {
   readonly signal: AbortSignal;
 }
 
-function judgeNodes(request: ActionRequest, { word }: ActionStep, nodes: KubernetesReport['nodes']): readonly string[] {
+function findNodeObjectBlockers(
+  request: ActionRequest,
+  { word }: ActionStep,
+  nodes: KubernetesReport['nodes'],
+): readonly string[] {
   switch (request.kind) {
     case 'cordon':
       return findCordonBlockers(word, nodes);
@@ -54,7 +58,11 @@ function judgeNodes(request: ActionRequest, { word }: ActionStep, nodes: Kuberne
 }
 
 /** The returned function lists the Node objects, and also saves pods, budgets and storage for the plan. */
-function readForPlan({ readKubernetes, surveyStore, now }: ActionOptions): ActionOptions['listNodes'] {
+function createSurveyingNodeLister({
+  readKubernetes,
+  surveyStore,
+  now,
+}: ActionDependencies): ActionDependencies['listNodes'] {
   return async (kubeconfig, limits) => {
     const value = await readKubernetes(kubeconfig, limits);
     updateSurvey(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { value }, now()));
@@ -63,30 +71,30 @@ function readForPlan({ readKubernetes, surveyStore, now }: ActionOptions): Actio
 }
 
 /** The saved error makes the plan report that the replicas are unknown. */
-function noteUnread({ surveyStore, now }: ActionOptions, message: string): void {
+function saveKubernetesReadError({ surveyStore, now }: ActionDependencies, message: string): void {
   const error = { kind: 'other', message, hint: null } as const;
   updateSurvey(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { problem: error }, now()));
 }
 
 /** Lets the plan list the replicas on a removed machine. A failure does not block, as the machine is gone anyway. */
-async function readReplicas(options: ActionOptions, signal: AbortSignal): Promise<void> {
-  const result = await nodeObjects(options, signal, readForPlan(options));
-  if ('problem' in result && !signal.aborted) noteUnread(options, result.problem);
+async function readStorageReplicas(options: ActionDependencies, signal: AbortSignal): Promise<void> {
+  const result = await readNodeObjects(options, signal, createSurveyingNodeLister(options));
+  if ('problem' in result && !signal.aborted) saveKubernetesReadError(options, result.problem);
 }
 
 /** Reads the Node objects and returns the reasons why Kubernetes would refuse the change. */
 async function checkNodeObjectChange(
-  options: ActionOptions,
+  options: ActionDependencies,
   request: ActionRequest,
   step: ActionStep,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const read = request.kind === 'drain' ? readForPlan(options) : options.listNodes;
-  const result = await nodeObjects(options, signal, read);
+  const read = request.kind === 'drain' ? createSurveyingNodeLister(options) : options.listNodes;
+  const result = await readNodeObjects(options, signal, read);
   const { instead } = step;
   if (!('problem' in result)) {
-    if (request.kind === 'delete node') await readReplicas(options, signal);
-    return judgeNodes(request, step, result.nodes);
+    if (request.kind === 'delete node') await readStorageReplicas(options, signal);
+    return findNodeObjectBlockers(request, step, result.nodes);
   }
   const elsewhere = `if kubectl reaches the cluster: ${instead}`;
   return [`its Node object cannot be read: ${result.problem}; ${elsewhere}`];
@@ -94,7 +102,7 @@ async function checkNodeObjectChange(
 
 /** The machine may have a new address that the live view lacks, so the addresses listed by etcd are probed. */
 async function findLiveMemberBlockers(
-  { cluster, feed, client, limits }: ActionOptions,
+  { cluster, feed, client, limits }: ActionDependencies,
   memberId: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
@@ -102,7 +110,7 @@ async function findLiveMemberBlockers(
   if (!member) return [];
   const hosts = [...new Set([...member.hosts, ...member.clientHosts].map(toCanonicalHost))];
   const until = { signal, timeoutMs: limits.call };
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     hosts.map(async (host) => {
       const read = (nodes: readonly string[], via: RequestOptions) => client.readFact('etcdStatus', nodes, via);
       const { values } = await feed.readFromNodes([host], read, until);
@@ -110,59 +118,66 @@ async function findLiveMemberBlockers(
     }),
   );
   const name = member.hostname || memberId;
-  return answers.flat().map((host) => `${name} responds at ${host}, so it is alive; reset its node instead`);
+  return responses.flat().map((host) => `${name} responds at ${host}, so it is alive; reset its node instead`);
 }
 
-type Findings = Pick<ActionStep, 'blocked' | 'warnings'>;
+type BlockersAndWarnings = Pick<ActionStep, 'blocked' | 'warnings'>;
 
-const blocking = (blocked: readonly string[]): Findings => ({ blocked, warnings: [] });
+const withoutWarnings = (blocked: readonly string[]): BlockersAndWarnings => ({ blocked, warnings: [] });
 
 /** Checks whether Kubernetes still sees the member's machine as ready, unless the machine responds itself. */
-async function findingsOfKubernetes(options: ActionOptions, memberId: string, signal: AbortSignal): Promise<Findings> {
+async function checkMemberInKubernetes(
+  options: ActionDependencies,
+  memberId: string,
+  signal: AbortSignal,
+): Promise<BlockersAndWarnings> {
   const state = options.cluster.getState();
   const member = selectMembers(state).find(({ id }) => id === memberId);
   const node = member?.address ? state.nodes.byId[member.address] : undefined;
-  if (!member || node?.contact.state === 'answering') return blocking([]);
-  const result = await nodeObjects(options, signal);
+  if (!member || node?.contact.state === 'answering') return withoutWarnings([]);
+  const result = await readNodeObjects(options, signal);
   if ('problem' in result) {
-    noteUnread(options, result.problem);
+    saveKubernetesReadError(options, result.problem);
     return { blocked: [], warnings: [deathUnconfirmedMessage(member.name, result.problem)] };
   }
-  await readReplicas(options, signal);
+  await readStorageReplicas(options, signal);
   const own = findMachineNodeObjects(
     getMachineIdentifiers(node ?? null, member),
     result.nodes,
     selectNodes(state.nodes),
   );
-  return blocking(own.some(({ ready }) => ready) ? [stillReadyMessage(member.name)] : []);
+  return withoutWarnings(own.some(({ ready }) => ready) ? [stillReadyMessage(member.name)] : []);
 }
 
-async function runLiveChecks(options: ActionOptions, { request, step, signal, notify }: StepCheck): Promise<Findings> {
+async function runLiveChecks(
+  options: ActionDependencies,
+  { request, step, signal, notify }: StepCheckInput,
+): Promise<BlockersAndWarnings> {
   notify('reading all nodes again');
-  const unread = await readLive(options, signal);
-  if (unread !== null) return blocking([unread]);
+  const unread = await refreshLiveData(options, signal);
+  if (unread !== null) return withoutWarnings([unread]);
   // Without quorum, no member lists the others.
-  if (['service', 'wipe etcd', 'restore etcd'].includes(request.kind)) return blocking([]);
+  if (['service', 'wipe etcd', 'restore etcd'].includes(request.kind)) return withoutWarnings([]);
   // The etcd checks are skipped for actions that only change a Node object.
-  if (!changesNodeObject(request)) {
+  if (!isNodeObjectAction(request)) {
     const unlisted = [findStaleEtcdListBlocker(options)].filter((reason) => reason !== null);
-    if (request.kind !== 'remove member') return blocking(unlisted);
+    if (request.kind !== 'remove member') return withoutWarnings(unlisted);
     notify('checking the member and its Node object');
     const [alive, { blocked, warnings }] = await Promise.all([
       findLiveMemberBlockers(options, request.memberId, signal),
-      findingsOfKubernetes(options, request.memberId, signal),
+      checkMemberInKubernetes(options, request.memberId, signal),
     ]);
     return { blocked: [...unlisted, ...alive, ...blocked], warnings };
   }
   notify('reading the Node objects');
-  return blocking(await checkNodeObjectChange(options, request, step, signal));
+  return withoutWarnings(await checkNodeObjectChange(options, request, step, signal));
 }
 
 /** Plans the step again, using only values that were read after this call started. */
-export async function checkStep(options: ActionOptions, check: StepCheck): Promise<CheckedStep> {
-  const { request, step, replan: planAnew, signal } = check;
+export async function checkActionStep(options: ActionDependencies, check: StepCheckInput): Promise<CheckedStep> {
+  const { request, step, replan, signal } = check;
   const result = await runLiveChecks(options, check);
-  const planned = planAnew().steps.find(({ key }) => key === step.key);
+  const planned = replan().steps.find(({ key }) => key === step.key);
   if (!planned) {
     const blocked = ['no longer needed, because its target is gone'];
     return { step: { ...step, blocked }, before: null };
@@ -170,14 +185,14 @@ export async function checkStep(options: ActionOptions, check: StepCheck): Promi
   const blocked = [...new Set([...planned.blocked, ...result.blocked])];
   if (blocked.length > 0) return { step: { ...planned, blocked }, before: null };
   const warnings = [...result.warnings, ...planned.warnings];
-  const checked = await withMachine(options, { ...planned, warnings }, step, signal);
+  const checked = await verifyTargetMachine(options, { ...planned, warnings }, step, signal);
   if (checked.blocked.length > 0) return { step: checked, before: null };
   return { step: checked, before: await observeActionTarget(options, request, checked, signal) };
 }
 
 /** Adds the ID of the responding machine to the step, or blocks the step if it is not the chosen machine. */
-async function withMachine(
-  options: ActionOptions,
+async function verifyTargetMachine(
+  options: ActionDependencies,
   planned: ActionStep,
   before: ActionStep,
   signal: AbortSignal,
@@ -185,10 +200,10 @@ async function withMachine(
   const { command, machine } = planned;
   if (command === null || machine === null) return planned;
   // The earlier identity is preferred, because the live view may now show another machine at this address.
-  const isItsOwn = before.address === command.node && planned.address === command.node;
-  const isSameNode = isItsOwn || before.command?.node === command.node;
-  const meant = isSameNode && before.machine?.identity ? before.machine : machine;
-  const aim = await aimCommand(options, command, meant, signal);
-  if ('problem' in aim) return { ...planned, machine: meant, blocked: [aim.problem] };
+  const isSameAddress = before.address === command.node && planned.address === command.node;
+  const isSameNode = isSameAddress || before.command?.node === command.node;
+  const intended = isSameNode && before.machine?.identity ? before.machine : machine;
+  const aim = await resolveCommandTarget(options, command, intended, signal);
+  if ('problem' in aim) return { ...planned, machine: intended, blocked: [aim.problem] };
   return { ...planned, command: aim.command, machine: { ...machine, identity: aim.identity } };
 }

@@ -7,15 +7,15 @@ import type {
   ActionRequest,
   ActionStep,
 } from '../../domain/actions/types.ts';
-import { findMachine } from '../find-machine.ts';
-import { checkStep } from './check-step.ts';
-import { watchStep } from './look.ts';
-import { cordonObject, deleteObject, drainNode } from './node-objects.ts';
-import type { ActionOptions } from './options.ts';
+import { verifyMachineIdentity } from '../find-machine.ts';
+import { checkActionStep } from './check-step.ts';
+import { awaitStepOutcome } from './look.ts';
+import { cordonAndDrainNode, deleteNodeObject, setNodeObjectCordon } from './node-objects.ts';
+import type { ActionDependencies } from './options.ts';
 
 /** Runs a step's command exactly as it was shown to the user, and waits for it to finish. */
-async function runStep(
-  options: ActionOptions,
+async function runActionStep(
+  options: ActionDependencies,
   request: ActionRequest,
   { command, about, word }: ActionStep,
   tell: (text: string) => void,
@@ -23,11 +23,11 @@ async function runStep(
 ): Promise<ActionCommandOutcome> {
   const { client, cluster, limits } = options;
   if (cluster.getState().readOnly) return { kind: 'refused', words: 'this session is read-only' };
-  if (request.kind === 'delete node') return deleteObject(options, request.name, signal);
+  if (request.kind === 'delete node') return deleteNodeObject(options, request.name, signal);
   const object = { name: word, address: about };
-  if (request.kind === 'drain') return drainNode(options, object, tell, signal);
+  if (request.kind === 'drain') return cordonAndDrainNode(options, object, tell, signal);
   if (request.kind === 'cordon' || request.kind === 'uncordon')
-    return cordonObject(options, object, request.kind === 'cordon', signal);
+    return setNodeObjectCordon(options, object, request.kind === 'cordon', signal);
   if (command === null) return { kind: 'refused', words: 'no command fits this node' };
   const via = { endpoint: command.endpoint, timeoutMs: limits.command[request.kind], signal };
   const end = await client.act(command.node, command.command, via);
@@ -46,7 +46,7 @@ export interface ActionEffects {
 }
 
 export interface ActionEffectsOptions {
-  readonly options: ActionOptions;
+  readonly options: ActionDependencies;
   /** Plans the request again from the current data. */
   readonly replan: () => ActionPlan;
   /** Receives the result of an effect. */
@@ -61,12 +61,17 @@ type EffectOfType<Type extends ActionEffect['type']> = Extract<ActionEffect, { r
  * These actions are for a dead node or a lost etcd and would harm a live one, so they are checked again after the
  * confirmation.
  */
-const ofTheDead: readonly ActionRequest['kind'][] = ['remove member', 'delete node', 'wipe etcd', 'restore etcd'];
+const recheckedActionKinds: readonly ActionRequest['kind'][] = [
+  'remove member',
+  'delete node',
+  'wipe etcd',
+  'restore etcd',
+];
 
 const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-export function createActionEffects(given: ActionEffectsOptions): ActionEffects {
-  const { options, replan: planAnew, answer, signal: ended } = given;
+export function createActionEffects(input: ActionEffectsOptions): ActionEffects {
+  const { options, replan, answer, signal: ended } = input;
   let checking: { readonly ticket: number; readonly abort: () => void } | null = null;
   /** The state of the current step's target at the time of the check. */
   let before: StepObservation | null = null;
@@ -83,13 +88,7 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     checking = { ticket, abort: () => abort.abort() };
     const signal = AbortSignal.any([abort.signal, ended]);
     try {
-      const result = await checkStep(options, {
-        request,
-        step,
-        replan: planAnew,
-        notify: createReporter(ticket),
-        signal,
-      });
+      const result = await checkActionStep(options, { request, step, replan, notify: createReporter(ticket), signal });
       if (signal.aborted) return;
       before = result.before;
       answer({ type: 'checked', ticket, step: result.step });
@@ -104,15 +103,15 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     { ticket, step }: EffectOfType<'start'>,
     { request }: ActionPlan,
   ): Promise<readonly string[]> {
-    if (!ofTheDead.includes(request.kind)) return [];
-    const again = { request, step, replan: planAnew, notify: createReporter(ticket), signal: ended };
-    return (await checkStep(options, again)).step.blocked;
+    if (!recheckedActionKinds.includes(request.kind)) return [];
+    const again = { request, step, replan, notify: createReporter(ticket), signal: ended };
+    return (await checkActionStep(options, again)).step.blocked;
   }
 
   /** A virtual IP may have moved since the check. */
   async function findMachineMismatch({ command, machine }: ActionStep): Promise<string | null> {
     if (command === null || machine === null) return null;
-    const result = await findMachine(options, command, machine, ended);
+    const result = await verifyMachineIdentity(options, command, machine, ended);
     return 'problem' in result ? result.problem : null;
   }
 
@@ -122,19 +121,19 @@ export function createActionEffects(given: ActionEffectsOptions): ActionEffects 
     if (blocked.length > 0) return { kind: 'refused', words: blocked.join('; ') };
     const other = await findMachineMismatch(effect.step).catch(getErrorMessage);
     if (other !== null) return { kind: 'refused', words: other };
-    return runStep(options, plan.request, effect.step, createReporter(effect.ticket), ended);
+    return runActionStep(options, plan.request, effect.step, createReporter(effect.ticket), ended);
   }
 
   async function start(effect: EffectOfType<'start'>, plan: ActionPlan): Promise<void> {
-    const fault = (error: unknown) => ({ kind: 'lost' as const, words: getErrorMessage(error) });
-    answer({ type: 'ended', ticket: effect.ticket, end: await run(effect, plan).catch(fault) });
+    const toFailure = (error: unknown) => ({ kind: 'lost' as const, words: getErrorMessage(error) });
+    answer({ type: 'ended', ticket: effect.ticket, end: await run(effect, plan).catch(toFailure) });
   }
 
   async function watch(effect: EffectOfType<'watch'>, { request }: ActionPlan): Promise<void> {
     const { ticket } = effect;
     const watching = { request, effect, before, notify: createReporter(ticket), signal: ended };
-    const fault = (error: unknown) => ({ isGoalReached: false, words: getErrorMessage(error) });
-    answer({ type: 'watched', ticket, ...(await watchStep(options, watching).catch(fault)) });
+    const toFailure = (error: unknown) => ({ isGoalReached: false, words: getErrorMessage(error) });
+    answer({ type: 'watched', ticket, ...(await awaitStepOutcome(options, watching).catch(toFailure)) });
   }
 
   return {

@@ -6,17 +6,17 @@ import type { Failure } from '../../domain/failure.ts';
 import { type EtcdStatus, getNodeRole } from '../../domain/node.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { ClusterState } from '../cluster.ts';
-import { pause } from '../pause.ts';
-import { answering } from '../retries.ts';
+import { abortableDelay } from '../pause.ts';
+import { respondingContact } from '../retries.ts';
 import { selectNodes } from '../selectors.ts';
 import { applyContacts, applyReading } from '../updates.ts';
-import { changesNodeObject, nodeObjects } from './node-objects.ts';
-import type { ActionOptions } from './options.ts';
+import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
+import type { ActionDependencies } from './options.ts';
 
 const noEtcdStatusFailure: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
 
 async function observeService(
-  options: ActionOptions,
+  options: ActionDependencies,
   address: string,
   service: string,
   signal: AbortSignal,
@@ -40,13 +40,17 @@ function applyEtcdStatuses(state: ClusterState, statuses: readonly Reading<EtcdS
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
   const silent = selectNodes(state.nodes).filter(({ address }) => !values.has(address));
   const errors = new Map(silent.map(({ address }) => [address, noEtcdStatusFailure]));
-  const heard = new Map([...values.keys()].map((address) => [address, answering]));
+  const contacts = new Map([...values.keys()].map((address) => [address, respondingContact]));
   const updated = applyReading(state, 'etcdStatus', values, errors, 0);
-  return { values, nodes: selectNodes(applyContacts(updated, heard).nodes) };
+  return { values, nodes: selectNodes(applyContacts(updated, contacts).nodes) };
 }
 
 /** Reads the current state of etcd from its members. A hanging member does not delay the others. */
-async function observeEtcd(options: ActionOptions, address: string, signal: AbortSignal): Promise<StepObservation> {
+async function observeEtcd(
+  options: ActionDependencies,
+  address: string,
+  signal: AbortSignal,
+): Promise<StepObservation> {
   const { cluster, feed, client, limits, now } = options;
   const others = selectNodes(cluster.getState().nodes)
     .filter((node) => node.address !== address && getNodeRole(node) === 'controlplane')
@@ -63,18 +67,18 @@ async function observeEtcd(options: ActionOptions, address: string, signal: Abor
   const { values, nodes } = applyEtcdStatuses(cluster.getState(), statuses);
   feed.note('etcdStatus', values);
   const list = listed.values.get(address) ?? null;
-  const blind = { ...createEmptyObservation(now()), answers: values.has(address), status: values.get(address) ?? null };
-  if (list === null) return blind;
+  const base = { ...createEmptyObservation(now()), answers: values.has(address), status: values.get(address) ?? null };
+  if (list === null) return base;
   const { members, leaderId, alarms } = summarizeEtcd(nodes, { status: 'ok', value: list, at: 0 });
-  return { ...blind, members, leaderId, alarms, listed: list.map(({ id }) => id) };
+  return { ...base, members, leaderId, alarms, listed: list.map(({ id }) => id) };
 }
 
-async function observeNodeObjects(options: ActionOptions, signal: AbortSignal): Promise<StepObservation> {
-  const result = await nodeObjects(options, signal);
-  const blind = createEmptyObservation(options.now());
-  if (!('nodes' in result)) return blind;
+async function observeNodeObjects(options: ActionDependencies, signal: AbortSignal): Promise<StepObservation> {
+  const result = await readNodeObjects(options, signal);
+  const base = createEmptyObservation(options.now());
+  if (!('nodes' in result)) return base;
   return {
-    ...blind,
+    ...base,
     nodeNames: result.nodes.map(({ name }) => name),
     cordoned: result.nodes.filter(({ cordoned }) => cordoned).map(({ name }) => name),
   };
@@ -82,12 +86,12 @@ async function observeNodeObjects(options: ActionOptions, signal: AbortSignal): 
 
 /** Observes a step's target once, and passes the new data on to the live view. */
 export async function observeActionTarget(
-  options: ActionOptions,
+  options: ActionDependencies,
   request: ActionRequest,
   step: ActionStep,
   signal: AbortSignal,
 ): Promise<StepObservation> {
-  if (changesNodeObject(request)) return observeNodeObjects(options, signal);
+  if (isNodeObjectAction(request)) return observeNodeObjects(options, signal);
   // The command's address is preferred, because the listed one may be a virtual IP, which can move.
   const address = step.command?.node ?? step.address;
   if (address === null) return createEmptyObservation(options.now());
@@ -95,7 +99,7 @@ export async function observeActionTarget(
   return target ? observeService(options, address, target.service, signal) : observeEtcd(options, address, signal);
 }
 
-interface StepWatch {
+interface StepWatchInput {
   readonly request: ActionRequest;
   readonly effect: Extract<ActionEffect, { readonly type: 'watch' }>;
   readonly before: StepObservation | null;
@@ -104,7 +108,7 @@ interface StepWatch {
 }
 
 /** The returned function gives the time in ms for which the service has been observed unchanged. */
-function createHeld(): (observation: StepObservation) => number {
+function createUnchangedTimer(): (observation: StepObservation) => number {
   let last: { readonly text: string; readonly since: number } | null = null;
   return ({ service, at }) => {
     const text = service === null ? '' : [service.state, service.health, service.message].join('\n');
@@ -114,17 +118,17 @@ function createHeld(): (observation: StepObservation) => number {
 }
 
 /** Polls until the request succeeds, can no longer succeed, or times out. */
-export async function watchStep(
-  options: ActionOptions,
-  { request, effect, before, notify, signal }: StepWatch,
+export async function awaitStepOutcome(
+  options: ActionDependencies,
+  { request, effect, before, notify, signal }: StepWatchInput,
 ): Promise<{ readonly isGoalReached: boolean; readonly words: string }> {
   const { limits, now } = options;
   const { step, lost, startedAt } = effect;
   const limit = limits.watch[request.kind];
-  const begun = now();
-  const held = createHeld();
+  const watchStartedAt = now();
+  const getUnchangedMs = createUnchangedTimer();
   const target = findServiceTarget(request, step);
-  const forLog = target ? options.logHint?.(target.service, step.machine?.name ?? target.address) : undefined;
+  const logHint = target ? options.logHint?.(target.service, step.machine?.name ?? target.address) : undefined;
   for (;;) {
     const observation = await observeActionTarget(options, request, step, signal);
     const evidence = {
@@ -132,17 +136,20 @@ export async function watchStep(
       before,
       startedAt,
       isLost: lost !== null,
-      heldMs: held(observation),
-      logHint: forLog,
+      heldMs: getUnchangedMs(observation),
+      logHint,
     };
-    const judgement = evaluateActionStep(request, step, evidence);
-    const { is, words } = judgement;
+    const assessment = evaluateActionStep(request, step, evidence);
+    const { is, words } = assessment;
     if (is !== 'not yet') return { isGoalReached: is === 'so', words };
-    if (now() - begun >= limit || signal.aborted) {
-      const late = describeStepTimeout(request, judgement, limit, forLog);
-      return { isGoalReached: false, words: lost === null ? late : `the response was lost (${lost}); ${late}` };
+    if (now() - watchStartedAt >= limit || signal.aborted) {
+      const timeoutText = describeStepTimeout(request, assessment, limit, logHint);
+      return {
+        isGoalReached: false,
+        words: lost === null ? timeoutText : `the response was lost (${lost}); ${timeoutText}`,
+      };
     }
     notify(words);
-    await pause(limits.look, signal);
+    await abortableDelay(limits.look, signal);
   }
 }

@@ -6,14 +6,14 @@ import type { OperatorHeldPod } from '../../domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { formatShortList, pluralize } from '../../domain/words.ts';
 import { AppError } from '../../text/errors.ts';
-import { pause } from '../pause.ts';
-import { kubeconfigNow } from '../preflight/survey.ts';
-import type { ActionOptions, ApiLimits } from './options.ts';
+import { abortableDelay } from '../pause.ts';
+import { fetchAdminKubeconfig } from '../preflight/survey.ts';
+import type { ActionDependencies, ApiCallLimits } from './options.ts';
 
-type NodeObjects = KubernetesReport['nodes'];
+type KubernetesNodeList = KubernetesReport['nodes'];
 
 /** After these failures, it is unknown whether the change was made. */
-const lostKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled'];
+const inconclusiveFailureKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled'];
 
 function expectAppError(error: unknown): AppError {
   if (error instanceof AppError) return error;
@@ -22,23 +22,23 @@ function expectAppError(error: unknown): AppError {
 
 /** @throws AppError if no control plane returns a kubeconfig. */
 async function fetchKubeconfigOrThrow(
-  { survey, cluster }: Pick<ActionOptions, 'survey' | 'cluster'>,
+  { survey, cluster }: Pick<ActionDependencies, 'survey' | 'cluster'>,
   signal: AbortSignal,
 ): Promise<string> {
-  const kubeconfig = await kubeconfigNow(survey, cluster, signal);
+  const kubeconfig = await fetchAdminKubeconfig(survey, cluster, signal);
   if ('problem' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.problem.message}`);
   return kubeconfig.value;
 }
 
 /** Returns whether the action goes through the Kubernetes API. */
-export const changesNodeObject = ({ kind }: ActionRequest): boolean =>
+export const isNodeObjectAction = ({ kind }: ActionRequest): boolean =>
   ['delete node', 'cordon', 'drain', 'uncordon'].includes(kind);
 
-export async function nodeObjects(
-  options: ActionOptions,
+export async function readNodeObjects(
+  options: ActionDependencies,
   signal: AbortSignal,
-  read: ActionOptions['listNodes'] = options.listNodes,
-): Promise<{ readonly nodes: NodeObjects } | { readonly problem: string }> {
+  read: ActionDependencies['listNodes'] = options.listNodes,
+): Promise<{ readonly nodes: KubernetesNodeList } | { readonly problem: string }> {
   const { limits } = options;
   try {
     const kubeconfig = await fetchKubeconfigOrThrow(options, signal);
@@ -49,10 +49,10 @@ export async function nodeObjects(
 }
 
 /** Changes a Node object through the Kubernetes API, with an audit entry before and after. */
-async function changeObject(
-  options: ActionOptions,
+async function changeNodeObject(
+  options: ActionDependencies,
   entry: { readonly node: string | null; readonly what: readonly string[] },
-  change: (kubeconfig: string, limits: ApiLimits) => Promise<void>,
+  change: (kubeconfig: string, limits: ApiCallLimits) => Promise<void>,
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
   const { note, limits } = options;
@@ -66,31 +66,35 @@ async function changeObject(
       // The error is ignored, because the start is already logged and the cluster shows the result.
     }
     if (failure === null) return { kind: 'taken' };
-    return { kind: lostKinds.includes(failure.kind) ? 'lost' : 'refused', words: failure.message };
+    return { kind: inconclusiveFailureKinds.includes(failure.kind) ? 'lost' : 'refused', words: failure.message };
   } catch (error) {
     return { kind: 'refused', words: expectAppError(error).message };
   }
 }
 
-export function deleteObject(options: ActionOptions, name: string, signal: AbortSignal): Promise<ActionCommandOutcome> {
+export function deleteNodeObject(
+  options: ActionDependencies,
+  name: string,
+  signal: AbortSignal,
+): Promise<ActionCommandOutcome> {
   const entry = { node: null, what: ['DELETE', `/api/v1/nodes/${name}`] };
-  return changeObject(options, entry, (kubeconfig, until) => options.deleteNode(kubeconfig, name, until), signal);
+  return changeNodeObject(options, entry, (kubeconfig, until) => options.deleteNode(kubeconfig, name, until), signal);
 }
 
-interface NodeObject {
+interface NodeObjectRef {
   /** The node's name in Kubernetes. */
   readonly name: string;
   readonly address: string | null;
 }
 
-export function cordonObject(
-  options: ActionOptions,
-  { name, address }: NodeObject,
+export function setNodeObjectCordon(
+  options: ActionDependencies,
+  { name, address }: NodeObjectRef,
   isCordoned: boolean,
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
   const what = ['PATCH', `/api/v1/nodes/${name}`, JSON.stringify(buildCordonPatch(isCordoned))];
-  return changeObject(
+  return changeNodeObject(
     options,
     { node: address, what },
     (kubeconfig, until) => options.setCordon(kubeconfig, name, isCordoned, until),
@@ -101,37 +105,37 @@ export function cordonObject(
 const maxListedPods = 3;
 
 /** Retrying does not help after these failures. */
-const finalKinds: readonly FailureKind[] = ['permission', 'certificate', 'certificate-expired', 'cancelled'];
+const permanentFailureKinds: readonly FailureKind[] = ['permission', 'certificate', 'certificate-expired', 'cancelled'];
 
-type Left = Awaited<ReturnType<ActionOptions['evictPods']>>;
+type RemainingPods = Awaited<ReturnType<ActionDependencies['evictPods']>>;
 
 /** Returns text such as "2 pods left: default/web-1, default/db-0", followed by any reason for the delay. */
-function describeRemainingPods(left: Left, released: readonly OperatorHeldPod[] = []): string {
-  const held = left.filter(({ refusal }) => refusal !== null);
+function describeRemainingPods(remaining: RemainingPods, released: readonly OperatorHeldPod[] = []): string {
+  const held = remaining.filter(({ refusal }) => refusal !== null);
   const refused = held.find(({ pod }) => !released.some((one) => one.pod === pod));
   const awaited = released.find(({ pod }) => held.some((one) => one.pod === pod));
   const names = formatShortList(
-    left.map(({ pod }) => pod),
+    remaining.map(({ pod }) => pod),
     maxListedPods,
   );
   const refusalText = refused ? `; ${refused.pod} cannot be evicted: ${refused.refusal}` : '';
-  const wait = awaited ? `; waiting for ${awaited.operator} to allow the eviction of ${awaited.pod}` : '';
-  return `${pluralize(left.length, 'pod')} left: ${names}${refusalText || wait}`;
+  const waitText = awaited ? `; waiting for ${awaited.operator} to allow the eviction of ${awaited.pod}` : '';
+  return `${pluralize(remaining.length, 'pod')} left: ${names}${refusalText || waitText}`;
 }
 
-export async function drainNode(
-  options: ActionOptions,
-  node: NodeObject,
+export async function cordonAndDrainNode(
+  options: ActionDependencies,
+  node: NodeObjectRef,
   tell: (text: string) => void,
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
-  const cordoned = await cordonObject(options, node, true, signal);
+  const cordoned = await setNodeObjectCordon(options, node, true, signal);
   if (cordoned.kind !== 'taken') return cordoned;
-  const end = await emptyNode(options, node, tell, signal);
+  const end = await evictUntilEmpty(options, node, tell, signal);
   return end.kind === 'taken' ? end : { ...end, words: `${end.words}; ${node.name} stays cordoned` };
 }
 
-interface DrainedNode extends NodeObject {
+interface DrainTarget extends NodeObjectRef {
   /** If set, pods without a controller are not evicted. */
   readonly keepsUnmanaged?: boolean;
   /** The eviction of these pods is expected to be refused at first. */
@@ -139,9 +143,9 @@ interface DrainedNode extends NodeObject {
 }
 
 /** Evicts the pods of a cordoned node until none is left. Each eviction is logged before it is sent. */
-export async function emptyNode(
-  options: Pick<ActionOptions, 'survey' | 'cluster' | 'evictPods' | 'note' | 'limits' | 'now'>,
-  node: DrainedNode,
+export async function evictUntilEmpty(
+  options: Pick<ActionDependencies, 'survey' | 'cluster' | 'evictPods' | 'note' | 'limits' | 'now'>,
+  node: DrainTarget,
   tell: (text: string) => void,
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
@@ -149,7 +153,7 @@ export async function emptyNode(
   const limit = limits.command.drain;
   const until = now() + limit;
   const evicted = new Set<string>();
-  const before = (path: string): void => {
+  const auditEviction = (path: string): void => {
     if (!evicted.has(path)) note({ node: node.address, what: ['POST', path], outcome: 'begun' });
     evicted.add(path);
   };
@@ -160,17 +164,17 @@ export async function emptyNode(
     try {
       kubeconfig ??= await fetchKubeconfigOrThrow(options, signal);
       const round = { signal, timeoutMs: limits.kubernetes };
-      const left = await options.evictPods(kubeconfig, node.name, round, before, node.keepsUnmanaged);
-      if (left.length === 0) return { kind: 'taken' };
+      const remaining = await options.evictPods(kubeconfig, node.name, round, auditEviction, node.keepsUnmanaged);
+      if (remaining.length === 0) return { kind: 'taken' };
       // After the deadline, the API server's refusal is shown even for pods whose operator was being awaited.
-      text = describeRemainingPods(left, now() < until ? node.released : []);
+      text = describeRemainingPods(remaining, now() < until ? node.released : []);
     } catch (error) {
       const { kind, message } = expectAppError(error);
-      if (finalKinds.includes(kind)) return refused(`not drained: ${message}`);
+      if (permanentFailureKinds.includes(kind)) return refused(`not drained: ${message}`);
       text = message;
     }
     if (now() >= until || signal.aborted) return refused(`not drained after ${formatDuration(limit)}: ${text}`);
     tell(text);
-    await pause(limits.evict, signal);
+    await abortableDelay(limits.evict, signal);
   }
 }

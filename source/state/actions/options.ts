@@ -4,13 +4,13 @@ import type { PlanInput } from '../../domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { AuditEntry } from '../audit.ts';
-import type { Feed } from '../feed.ts';
+import type { ClusterFeed } from '../feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
 
 /** All values are in ms. */
-interface ActionLimits {
+interface ActionTimings {
   /** The timeout of the command itself, by kind of request. */
   readonly command: Readonly<Record<ActionRequest['kind'], number>>;
   /** The timeout for the result to appear after the command. */
@@ -27,7 +27,7 @@ interface ActionLimits {
   readonly evict: number;
 }
 
-const usual = {
+const defaultTimeoutMsByKind = {
   service: 2 * minuteMs,
   defragment: 5 * minuteMs,
   'forfeit leadership': minuteMs,
@@ -42,10 +42,10 @@ const usual = {
   'restore etcd': 30 * minuteMs,
 } as const;
 
-export const actionLimits: ActionLimits = {
-  command: { ...usual, drain: 5 * minuteMs },
+export const defaultActionTimings: ActionTimings = {
+  command: { ...defaultTimeoutMsByKind, drain: 5 * minuteMs },
   // The restore request is held only in the machine's memory. If etcd has not started by then, a restart lost it.
-  watch: { ...usual, 'restore etcd': 5 * minuteMs },
+  watch: { ...defaultTimeoutMsByKind, 'restore etcd': 5 * minuteMs },
   look: secondMs,
   call: 10 * secondMs,
   kubernetes: 20 * secondMs,
@@ -53,14 +53,14 @@ export const actionLimits: ActionLimits = {
   evict: 2 * secondMs,
 };
 
-export interface ApiLimits {
+export interface ApiCallLimits {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
 }
 
-export interface ActionOptions {
+export interface ActionDependencies {
   readonly cluster: ClusterStore;
-  readonly feed: Pick<Feed, 'readFromNodes' | 'readNow' | 'note'>;
+  readonly feed: Pick<ClusterFeed, 'readFromNodes' | 'readNow' | 'note'>;
   /** This client is audited, so every command that changes something is logged before and after it runs. */
   readonly client: TalosClient;
   /** This provides the kubeconfig for changing a Node object. */
@@ -69,13 +69,13 @@ export interface ActionOptions {
   /** Returns what is currently known about the cluster. */
   readonly input: () => PlanInput;
   /** @throws AppError if the nodes cannot be read. The error never contains a secret. */
-  readonly listNodes: (kubeconfig: string, limits: ApiLimits) => Promise<KubernetesReport['nodes']>;
+  readonly listNodes: (kubeconfig: string, limits: ApiCallLimits) => Promise<KubernetesReport['nodes']>;
   /** @throws AppError if the change is refused. The error never contains a secret. */
-  readonly deleteNode: (kubeconfig: string, name: string, limits: ApiLimits) => Promise<void>;
+  readonly deleteNode: (kubeconfig: string, name: string, limits: ApiCallLimits) => Promise<void>;
   /** @throws AppError if the change is refused. The error never contains a secret. */
-  readonly setCordon: (kubeconfig: string, name: string, isCordoned: boolean, limits: ApiLimits) => Promise<void>;
+  readonly setCordon: (kubeconfig: string, name: string, isCordoned: boolean, limits: ApiCallLimits) => Promise<void>;
   /** Reads the data that a drain needs. @throws AppError on failure. The error never contains a secret. */
-  readonly readKubernetes: (kubeconfig: string, limits: ApiLimits) => Promise<KubernetesReport>;
+  readonly readKubernetes: (kubeconfig: string, limits: ApiCallLimits) => Promise<KubernetesReport>;
   /**
    * Runs one round of evictions and returns the pods that were still there. `before` receives each eviction's path
    * before it is sent. @throws AppError on failure. The error never contains a secret.
@@ -83,7 +83,7 @@ export interface ActionOptions {
   readonly evictPods: (
     kubeconfig: string,
     name: string,
-    limits: ApiLimits,
+    limits: ApiCallLimits,
     before: (path: string) => void,
     keepsUnmanaged?: boolean,
   ) => Promise<readonly { readonly pod: string; readonly refusal: string | null }[]>;
@@ -93,7 +93,7 @@ export interface ActionOptions {
   readonly getBusyReason: (address: string) => string | null;
   /** Returns a hint on how to open a service's log on the named node. The default names the live view's key. */
   readonly logHint?: ((service: string, node: string) => string) | undefined;
-  readonly limits: ActionLimits;
+  readonly limits: ActionTimings;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }

@@ -25,12 +25,12 @@ import { applyConfigurationChanges } from '../../talosctl/parse/changed-configur
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { findRewriteBlocker, rewriteToNewForm } from '../../talosctl/parse/converted-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { compareNode, matchedNode } from '../drift/compare-nodes.ts';
+import { compareNodeWithFolder, toMatchedNode } from '../drift/compare-nodes.ts';
 
-export type NotReady = Exclude<ConfigChangeStatus, { readonly kind: 'ready' }>;
+export type UnreadyChangeStatus = Exclude<ConfigChangeStatus, { readonly kind: 'ready' }>;
 
 /** A node's new configuration text, with notes on what it does not apply. */
-export interface NewText {
+export interface ProposedConfig {
   readonly text: string;
   readonly notes: readonly string[];
   /** The node's configuration converted to the layout of `text`, if needed, so that only values count as changes. */
@@ -41,39 +41,39 @@ export interface NewText {
   readonly upgrade?: UpgradeTarget | undefined;
 }
 
-export const notReady = (reason: string, remedy: string | null = null): NotReady => ({
+export const toBlockedStatus = (reason: string, remedy: string | null = null): UnreadyChangeStatus => ({
   kind: 'blocked',
   reason,
   remedy,
 });
 
 /** A partly read folder does not determine the node's whole configuration, so nothing is applied. */
-const inPart = ({ reason, next }: PartialReadReason): NotReady => ({
+const blockPartlyReadFolder = ({ reason, next }: PartialReadReason): UnreadyChangeStatus => ({
   kind: 'blocked',
   reason: `only part of the folder could be read, so nothing is applied: ${reason}`,
-  remedy: asRemedy(next),
+  remedy: sentenceToRemedy(next),
   isUnread: true,
 });
 
-const asRemedy = (sentence: string): string =>
+const sentenceToRemedy = (sentence: string): string =>
   `${sentence.slice(0, 1).toLowerCase()}${sentence.slice(1).replace(/\.$/, '')}`;
 
-function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 'matched' }>): NotReady {
+function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 'matched' }>): UnreadyChangeStatus {
   switch (reading.kind) {
     case 'none':
-      return notReady(
+      return toBlockedStatus(
         'there is no folder of configurations',
         'set one with --folder DIR, or configDirectory in config.json',
       );
     case 'failed':
-      return notReady(reading.error.message, reading.error.hint && asRemedy(reading.error.hint));
+      return toBlockedStatus(reading.error.message, reading.error.hint && sentenceToRemedy(reading.error.hint));
     case 'unconfirmed':
-      return notReady(
+      return toBlockedStatus(
         'you have not confirmed which nodes get which patch',
         `press ${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('assign-patches', 'P')}, or run ${talosTuiLine('apply')}; for scripts, ${talosTuiLine('drift')} prints the lines for config.json`,
       );
     case 'untrusted':
-      return notReady('the folder needs its own program', `allow it: ${talosTuiLine('trust', '--folder')}`);
+      return toBlockedStatus('the folder needs its own program', `allow it: ${talosTuiLine('trust', '--folder')}`);
   }
 }
 
@@ -84,41 +84,41 @@ export type MatchedFolder =
   | ({ readonly kind: 'matched' } & NodeMatchResult<FolderConfiguration>);
 
 /** This is slow with hundreds of nodes, so call it once for all of them. */
-export function matchFolder(reading: FolderReading, nodes: readonly NodeRecord[]): MatchedFolder {
+export function matchFolderToNodes(reading: FolderReading, nodes: readonly NodeRecord[]): MatchedFolder {
   if (reading.kind !== 'read') return reading;
   // The user must confirm assignments even if they come from a script, because scripts are parsed, not run.
   if (reading.assignments?.isConfirmed === false) return { kind: 'unconfirmed' };
-  return { kind: 'matched', ...matchConfigsToNodes(reading.entries, nodes.map(matchedNode)) };
+  return { kind: 'matched', ...matchConfigsToNodes(reading.entries, nodes.map(toMatchedNode)) };
 }
 
 /** Returns the folder's configuration for a node, or the reason why there is none. */
-function entryFor(
+function findFolderEntry(
   { entries, ambiguous }: NodeMatchResult<FolderConfiguration>,
   { address }: NodeRecord,
-): FolderConfiguration | NotReady {
+): FolderConfiguration | UnreadyChangeStatus {
   const entry = entries[address];
-  if (entry?.problem !== undefined) return notReady(entry.problem);
+  if (entry?.problem !== undefined) return toBlockedStatus(entry.problem);
   if (entry) return entry;
   const files = ambiguous[address];
-  if (files) return notReady(`several files match it: ${files.join(', ')}`);
+  if (files) return toBlockedStatus(`several files match it: ${files.join(', ')}`);
   return { kind: 'left out', reason: 'no file in the folder' };
 }
 
 /** `kept` is the text saved on the node's disk, or the active text before Talos 1.10. It contains secrets. */
-export interface Kept extends NodeConfigurations {
+export interface CurrentNodeConfig extends NodeConfigurations {
   readonly kept: string;
 }
 
-export interface FromFolderInput {
+export interface FolderApplyInput {
   readonly folder: MatchedFolder;
   readonly node: NodeRecord;
-  readonly there: Kept;
+  readonly there: CurrentNodeConfig;
   readonly task: Pick<ApplyTask, 'kubernetes' | 'removes'>;
   readonly publicKeyOf: PublicKeyGetter;
 }
 
 /** Returns a path such as "machine.nodeLabels.gpu", or "machine.certSANs: lab.example" for a list entry. */
-function ownPlace(difference: ConfigDifference): string {
+function describeNodeOnlyValue(difference: ConfigDifference): string {
   const { path, node } = difference;
   const isEntry = typeof path.at(-1) === 'object' && typeof node === 'string';
   const text = isEntry
@@ -128,7 +128,7 @@ function ownPlace(difference: ConfigDifference): string {
 }
 
 /** Returns the differing fields whose value in the folder is only a default that talosctl generated. */
-const unchosen = ({ hasDefaults, locate }: FolderConfiguration, differences: readonly ConfigDifference[]) =>
+const findDefaultedFields = ({ hasDefaults, locate }: FolderConfiguration, differences: readonly ConfigDifference[]) =>
   differences
     // Values that only the node has are already kept, unless a patch deletes them or the default list is shorter.
     .filter(({ folder, path }) => folder !== undefined || path.some((step) => typeof step !== 'string'))
@@ -139,36 +139,36 @@ const unchosen = ({ hasDefaults, locate }: FolderConfiguration, differences: rea
     });
 
 /** Returns the folder's documents, but with the node's values for the Kubernetes images that must not change. */
-function withOwnImages(
+function withNodeImages(
   folder: readonly ConfigurationDocument[],
   kept: readonly ConfigurationDocument[],
-  { node, task }: FromFolderInput,
+  { node, task }: FolderApplyInput,
 ): readonly ConfigurationDocument[] {
-  const places = listPreservedImagePaths(folder, kept, getLastValue(node.facts.kubernetesVersion), task.kubernetes);
+  const paths = listPreservedImagePaths(folder, kept, getLastValue(node.facts.kubernetesVersion), task.kubernetes);
   // An image may need a document that the folder lacks.
-  const headers = places
+  const headers = paths
     .filter(({ kind }) => !folder.some((one) => one.kind === kind))
     .flatMap((place) => ['apiVersion', 'kind'].map((field) => ({ ...place, path: [field] })));
-  return withNodeValuesAt(folder, kept, [...headers, ...places]);
+  return withNodeValuesAt(folder, kept, [...headers, ...paths]);
 }
 
 /** Values that the folder does not mention are kept, unless the user asked to remove them. */
-function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
-  const { node, there, task, publicKeyOf } = input;
-  const { documents: read, drift, missing } = compareNode(node, entry, there, publicKeyOf);
-  const kept = getPersistedDocuments(there);
+function buildDesiredConfig(input: FolderApplyInput, entry: FolderConfiguration) {
+  const { node, there: configs, task, publicKeyOf } = input;
+  const { documents: read, drift, missing } = compareNodeWithFolder(node, entry, configs, publicKeyOf);
+  const kept = getPersistedDocuments(configs);
   if (missing || !drift || !kept) return { documents: read, drift, missing, stays: [], unset: [] };
-  const fromFolder = withOwnImages(withNodeSecrets(read, kept), kept, input);
+  const fromFolder = withNodeImages(withNodeSecrets(read, kept), kept, input);
   const all = task.removes ? fromFolder : withNodeValues(fromFolder, kept, entry.deletes ?? [], publicKeyOf);
-  const open = task.removes ? [] : unchosen(entry, compareConfigurations(all, kept, publicKeyOf));
-  const documents = withNodeValuesAt(all, kept, open);
+  const defaulted = task.removes ? [] : findDefaultedFields(entry, compareConfigurations(all, kept, publicKeyOf));
+  const documents = withNodeValuesAt(all, kept, defaulted);
   const own = compareConfigurations(fromFolder, documents, publicKeyOf);
   const running = drift.differences.filter(({ kind }) => kind === 'running');
   return {
     documents,
     missing,
     drift: { ...drift, differences: [...compareConfigurations(documents, kept, publicKeyOf), ...running] },
-    stays: own.filter((one) => one.node !== undefined).map(ownPlace),
+    stays: own.filter((one) => one.node !== undefined).map(describeNodeOnlyValue),
     unset: own.filter((one) => one.node === undefined).map((one) => sanitizeLine(formatConfigLocation(one))),
   };
 }
@@ -177,16 +177,20 @@ function wantedFor(input: FromFolderInput, entry: FolderConfiguration) {
  * Converts the node's configuration to the folder's layout. Talos rejects a mix of the old and new forms, so settings
  * that have their own document in the folder must leave the main document.
  */
-function convertToFolderLayout({ documents: folder }: FolderConfiguration, node: NodeRecord, there: Kept): Kept {
-  const kept = getPersistedDocuments(there);
-  const { hostname, role, address } = matchedNode(node);
+function convertToFolderLayout(
+  { documents: folder }: FolderConfiguration,
+  node: NodeRecord,
+  configs: CurrentNodeConfig,
+): CurrentNodeConfig {
+  const kept = getPersistedDocuments(configs);
+  const { hostname, role, address } = toMatchedNode(node);
   const version = getLastValue(node.facts.version)?.talosVersion ?? null;
   const plan = kept && planToMatchFolder(folder, kept, { name: hostname ?? address, role, version });
-  if (!plan || findRewriteBlocker(there.kept) !== null) return there;
-  const text = rewriteToNewForm(there.kept, plan);
+  if (!plan || findRewriteBlocker(configs.kept) !== null) return configs;
+  const text = rewriteToNewForm(configs.kept, plan);
   const read = parseConfigDocuments(text);
-  if (!('documents' in read)) return there;
-  const { active, disk } = there;
+  if (!('documents' in read)) return configs;
+  const { active, disk } = configs;
   const now = { documents: read.documents };
   return { kept: text, active: active && { ...active, ...now }, disk: disk && { ...disk, ...now } };
 }
@@ -195,24 +199,25 @@ function convertToFolderLayout({ documents: folder }: FolderConfiguration, node:
  * Edits the node's own configuration wherever it differs from the folder. This way the folder needs no secrets, and
  * comments are preserved.
  */
-export function textFromFolder(input: FromFolderInput): NewText | NotReady {
+export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig | UnreadyChangeStatus {
   const { folder, node, task } = input;
   if (folder.kind !== 'matched') return explainUnusableFolder(folder);
-  const entry = entryFor(folder, node);
+  const entry = findFolderEntry(folder, node);
   if ('kind' in entry) return entry;
-  const there = convertToFolderLayout(entry, node, input.there);
-  const { documents, drift, missing, stays, unset } = wantedFor({ ...input, there }, entry);
-  const lacks = entry.missing ?? missing;
-  if (lacks) return inPart(lacks);
-  if (!drift) return notReady('its configuration cannot be read');
-  if (!drift.isThisCluster) return notReady(`${entry.file} has the configuration of another cluster`);
+  const configs = convertToFolderLayout(entry, node, input.there);
+  const { documents, drift, missing, stays, unset } = buildDesiredConfig({ ...input, there: configs }, entry);
+  const missingPart = entry.missing ?? missing;
+  if (missingPart) return blockPartlyReadFolder(missingPart);
+  if (!drift) return toBlockedStatus('its configuration cannot be read');
+  if (!drift.isThisCluster) return toBlockedStatus(`${entry.file} has the configuration of another cluster`);
   const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes);
   const upgrade = findNeededUpgrade(drift.differences, getConfigurationFacts(documents).installImage);
   const defaults = `not applied, because only the defaults of talosctl have it: ${formatNameList(unset)}`;
   return {
-    text: applied.length === 0 ? there.kept : applyConfigurationChanges(there.kept, toValueChanges(applied, documents)),
+    text:
+      applied.length === 0 ? configs.kept : applyConfigurationChanges(configs.kept, toValueChanges(applied, documents)),
     notes: [...notes, ...(upgrade ? [upgrade.note] : []), ...(unset.length > 0 ? [defaults] : [])],
-    inForm: there === input.there ? undefined : getPersistedDocuments(there),
+    inForm: configs === input.there ? undefined : getPersistedDocuments(configs),
     stays,
     upgrade: upgrade?.target,
   };

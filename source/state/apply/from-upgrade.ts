@@ -15,16 +15,21 @@ import {
 } from '../../domain/upgrade-k8s/removals.ts';
 import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type Kept, type NewText, type NotReady, notReady } from './from-folder.ts';
+import {
+  type CurrentNodeConfig,
+  type ProposedConfig,
+  toBlockedStatus,
+  type UnreadyChangeStatus,
+} from './from-folder.ts';
 
 /** The text is sanitised because a manifest can have any name. */
-const shownUse = (use: RemovedFeatureUse): string => sanitizeLine(describeRemovedFeatureUse(use));
+const formatRemovedUse = (use: RemovedFeatureUse): string => sanitizeLine(describeRemovedFeatureUse(use));
 
 /**
  * Finds settings and manifests that the new Kubernetes minor has removed. Such a setting stops its component from
  * starting, and Talos cannot apply such a manifest.
  */
-function removedBy(
+function findRemovedFeatureUses(
   documents: readonly ConfigurationDocument[],
   { to, part }: KubernetesUpgrade,
   role: NodeRole | null,
@@ -42,9 +47,9 @@ function removedBy(
   const manifests = uses.filter(({ component }) => component === null);
   const isUnknown = compareMinors(minor, lastMinorWithRemovalData) > 0;
   return {
-    settings: settings.map(shownUse),
+    settings: settings.map(formatRemovedUse),
     notes: [
-      ...manifests.map(shownUse),
+      ...manifests.map(formatRemovedUse),
       ...(isUnknown ? [`unknown which flags and APIs Kubernetes ${minor} removes: read its release notes`] : []),
     ],
   };
@@ -56,38 +61,38 @@ function checkTalosCompatibility(
   kubernetes: string | null,
   to: string,
   releases: ReleaseTable,
-): NotReady | null | undefined {
+): UnreadyChangeStatus | null | undefined {
   const [minor, range] = [getMinorVersion(to), findRelease(releases, talos)?.kubernetesRange];
   if (minor === null || !range) return undefined;
-  const works = `Talos ${talos} works with Kubernetes ${range.oldest} to ${range.newest}`;
+  const supportedRangeText = `Talos ${talos} works with Kubernetes ${range.oldest} to ${range.newest}`;
   if (compareMinors(minor, range.newest) > 0) {
     const stages = planUpgradeStages(to, { talos: [talos], kubernetes: [kubernetes] }, releases);
     const [first] = listStageCommands(stages, to);
-    return notReady(works, first ? `run ${first}, then this command again` : 'upgrade Talos first');
+    return toBlockedStatus(supportedRangeText, first ? `run ${first}, then this command again` : 'upgrade Talos first');
   }
-  return compareMinors(minor, range.oldest) < 0 ? notReady(works, 'choose a newer version') : null;
+  return compareMinors(minor, range.oldest) < 0 ? toBlockedStatus(supportedRangeText, 'choose a newer version') : null;
 }
 
 /** Returns the node's configuration with only the Kubernetes images changed. */
-export function textFromUpgrade(
+export function buildConfigForUpgrade(
   upgrade: KubernetesUpgrade,
   node: NodeRecord,
-  there: Kept,
+  there: CurrentNodeConfig,
   releases: ReleaseTable,
-): NewText | NotReady {
+): ProposedConfig | UnreadyChangeStatus {
   const documents = getPersistedDocuments(there);
-  if (!documents) return notReady('its configuration cannot be read');
+  if (!documents) return toBlockedStatus('its configuration cannot be read');
   const [role, running] = [getNodeRole(node), getLastValue(node.facts.kubernetesVersion)];
   const talos = getLastValue(node.facts.version)?.talosVersion ?? '';
   const blocker = checkTalosCompatibility(talos, running, upgrade.to, releases);
   if (blocker) return blocker;
   const changes = planImageChanges(documents, role, upgrade, running);
-  if ('reason' in changes) return notReady(changes.reason, changes.remedy);
+  if ('reason' in changes) return toBlockedStatus(changes.reason, changes.remedy);
   if (changes.length === 0) return { text: there.kept, notes: [] };
-  const removed = removedBy(documents, upgrade, role, running);
+  const removed = findRemovedFeatureUses(documents, upgrade, role, running);
   if (removed.settings.length > 0) {
     const remedy = 'remove that from its configuration first, and from your folder';
-    return notReady(removed.settings.join('; '), remedy);
+    return toBlockedStatus(removed.settings.join('; '), remedy);
   }
   const unknown = `unknown whether Talos ${talos} works with Kubernetes ${upgrade.to}`;
   return {

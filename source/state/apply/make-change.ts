@@ -25,16 +25,16 @@ import { parseConfigDocuments } from '../../talosctl/parse/configuration-documen
 import { isPlaceholderLike } from '../../talosctl/parse/secret-placeholders.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { matchedNode } from '../drift/compare-nodes.ts';
-import type { NewText } from './from-folder.ts';
+import { toMatchedNode } from '../drift/compare-nodes.ts';
+import type { ProposedConfig } from './from-folder.ts';
 
 /** The number is limited because each validation runs in its own process. */
-const atOnce = 4;
+const maxConcurrentValidations = 4;
 
 /** `refused` explains why a configuration is invalid and `unchecked` why that is unknown. Null means valid. */
-type Checked = { readonly problem: string } | { readonly unchecked: string } | null;
+type ValidationResult = { readonly problem: string } | { readonly unchecked: string } | null;
 
-interface CheckOptions {
+interface ValidatorOptions {
   readonly run: ProgramRunner;
   /** Returns the local talosctl to use for nodes of this Talos version, and that talosctl's version. */
   readonly programFor: (talosVersion: string | null) => {
@@ -43,31 +43,35 @@ interface CheckOptions {
   };
 }
 
-export type CheckText = (
+export type ConfigValidator = (
   text: string,
   there: { readonly node: NodeRecord; readonly kept: string },
   signal: AbortSignal,
-) => Promise<Checked>;
+) => Promise<ValidationResult>;
 
 /** The hash ignores the node's hostname and addresses, so similar nodes share a result. */
 function getValidationCacheKey(text: string, node: NodeRecord): string {
-  const { hostname, addresses } = matchedNode(node);
+  const { hostname, addresses } = toMatchedNode(node);
   const own = [hostname, node.address, ...addresses].filter((one) => one !== null && one !== '');
   const shared = own.reduce<string>((rest, one) => rest.replaceAll(one ?? '', '-'), text);
   return createHash('sha256').update(shared).digest('hex');
 }
 
-function isOlder(talosctl: string | null, talos: string | null): boolean {
+function isTalosctlOlder(talosctl: string | null, talos: string | null): boolean {
   const [own, its] = [getMinorVersion(talosctl ?? ''), getMinorVersion(talos ?? '')];
   return own === null || its === null || getMinorDistance(own, its) > 0;
 }
 
 /** Validates configurations with talosctl. Those that differ only in hostname and address are validated once. */
-export function createCheck({ run, programFor }: CheckOptions): CheckText {
-  const turn = pLimit(atOnce);
-  const known = new Map<string, { readonly made: Promise<Checked>; readonly signal: AbortSignal }>();
+export function createConfigValidator({ run, programFor }: ValidatorOptions): ConfigValidator {
+  const limit = pLimit(maxConcurrentValidations);
+  const cache = new Map<string, { readonly made: Promise<ValidationResult>; readonly signal: AbortSignal }>();
 
-  async function check(text: string, { node, kept }: Parameters<CheckText>[1], signal: AbortSignal): Promise<Checked> {
+  async function check(
+    text: string,
+    { node, kept }: Parameters<ConfigValidator>[1],
+    signal: AbortSignal,
+  ): Promise<ValidationResult> {
     const { talosVersion = null, platform = null } = getLastValue(node.facts.version) ?? {};
     const { talosctl, version } = programFor(talosVersion);
     const validate = (one: string) => validateConfiguration(one, platform, { talosctl, run, signal });
@@ -75,7 +79,7 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
     if ('problem' in errors) return { unchecked: errors.problem };
     // talosctl stops reading at the first thing that it does not recognise.
     const unknown = errors.find(({ isUnknown }) => isUnknown);
-    if (unknown && isOlder(version, talosVersion)) return { unchecked: unknown.reason };
+    if (unknown && isTalosctlOlder(version, talosVersion)) return { unchecked: unknown.reason };
     if (errors.length === 0) return null;
     const before = await validate(kept);
     const old = 'problem' in before ? [] : before;
@@ -85,13 +89,13 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
 
   return (text, there, signal) => {
     const key = getValidationCacheKey(text, there.node);
-    const before = known.get(key);
+    const before = cache.get(key);
     if (before && !before.signal.aborted) return before.made;
-    const entry = { made: turn(() => check(text, there, signal)), signal };
-    known.set(key, entry);
+    const entry = { made: limit(() => check(text, there, signal)), signal };
+    cache.set(key, entry);
     // An inconclusive result is not cached, so the validation is retried.
     void entry.made.then((checked) => {
-      if (checked && 'unchecked' in checked && known.get(key) === entry) known.delete(key);
+      if (checked && 'unchecked' in checked && cache.get(key) === entry) cache.delete(key);
     });
     return entry.made;
   };
@@ -99,7 +103,7 @@ export function createCheck({ run, programFor }: CheckOptions): CheckText {
 
 const maxValueLength = 60;
 
-function shortValue(value: unknown): string {
+function formatShortValue(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === '') return '""';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
@@ -107,24 +111,24 @@ function shortValue(value: unknown): string {
 }
 
 /** Returns a line such as "machine.sysctls.vm.swappiness: 60 → 10". */
-function changeLine(difference: ConfigDifference): string {
+function formatDifference(difference: ConfigDifference): string {
   const { folder, node, isSecret } = difference;
-  const place = formatConfigLocation(difference);
+  const location = formatConfigLocation(difference);
   const text =
     folder === undefined
-      ? `${place}: ${shortValue(node)}, removed`
+      ? `${location}: ${formatShortValue(node)}, removed`
       : node === undefined
-        ? `${place}: ${shortValue(folder)}, new`
-        : isSecret && shortValue(node) === shortValue(folder)
-          ? `${place}: changed, hidden`
-          : `${place}: ${shortValue(node)} → ${shortValue(folder)}`;
+        ? `${location}: ${formatShortValue(folder)}, new`
+        : isSecret && formatShortValue(node) === formatShortValue(folder)
+          ? `${location}: changed, hidden`
+          : `${location}: ${formatShortValue(node)} → ${formatShortValue(folder)}`;
   return sanitizeLine(text);
 }
 
-type Documents = readonly ConfigurationDocument[];
+type ConfigDocuments = readonly ConfigurationDocument[];
 
 /** A new configuration that can be sent to its node. */
-export interface MadeChange {
+export interface PreparedChange {
   readonly standing: Extract<ConfigChangeStatus, { readonly kind: 'ready' }>;
   /** The whole configuration. It contains secrets, so it must only be sent to the node. */
   readonly text: string;
@@ -132,23 +136,23 @@ export interface MadeChange {
 }
 
 /** Detects the placeholders that this program or another tool shows instead of a secret. */
-const isStandIn = (value: unknown): boolean =>
+const isPlaceholderValue = (value: unknown): boolean =>
   isValuePlaceholder(value) ||
   (typeof value === 'string' && (value.includes(hiddenSecretText) || isPlaceholderLike(value)));
 
-const standInsIn = (documents: Documents): readonly string[] =>
+const findPlaceholderPaths = (documents: ConfigDocuments): readonly string[] =>
   documents.flatMap(({ kind, name, value: whole }) => {
-    const placesIn = (value: unknown, path: readonly string[]): readonly string[] => {
+    const findPaths = (value: unknown, path: readonly string[]): readonly string[] => {
       if (typeof value === 'object' && value !== null)
         return Object.entries(value).flatMap(([key, one]) =>
-          placesIn(isValuePlaceholder(key) ? key : one, [...path, key]),
+          findPaths(isValuePlaceholder(key) ? key : one, [...path, key]),
         );
-      return isStandIn(value) ? [formatConfigLocation({ kind, name, path })] : [];
+      return isPlaceholderValue(value) ? [formatConfigLocation({ kind, name, path })] : [];
     };
-    return placesIn(whole, []);
+    return findPaths(whole, []);
   });
 
-interface ChangeInput extends NewText {
+interface ChangeInput extends ProposedConfig {
   /** The configuration that is saved on the node's disk. */
   readonly kept: readonly ConfigurationDocument[];
   readonly talosVersion: string | null;
@@ -156,7 +160,7 @@ interface ChangeInput extends NewText {
 }
 
 /** Returns the reason why the node must not receive these documents, or null if it may. */
-function findConfigBlocker(documents: Documents, kept: Documents, talosVersion: string | null) {
+function findConfigBlocker(documents: ConfigDocuments, kept: ConfigDocuments, talosVersion: string | null) {
   // Every machine has this token. If it is hidden, writing the configuration back would overwrite the secrets.
   if (isValuePlaceholder(getDocumentValue(kept, 'v1alpha1', 'machine', 'token'))) {
     return {
@@ -164,11 +168,11 @@ function findConfigBlocker(documents: Documents, kept: Documents, talosVersion: 
       remedy: 'use one with the role os:admin',
     };
   }
-  const before = standInsIn(kept);
-  const standIn = standInsIn(documents).find((place) => !before.includes(place));
-  if (standIn !== undefined) {
+  const before = findPlaceholderPaths(kept);
+  const placeholderPath = findPlaceholderPaths(documents).find((location) => !before.includes(location));
+  if (placeholderPath !== undefined) {
     return {
-      reason: `${standIn} is a placeholder, not a value`,
+      reason: `${placeholderPath} is a placeholder, not a value`,
       remedy: 'put the real value in the folder',
     };
   }
@@ -183,30 +187,32 @@ function findConfigBlocker(documents: Documents, kept: Documents, talosVersion: 
 }
 
 /** Returns a line that counts the new documents which only take over existing settings, if there are any. */
-function movedLines(inForm: Documents, kept: Documents): readonly string[] {
+function describeMovedSettings(inForm: ConfigDocuments, kept: ConfigDocuments): readonly string[] {
   const { length } = inForm.filter((one) => !kept.some(({ kind, name }) => kind === one.kind && name === one.name));
   return length === 0 ? [] : [`settings move to ${pluralize(length, 'new document')}, with the same values`];
 }
 
 /** Replacing a list entry, such as a time server, also counts as a removal. */
-const takesAway = ({ folder, node, path }: ConfigDifference): boolean =>
+const isRemoval = ({ folder, node, path }: ConfigDifference): boolean =>
   folder === undefined || (typeof path.at(-1) === 'object' && node !== undefined && typeof node !== 'object');
 
 /** Returns the changes that a new configuration makes, or the reason why there is nothing to apply. */
-export function makeChange(input: ChangeInput): MadeChange | Exclude<ConfigChangeStatus, { readonly kind: 'ready' }> {
+export function prepareConfigChange(
+  input: ChangeInput,
+): PreparedChange | Exclude<ConfigChangeStatus, { readonly kind: 'ready' }> {
   const { text, kept, inForm = kept, talosVersion, notes, stays, upgrade, publicKeyOf } = input;
   const read = parseConfigDocuments(text);
   if (!('documents' in read)) {
-    const place = read.line === null ? '' : `, line ${read.line}`;
-    const reason = `the new configuration is not valid: ${read.reason}${place}`;
+    const location = read.line === null ? '' : `, line ${read.line}`;
+    const reason = `the new configuration is not valid: ${read.reason}${location}`;
     return { kind: 'blocked', reason, remedy: null };
   }
-  const wrong = findConfigBlocker(read.documents, kept, talosVersion);
-  if (wrong) return { kind: 'blocked', ...wrong };
+  const blocker = findConfigBlocker(read.documents, kept, talosVersion);
+  if (blocker) return { kind: 'blocked', ...blocker };
   const all = compareConfigurations(read.documents, kept, publicKeyOf);
   const valueDifferences = inForm === kept ? all : compareConfigurations(read.documents, inForm, publicKeyOf);
-  const [gone, others] = [true, false].map((is) => valueDifferences.filter((one) => takesAway(one) === is));
-  const differences = [...(gone ?? []), ...(others ?? [])];
+  const [removals, others] = [true, false].map((is) => valueDifferences.filter((one) => isRemoval(one) === is));
+  const differences = [...(removals ?? []), ...(others ?? [])];
   if (all.length === 0) {
     return {
       kind: 'left out',
@@ -216,7 +222,7 @@ export function makeChange(input: ChangeInput): MadeChange | Exclude<ConfigChang
     };
   }
   const method = chooseApplyMethod(all, talosVersion);
-  const lines = [...differences.map(changeLine), ...movedLines(inForm, kept)];
+  const lines = [...differences.map(formatDifference), ...describeMovedSettings(inForm, kept)];
   const warnings = [...listClusterNetworkWarnings(kept, read.documents), ...notes];
   return {
     standing: {

@@ -9,37 +9,41 @@ import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ConfigReplacement, RunNodeObservation } from '../../domain/run/types.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { inGroups } from '../batches.ts';
+import { splitIntoChunks } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
 import { findConfigReadBlocker } from '../drift/compare-nodes.ts';
 import { type SurveyStore, updateSurvey } from '../preflight/survey-store.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import type { Kept, MatchedFolder, NewText, NotReady } from './from-folder.ts';
-import { type CheckText, type MadeChange, makeChange } from './make-change.ts';
-import { findPendingConfigBlocker, getConfigDigests, type ReadNodesOptions, readKept } from './node-has.ts';
+import type { CurrentNodeConfig, MatchedFolder, ProposedConfig, UnreadyChangeStatus } from './from-folder.ts';
+import { type ConfigValidator, type PreparedChange, prepareConfigChange } from './make-change.ts';
+import { type ConfigReadOptions, findPendingConfigBlocker, getConfigDigests, readCurrentConfigs } from './node-has.ts';
 
 /** talosctl reads nodes one by one, two 10 kB configurations each, so larger calls take too long on a slow link. */
-const nodesPerCall = 10;
+const maxNodesPerConfigRead = 10;
 
-export interface NewConfigurationsOptions extends ReadNodesOptions {
+export interface ConfigPreparerOptions extends ConfigReadOptions {
   readonly cluster: ClusterStore;
   readonly surveyStore: SurveyStore;
   readonly publicKeyOf: PublicKeyGetter;
   /** Reads or renders the configuration folder. */
   readonly readFolder: (cluster: ClusterState, signal: AbortSignal) => Promise<FolderReading>;
-  readonly checkText: CheckText;
+  readonly checkText: ConfigValidator;
   /** Returns the user's edited configuration for a node. `kept` is the node's current text. */
-  readonly editedText: (address: string, kept: string) => Promise<NewText | NotReady>;
+  readonly editedText: (address: string, kept: string) => Promise<ProposedConfig | UnreadyChangeStatus>;
   readonly releases: ReleaseTable;
 }
 
 /** Builds the nodes' new configurations. The texts contain secrets, so they are only held in memory. */
-export interface NewConfigurations {
+export interface ConfigPreparer {
   /** Builds the configurations for a plan, and stores each node's status in the survey. */
   readonly make: (task: ApplyTask, addresses: readonly string[], signal: AbortSignal) => Promise<void>;
   /** Rebuilds a node's configuration just before it is applied. */
-  readonly prepare: (task: ApplyTask, address: string, signal: AbortSignal) => Promise<MadeChange | NotReady>;
+  readonly prepare: (
+    task: ApplyTask,
+    address: string,
+    signal: AbortSignal,
+  ) => Promise<PreparedChange | UnreadyChangeStatus>;
   /** Fetches the configuration that is on trial from the node. Returns null on success, or else the reason. */
   readonly takeActive: (address: string, replacement: ConfigReplacement, signal: AbortSignal) => Promise<string | null>;
   /** Returns the text from the last `prepare` or `takeActive` for the node, or null if there is none. */
@@ -52,57 +56,58 @@ export interface NewConfigurations {
   ) => Promise<RunNodeObservation['configuration']>;
 }
 
-interface Source {
+interface ConfigSource {
   readonly task: ApplyTask;
   /** This is null if the configurations do not come from a folder. */
   readonly folder: MatchedFolder | null;
 }
 
-const otherForm = 'if only the node has the old form of a setting, remove that: --remove, or "only on the node"';
+const removeOldFormRemedy =
+  'if only the node has the old form of a setting, remove that: --remove, or "only on the node"';
 
-const newForm = 'convert the folder to the node’s form: talos-tui convert';
+const convertFolderRemedy = 'convert the folder to the node’s form: talos-tui convert';
 
 /** Suggests a fix for a configuration that Talos rejects. `stays` lists the paths that only the node has. */
-export function remedyFor(refused: string, stays: readonly string[]): string | null {
-  const place = /\.((?:machine|cluster)\.[\w.]+)/.exec(refused)?.[1] ?? '';
-  if (stays.some((one) => one.startsWith(place))) return otherForm;
-  return refused.includes('already set in v1alpha1') ? newForm : null;
+export function suggestRejectionRemedy(refused: string, stays: readonly string[]): string | null {
+  const fieldPath = /\.((?:machine|cluster)\.[\w.]+)/.exec(refused)?.[1] ?? '';
+  if (stays.some((one) => one.startsWith(fieldPath))) return removeOldFormRemedy;
+  return refused.includes('already set in v1alpha1') ? convertFolderRemedy : null;
 }
 
 /** Validates the change with talosctl first, because the node would reject an invalid configuration. */
-async function whenChecked(
-  { checkText }: NewConfigurationsOptions,
-  made: MadeChange,
-  there: Parameters<CheckText>[1],
+async function validateChange(
+  { checkText }: ConfigPreparerOptions,
+  prepared: PreparedChange,
+  current: Parameters<ConfigValidator>[1],
   signal: AbortSignal,
-): Promise<MadeChange | NotReady> {
-  const checked = await checkText(made.text, there, signal);
-  if (checked === null) return made;
-  const { change } = made.standing;
+): Promise<PreparedChange | UnreadyChangeStatus> {
+  const checked = await checkText(prepared.text, current, signal);
+  if (checked === null) return prepared;
+  const { change } = prepared.standing;
   if ('problem' in checked) {
-    const remedy = remedyFor(checked.problem, change.stays ?? []);
+    const remedy = suggestRejectionRemedy(checked.problem, change.stays ?? []);
     return { kind: 'blocked', reason: `Talos would refuse it: ${checked.problem}`, remedy };
   }
   const note = `not validated yet: ${checked.unchecked}`;
-  return { ...made, standing: { kind: 'ready', change: { ...change, notes: [...change.notes, note] } } };
+  return { ...prepared, standing: { kind: 'ready', change: { ...change, notes: [...change.notes, note] } } };
 }
 
 /** A folder or an edit can change the Kubernetes version too, so it needs the same checks as an upgrade. */
-async function withCheckedVersions(
-  { cluster }: NewConfigurationsOptions,
+async function checkKubernetesVersions(
+  { cluster }: ConfigPreparerOptions,
   task: ApplyTask,
   node: NodeRecord,
-  there: Kept,
-  made: NewText | NotReady,
-): Promise<NewText | NotReady> {
-  if ('kind' in made || task.upgrade || made.text === there.kept) return made;
-  const read = parseConfigDocuments(made.text);
+  current: CurrentNodeConfig,
+  prepared: ProposedConfig | UnreadyChangeStatus,
+): Promise<ProposedConfig | UnreadyChangeStatus> {
+  if ('kind' in prepared || task.upgrade || prepared.text === current.kept) return prepared;
+  const read = parseConfigDocuments(prepared.text);
   // An invalid configuration is rejected later.
-  if (!('documents' in read)) return made;
+  if (!('documents' in read)) return prepared;
   const { checkVersionChanges } = await import('../../domain/upgrade-k8s/version-changes.ts');
   const controlPlanes = selectNodes(cluster.getState().nodes).filter(isControlPlane);
   const result = checkVersionChanges({
-    before: getPersistedDocuments(there) ?? [],
+    before: getPersistedDocuments(current) ?? [],
     after: read.documents,
     role: getNodeRole(node),
     running: getLastValue(node.facts.kubernetesVersion),
@@ -111,31 +116,36 @@ async function withCheckedVersions(
   });
   return 'problem' in result
     ? { kind: 'blocked', reason: sanitizeLine(result.problem), remedy: result.remedy }
-    : { ...made, notes: [...made.notes, ...result.notes] };
+    : { ...prepared, notes: [...prepared.notes, ...result.notes] };
 }
 
 async function buildNodeChange(
-  options: NewConfigurationsOptions,
-  { task, folder }: Source,
+  options: ConfigPreparerOptions,
+  { task, folder }: ConfigSource,
   node: NodeRecord,
-  there: Kept | NotReady,
+  current: CurrentNodeConfig | UnreadyChangeStatus,
   signal: AbortSignal,
-): Promise<MadeChange | NotReady> {
+): Promise<PreparedChange | UnreadyChangeStatus> {
   const { publicKeyOf, editedText } = options;
-  if ('kind' in there) return there;
-  const pending = findPendingConfigBlocker(there);
+  if ('kind' in current) return current;
+  const pending = findPendingConfigBlocker(current);
   if (pending) return pending;
   // These modules load lazily, because they are rarely needed and pull in the rules for the new documents.
   const text = task.upgrade
-    ? (await import('./from-upgrade.ts')).textFromUpgrade(task.upgrade, node, there, options.releases)
+    ? (await import('./from-upgrade.ts')).buildConfigForUpgrade(task.upgrade, node, current, options.releases)
     : folder
-      ? (await import('./from-folder.ts')).textFromFolder({ folder, node, there, task, publicKeyOf })
-      : await editedText(node.address, there.kept);
-  const made = await withCheckedVersions(options, task, node, there, text);
-  if ('kind' in made) return made;
+      ? (await import('./from-folder.ts')).buildConfigFromFolder({ folder, node, there: current, task, publicKeyOf })
+      : await editedText(node.address, current.kept);
+  const prepared = await checkKubernetesVersions(options, task, node, current, text);
+  if ('kind' in prepared) return prepared;
   const talosVersion = getLastValue(node.facts.version)?.talosVersion ?? null;
-  const change = makeChange({ ...made, kept: getPersistedDocuments(there) ?? [], talosVersion, publicKeyOf });
-  return 'standing' in change ? whenChecked(options, change, { node, kept: there.kept }, signal) : change;
+  const change = prepareConfigChange({
+    ...prepared,
+    kept: getPersistedDocuments(current) ?? [],
+    talosVersion,
+    publicKeyOf,
+  });
+  return 'standing' in change ? validateChange(options, change, { node, kept: current.kept }, signal) : change;
 }
 
 /** Returns why a node is not responding, or null if it responds or has only missed its last response. */
@@ -145,54 +155,54 @@ function explainUnresponsive({ nodes }: ClusterState, address: string): string |
 }
 
 /** Builds each node's configuration and passes it to `onResult` as soon as it is ready. */
-async function makeEach(
-  options: NewConfigurationsOptions,
+async function buildChangePerNode(
+  options: ConfigPreparerOptions,
   task: ApplyTask,
   addresses: readonly string[],
   signal: AbortSignal,
-  take: (address: string, made: MadeChange | NotReady) => void,
+  onResult: (address: string, prepared: PreparedChange | UnreadyChangeStatus) => void,
 ): Promise<void> {
   const before = options.cluster.getState();
   const forbidden = findConfigReadBlocker(before);
   if (forbidden !== null) {
-    for (const address of addresses) take(address, { kind: 'blocked', reason: forbidden, remedy: null });
+    for (const address of addresses) onResult(address, { kind: 'blocked', reason: forbidden, remedy: null });
     return;
   }
   const reading = task.source === 'folder' ? await options.readFolder(before, signal) : null;
   // The state is read again, because reading the folder can take a long time.
   const state = options.cluster.getState();
-  const folder = reading && (await import('./from-folder.ts')).matchFolder(reading, selectNodes(state.nodes));
+  const folder = reading && (await import('./from-folder.ts')).matchFolderToNodes(reading, selectNodes(state.nodes));
   const known = addresses.filter((address) => state.nodes.byId[address]);
   // An unresponsive node would delay the others in its call. A single node is still tried, as it may be back.
   const silent = known.length === 1 ? [] : known.filter((address) => explainUnresponsive(state, address) !== null);
   for (const address of silent) {
     const reason = `its configuration cannot be read: ${explainUnresponsive(state, address)}`;
-    take(address, { kind: 'blocked', reason, remedy: null, isUnread: true });
+    onResult(address, { kind: 'blocked', reason, remedy: null, isUnread: true });
   }
-  const makeOne = async (address: string, there: Kept | NotReady): Promise<void> => {
+  const makeOne = async (address: string, current: CurrentNodeConfig | UnreadyChangeStatus): Promise<void> => {
     const node = options.cluster.getState().nodes.byId[address];
-    const made = node && (await buildNodeChange(options, { task, folder }, node, there, signal));
-    if (made && !signal.aborted) take(address, made);
+    const prepared = node && (await buildNodeChange(options, { task, folder }, node, current, signal));
+    if (prepared && !signal.aborted) onResult(address, prepared);
   };
   const others = known.filter((address) => !silent.includes(address));
-  for (const group of inGroups(others, nodesPerCall)) {
-    const there = await readKept(options, group, signal);
-    const making: Promise<void>[] = [];
-    for (const [address, own] of there) {
+  for (const group of splitIntoChunks(others, maxNodesPerConfigRead)) {
+    const current = await readCurrentConfigs(options, group, signal);
+    const tasks: Promise<void>[] = [];
+    for (const [address, own] of current) {
       if (signal.aborted) return;
-      making.push(makeOne(address, own));
+      tasks.push(makeOne(address, own));
       // Yielding between nodes lets key presses be handled.
       await new Promise((resolve) => setImmediate(resolve));
     }
-    await Promise.all(making);
+    await Promise.all(tasks);
   }
 }
 
-export function createNewConfigurations(options: NewConfigurationsOptions): NewConfigurations {
+export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPreparer {
   const { surveyStore } = options;
   const texts = new Map<string, string>();
-  const put = (address: string, made: MadeChange | NotReady): void => {
-    const status = 'standing' in made ? made.standing : made;
+  const saveStatus = (address: string, prepared: PreparedChange | UnreadyChangeStatus): void => {
+    const status = 'standing' in prepared ? prepared.standing : prepared;
     updateSurvey(surveyStore, (survey) => ({
       ...survey,
       changes: { ...survey.changes, [address]: status },
@@ -202,32 +212,32 @@ export function createNewConfigurations(options: NewConfigurationsOptions): NewC
   return {
     async make(task, addresses, signal) {
       updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
-      await makeEach(options, task, addresses, signal, put);
+      await buildChangePerNode(options, task, addresses, signal, saveStatus);
     },
     async prepare(task, address, signal) {
       texts.delete(address);
-      const results: (MadeChange | NotReady)[] = [];
-      await makeEach(options, task, [address], signal, (_, made) => results.push(made));
-      const [made] = results;
-      if (!made) return { kind: 'blocked', reason: 'it is no longer a node of this cluster', remedy: null };
-      put(address, made);
-      if ('text' in made) texts.set(address, made.text);
-      return made;
+      const results: (PreparedChange | UnreadyChangeStatus)[] = [];
+      await buildChangePerNode(options, task, [address], signal, (_, prepared) => results.push(prepared));
+      const [prepared] = results;
+      if (!prepared) return { kind: 'blocked', reason: 'it is no longer a node of this cluster', remedy: null };
+      saveStatus(address, prepared);
+      if ('text' in prepared) texts.set(address, prepared.text);
+      return prepared;
     },
     async takeActive(address, replacement, signal) {
       texts.delete(address);
-      const there = (await readKept(options, [address], signal)).get(address);
-      if (!there || 'kind' in there) return there && 'reason' in there ? there.reason : 'no response';
-      const text = there.active?.text;
-      if (text === undefined || getConfigDigests(there, replacement).active !== replacement.to)
+      const current = (await readCurrentConfigs(options, [address], signal)).get(address);
+      if (!current || 'kind' in current) return current && 'reason' in current ? current.reason : 'no response';
+      const text = current.active?.text;
+      if (text === undefined || getConfigDigests(current, replacement).active !== replacement.to)
         return 'the new configuration is not active';
       texts.set(address, text);
       return null;
     },
     textFor: (address) => texts.get(address) ?? null,
     async digests(address, replacement, signal) {
-      const there = (await readKept(options, [address], signal)).get(address);
-      return there && !('kind' in there) ? getConfigDigests(there, replacement) : undefined;
+      const current = (await readCurrentConfigs(options, [address], signal)).get(address);
+      return current && !('kind' in current) ? getConfigDigests(current, replacement) : undefined;
     },
   };
 }

@@ -2,25 +2,25 @@ import { inferPendingKind, type NodeConfigurations, type PendingConfigKind } fro
 import type { ConfigReplacement, RunNodeObservation } from '../../domain/run/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
-import type { Channel } from '../channel.ts';
-import type { Kept, NotReady } from './from-folder.ts';
+import type { FailoverChannel } from '../channel.ts';
+import type { CurrentNodeConfig, UnreadyChangeStatus } from './from-folder.ts';
 
-export interface ReadNodesOptions {
+export interface ConfigReadOptions {
   readonly client: Pick<TalosClient, 'readConfigurations'>;
-  readonly channel: Pick<Channel, 'readFromNodes'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
 }
 
 /** Returns each node's configuration by address, or the reason why it cannot be read. */
-export async function readKept(
-  { client, channel }: ReadNodesOptions,
+export async function readCurrentConfigs(
+  { client, channel }: ConfigReadOptions,
   addresses: readonly string[],
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, Kept | NotReady>> {
+): Promise<ReadonlyMap<string, CurrentNodeConfig | UnreadyChangeStatus>> {
   const reading = await channel.readFromNodes(addresses, client.readConfigurations, { signal });
-  const entries = addresses.map((address): readonly [string, Kept | NotReady] => {
-    const there = reading.values.get(address);
-    const kept = there?.disk?.text ?? there?.active?.text;
-    if (there && kept !== undefined) return [address, { ...there, kept }];
+  const entries = addresses.map((address): readonly [string, CurrentNodeConfig | UnreadyChangeStatus] => {
+    const configs = reading.values.get(address);
+    const kept = configs?.disk?.text ?? configs?.active?.text;
+    if (configs && kept !== undefined) return [address, { ...configs, kept }];
     const failure = reading.errors.get(address) ?? reading.endpointFailure;
     const reason = `its configuration cannot be read: ${failure?.message ?? 'no response'}`;
     return [address, { kind: 'blocked', reason, remedy: failure?.hint ?? null, isUnread: true }];
@@ -39,15 +39,15 @@ export function getConfigDigests(
 }
 
 /** Detects a trial or staged configuration. Unlike the differences page, this compares every value. */
-export function pendingOn(there: NodeConfigurations): PendingConfigKind | null {
-  const { active, disk } = getConfigDigests(there);
+export function findPendingConfig(configs: NodeConfigurations): PendingConfigKind | null {
+  const { active, disk } = getConfigDigests(configs);
   if (disk === null || active === null || active === disk) return null;
-  return inferPendingKind(there);
+  return inferPendingKind(configs);
 }
 
 /** Returns a blocker if applying now would end another trial or drop a staged configuration, or else null. */
-export function findPendingConfigBlocker(there: NodeConfigurations): NotReady | null {
-  const pending = pendingOn(there);
+export function findPendingConfigBlocker(configs: NodeConfigurations): UnreadyChangeStatus | null {
+  const pending = findPendingConfig(configs);
   if (pending === null) return null;
   const [reason, remedy] =
     pending === 'trial'

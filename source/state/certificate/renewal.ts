@@ -5,8 +5,12 @@ import { getNodeRole } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { withPrivateFolder } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
-import type { Channel } from '../channel.ts';
-import { type FileWriters, readKubeconfigTarget, writeTarget } from '../kubeconfig/kubeconfig-target.ts';
+import type { FailoverChannel } from '../channel.ts';
+import {
+  type AtomicFileWriters,
+  readKubeconfigTarget,
+  writeKubeconfigTarget,
+} from '../kubeconfig/kubeconfig-target.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
@@ -19,7 +23,7 @@ export type RenewalState =
   | { readonly kind: 'failed'; readonly problem: string; readonly hint: string | null };
 
 /** Renews the client certificate in the talosconfig. */
-export interface Renewal {
+export interface CertificateRenewer {
   getState(): RenewalState;
   subscribe(listener: () => void): () => void;
   /** Returns the control plane that will issue the new certificate, or null if none responds. */
@@ -33,25 +37,25 @@ export interface Renewal {
 
 export interface RenewalOptions {
   readonly cluster: ClusterStore;
-  readonly channel: Pick<Channel, 'readFromNodes'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   readonly client: Pick<TalosClient, 'createTalosconfig'>;
   /** The path of the talosconfig. */
   readonly talosconfig: string;
   /** Puts the new certificate into the text of the talosconfig. @throws AppError */
-  readonly replaceIn: (text: string, made: string) => Promise<string>;
-  readonly writers: FileWriters;
+  readonly replaceIn: (text: string, generated: string) => Promise<string>;
+  readonly writers: AtomicFileWriters;
   /** Explains why a file could not be written. @throws the error itself if it is not a file system error. */
   readonly describeFileError: (error: unknown) => { readonly why: string; readonly next: string };
   /** Returns the suffix that is appended to the old file's name for the backup. */
   readonly backupSuffix: () => string;
 }
 
-const timeoutMs = 30_000;
+const renewalTimeoutMs = 30_000;
 
-export function createRenewal(options: RenewalOptions): Renewal {
+export function createCertificateRenewer(options: RenewalOptions): CertificateRenewer {
   const { cluster, channel, client, talosconfig } = options;
   const store = createStore<RenewalState>()(() => ({ kind: 'idle' }));
-  const ending = new AbortController();
+  const controller = new AbortController();
   let running: Promise<void> = Promise.resolve();
 
   const controlPlane = (): string | null =>
@@ -60,11 +64,11 @@ export function createRenewal(options: RenewalOptions): Renewal {
     )?.address ?? null;
 
   /** Returns the text of the new talosconfig. @throws AppError */
-  const make = (node: string, roles: readonly string[]): Promise<string> =>
+  const generateTalosconfig = (node: string, roles: readonly string[]): Promise<string> =>
     withPrivateFolder(async (folder) => {
       let file = '';
       let tries = 0;
-      const { signal } = ending;
+      const { signal } = controller;
       const { values, errors, endpointFailure } = await channel.readFromNodes(
         [node],
         (_, via) => {
@@ -73,7 +77,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
           file = path.join(folder, `talosconfig-${tries}`);
           return client.createTalosconfig(node, roles, file, via);
         },
-        { signal, timeoutMs },
+        { signal, timeoutMs: renewalTimeoutMs },
       );
       if (values.has(node)) return readFile(file, 'utf8');
       const failure = errors.get(node) ?? endpointFailure;
@@ -91,9 +95,9 @@ export function createRenewal(options: RenewalOptions): Renewal {
     const { roles } = cluster.getState();
     if (node === null || roles === null) throw new AppError('unavailable', 'no control plane responds');
     const target = await readKubeconfigTarget(talosconfig);
-    const text = await options.replaceIn(target.text ?? '', await make(node, roles));
-    const { writers, backupSuffix: backupEnding } = options;
-    const backup = await writeTarget(target, text, { writers, backupSuffix: backupEnding() });
+    const text = await options.replaceIn(target.text ?? '', await generateTalosconfig(node, roles));
+    const { writers, backupSuffix } = options;
+    const backup = await writeKubeconfigTarget(target, text, { writers, backupSuffix: backupSuffix() });
     return { kind: 'done', backup };
   }
 
@@ -112,7 +116,7 @@ export function createRenewal(options: RenewalOptions): Renewal {
       if (store.getState().kind !== 'running') store.setState({ kind: 'idle' }, true);
     },
     async close() {
-      ending.abort();
+      controller.abort();
       await running;
     },
   };

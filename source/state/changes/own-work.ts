@@ -3,40 +3,40 @@ import type { ActionState } from '../../domain/actions/types.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunView } from '../run/run-view.ts';
-import type { WhatToDo } from './tell-changes.ts';
+import type { ReportDecision } from './tell-changes.ts';
 
-interface Source<S> {
+interface Subscribable<S> {
   getState(): S;
   subscribe(listener: () => void): () => void;
 }
 
-export interface OwnWorkOptions {
+export interface UserChangeTrackerOptions {
   /** This is null if runs are not available. */
-  readonly run: Source<RunView> | null;
+  readonly run: Subscribable<RunView> | null;
   /** This is null if actions are not available. */
-  readonly actions: Source<ActionState | null> | null;
+  readonly actions: Subscribable<ActionState | null> | null;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }
 
-type Work = readonly [address: string, staysDown: boolean];
+type NodeOperation = readonly [address: string, staysDown: boolean];
 
-interface Touched {
+interface AffectedNode {
   readonly staysDown: boolean;
   /** This is null while the operation is in progress. */
   readonly endedAt: number | null;
 }
 
 /** A node should be healthy again this long after an operation ends. */
-const graceMs = 60_000;
+const recoveryGraceMs = 60_000;
 
-function ofRun(view: RunView | undefined): readonly Work[] {
+function listRunOperations(view: RunView | undefined): readonly NodeOperation[] {
   const state = view && 'run' in view ? view.run?.state : undefined;
   const turn = state?.phase === 'ended' ? null : state && getCurrentStep(state);
   return state && turn && turn.own.starts > 0 ? [[turn.node.address, isDownAfterTask(turn.task)]] : [];
 }
 
-function ofActions(state: ActionState | null): readonly Work[] {
+function listActionOperations(state: ActionState | null): readonly NodeOperation[] {
   const step = state?.plan.steps[state.at];
   if (!state || !step || !isActionInProgress(state)) return [];
   return [step.address, step.about].flatMap((address) => (address === null ? [] : [[address, false]]));
@@ -46,22 +46,25 @@ function ofActions(state: ActionState | null): readonly Work[] {
  * Tracks the changes that the user caused here, such as reboots, upgrades and service restarts. The returned function
  * takes a node's address or "etcd", and returns null if the user did not cause the change.
  */
-export function followOwnWork({ run, actions, now }: OwnWorkOptions) {
-  const touched = new Map<string, Touched>();
+export function trackUserChanges({ run, actions, now }: UserChangeTrackerOptions) {
+  const affected = new Map<string, AffectedNode>();
   const update = (): void => {
-    const current = new Map([...ofRun(run?.getState()), ...ofActions(actions?.getState() ?? null)]);
-    for (const [address, staysDown] of current) touched.set(address, { staysDown, endedAt: null });
-    for (const [address, one] of touched) {
-      if (!current.has(address) && one.endedAt === null) touched.set(address, { ...one, endedAt: now() });
+    const current = new Map([
+      ...listRunOperations(run?.getState()),
+      ...listActionOperations(actions?.getState() ?? null),
+    ]);
+    for (const [address, staysDown] of current) affected.set(address, { staysDown, endedAt: null });
+    for (const [address, one] of affected) {
+      if (!current.has(address) && one.endedAt === null) affected.set(address, { ...one, endedAt: now() });
     }
   };
   update();
   const unsubscribe = [run?.subscribe(update), actions?.subscribe(update)];
 
-  const isRecent = ({ endedAt }: Touched): boolean => endedAt === null || now() - endedAt < graceMs;
+  const isRecent = ({ endedAt }: AffectedNode): boolean => endedAt === null || now() - endedAt < recoveryGraceMs;
   return {
-    decideReport(key: string): Exclude<WhatToDo, 'tell'> | null {
-      const own = key === 'etcd' ? [...touched.values()] : [touched.get(key)].filter((one) => one !== undefined);
+    decideReport(key: string): Exclude<ReportDecision, 'tell'> | null {
+      const own = key === 'etcd' ? [...affected.values()] : [affected.get(key)].filter((one) => one !== undefined);
       const recent = own.filter(isRecent);
       if (recent.length === 0) return null;
       return recent.some(({ staysDown }) => staysDown) ? 'drop' : 'wait';

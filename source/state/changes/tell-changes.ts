@@ -33,9 +33,9 @@ export const selectHealthByKey = (state: ClusterState): HealthByKey =>
   getCachedHealthByKey(state.nodes)(selectEtcd(state));
 
 /** `wait` means that the decision is repeated soon, and `drop` that the user already knows of the change. */
-export type WhatToDo = 'tell' | 'wait' | 'drop';
+export type ReportDecision = 'tell' | 'wait' | 'drop';
 
-export interface ChangesOptions {
+export interface ChangeReporterOptions {
   readonly cluster: Pick<ClusterStore, 'getState' | 'subscribe'>;
   /** A change must last this long before it is reported. */
   readonly steadyMs: number;
@@ -46,28 +46,38 @@ export interface ChangesOptions {
   /** Whether a node that appears later counts as a change. If not, its first known state is not reported. */
   readonly shouldReportNew: boolean;
   /** This is called for each change that has lasted long enough. The key is a node's address or "etcd". */
-  readonly decideReport: (key: string, change: NoticedChange) => WhatToDo;
+  readonly decideReport: (key: string, change: NoticedChange) => ReportDecision;
   readonly notify: (changes: readonly NoticedChange[]) => void;
 }
 
 /** A postponed change is considered again after this delay. */
-const againMs = 10_000;
+const recheckDelayMs = 10_000;
 
-type Book = Map<string, TrackedChange<HealthObservation>>;
+type TrackedHealth = Map<string, TrackedChange<HealthObservation>>;
 
 /** A machine keeps its tracked state when its address changes. */
-function underNewAddresses(book: Book, moved: ClusterState['moved'], observations: HealthByKey): Book {
+function rekeyMovedNodes(
+  tracked: TrackedHealth,
+  moved: ClusterState['moved'],
+  observations: HealthByKey,
+): TrackedHealth {
   const newKey = (key: string): string => {
     const next = moved[key];
-    return next === undefined || observations.has(key) || book.has(next) ? key : next;
+    return next === undefined || observations.has(key) || tracked.has(next) ? key : next;
   };
-  return new Map([...book].map(([key, followed]) => [newKey(key), followed]));
+  return new Map([...tracked].map(([key, followed]) => [newKey(key), followed]));
 }
 
-function updated(book: Book, observations: HealthByKey, at: number, steadyMs: number, tellsNew: boolean): Book {
+function updateTrackedHealth(
+  tracked: TrackedHealth,
+  observations: HealthByKey,
+  at: number,
+  steadyMs: number,
+  tellsNew: boolean,
+): TrackedHealth {
   const next = new Map<string, TrackedChange<HealthObservation>>();
-  for (const key of new Set([...book.keys(), ...observations.keys()])) {
-    const before = book.get(key);
+  for (const key of new Set([...tracked.keys(), ...observations.keys()])) {
+    const before = tracked.get(key);
     const observation = observations.get(key);
     // While the health is unknown, the previous state is kept.
     const followed = observation === null ? before : trackObservation(before, observation ?? null, at, steadyMs);
@@ -78,18 +88,18 @@ function updated(book: Book, observations: HealthByKey, at: number, steadyMs: nu
 }
 
 /** Reports lasting changes to the nodes and etcd after the initial state. Returns a function that stops this. */
-export function reportHealthChanges(options: ChangesOptions): () => void {
-  const { cluster, steadyMs, gatherMs, pauseMs, shouldReportNew, decideReport: whatToDo, notify } = options;
+export function reportHealthChanges(options: ChangeReporterOptions): () => void {
+  const { cluster, steadyMs, gatherMs, pauseMs, shouldReportNew, decideReport, notify } = options;
   let lastObserved = selectHealthByKey(cluster.getState());
-  let book = updated(new Map(), lastObserved, Date.now(), steadyMs, false);
+  let tracked = updateTrackedHealth(new Map(), lastObserved, Date.now(), steadyMs, false);
   /** This holds the time at which each postponed change is considered again. */
   const waiting = new Map<string, number>();
   let reportedAt = Number.NEGATIVE_INFINITY;
   let timer: NodeJS.Timeout | undefined;
 
-  const arm = (): void => {
+  const scheduleReport = (): void => {
     clearTimeout(timer);
-    const times = [...book].flatMap(([key, followed]) => {
+    const times = [...tracked].flatMap(([key, followed]) => {
       const from = getReportableTime(followed, steadyMs);
       return from === null ? [] : [Math.max(from + gatherMs, waiting.get(key) ?? 0)];
     });
@@ -101,26 +111,26 @@ export function reportHealthChanges(options: ChangesOptions): () => void {
   /** Returns the change if it should be reported now. */
   const settle = (key: string, followed: TrackedChange<HealthObservation>, at: number): NoticedChange | null => {
     const change = { before: followed.told, now: followed.now, since: getChangeStartTime(followed) };
-    const wanted = whatToDo(key, change);
-    if (wanted === 'wait') {
-      waiting.set(key, at + againMs);
+    const decision = decideReport(key, change);
+    if (decision === 'wait') {
+      waiting.set(key, at + recheckDelayMs);
       return null;
     }
     waiting.delete(key);
-    if (change.now === null) book.delete(key);
-    else book.set(key, markReported(followed));
-    return wanted === 'tell' ? change : null;
+    if (change.now === null) tracked.delete(key);
+    else tracked.set(key, markReported(followed));
+    return decision === 'tell' ? change : null;
   };
 
   const reportDue = (): void => {
     const at = Date.now();
-    const due = [...book].filter(([, followed]) => (getReportableTime(followed, steadyMs) ?? at + 1) <= at);
+    const due = [...tracked].filter(([, followed]) => (getReportableTime(followed, steadyMs) ?? at + 1) <= at);
     const changes = due.flatMap(([key, followed]) => settle(key, followed, at) ?? []);
     if (changes.length > 0) {
       reportedAt = at;
       notify(changes);
     }
-    arm();
+    scheduleReport();
   };
 
   const unsubscribe = cluster.subscribe(() => {
@@ -128,9 +138,9 @@ export function reportHealthChanges(options: ChangesOptions): () => void {
     const observations = selectHealthByKey(state);
     if (observations === lastObserved) return;
     lastObserved = observations;
-    const known = underNewAddresses(book, state.moved, observations);
-    book = updated(known, observations, Date.now(), steadyMs, shouldReportNew);
-    arm();
+    const known = rekeyMovedNodes(tracked, state.moved, observations);
+    tracked = updateTrackedHealth(known, observations, Date.now(), steadyMs, shouldReportNew);
+    scheduleReport();
   });
   return () => {
     unsubscribe();

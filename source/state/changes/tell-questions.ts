@@ -1,7 +1,7 @@
 import { getPendingQuestion } from '../../domain/run/while-away.ts';
 import type { RunView } from '../run/run-view.ts';
 
-interface QuestionsOptions {
+interface QuestionReminderOptions {
   readonly run: { getState(): RunView; subscribe(listener: () => void): () => void };
   /** Returns how long the user has been away. */
   readonly awayMs: () => number;
@@ -11,20 +11,15 @@ interface QuestionsOptions {
 }
 
 /** Notifies the user once for each unanswered question of a run. Returns a function that stops this. */
-export function reportUnansweredQuestions({
-  run,
-  awayMs,
-  timeoutMs: patienceMs,
-  notify,
-}: QuestionsOptions): () => void {
-  let open: string | null = null;
+export function reportUnansweredQuestions({ run, awayMs, timeoutMs, notify }: QuestionReminderOptions): () => void {
+  let currentKey: string | null = null;
   let timer: NodeJS.Timeout | undefined;
 
   const wait = (text: string, ms: number): void => {
     timer = setTimeout(() => {
-      const left = patienceMs - awayMs();
-      if (left <= 0) notify(text);
-      else wait(text, left);
+      const remainingMs = timeoutMs - awayMs();
+      if (remainingMs <= 0) notify(text);
+      else wait(text, remainingMs);
     }, ms);
   };
 
@@ -33,10 +28,10 @@ export function reportUnansweredQuestions({
     // A run that another talos-tui owns prompts that process's user instead.
     const awaited = view.kind === 'ours' ? getPendingQuestion(view.run.state) : null;
     const key = awaited?.key ?? null;
-    if (key === open) return;
-    open = key;
+    if (key === currentKey) return;
+    currentKey = key;
     clearTimeout(timer);
-    if (awaited) wait(awaited.words, patienceMs);
+    if (awaited) wait(awaited.words, timeoutMs);
   };
 
   checkRun();

@@ -4,16 +4,16 @@ import { assessContext } from '../../domain/contexts/judge-context.ts';
 import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
-import { pause } from '../pause.ts';
+import { abortableDelay } from '../pause.ts';
 
 /** A machine that is switched off is detected after about 3 s, well within this timeout. */
-const timeoutMs = 6000;
+const contextCallTimeoutMs = 6000;
 /** If the first endpoint fails, the second is tried. */
 const maxEndpointsToTry = 2;
 /** The limit keeps the check short. */
 const maxNodesToCheck = 10;
 
-interface CheckedCluster {
+interface ClusterAddresses {
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
 }
@@ -24,13 +24,13 @@ const explainEmptyReading = ({ errors, endpointFailure }: Reading<unknown>): str
 /** Checks a cluster with two calls: the versions of its first nodes, and whether those that respond are ready. */
 export async function checkContext(
   client: Pick<TalosClient, 'readFact'>,
-  { endpoints, nodes }: CheckedCluster,
+  { endpoints, nodes }: ClusterAddresses,
   signal: AbortSignal,
 ): Promise<ContextCheck> {
   const asked = nodes.slice(0, maxNodesToCheck);
   let reason = 'no endpoints';
   for (const endpoint of endpoints.slice(0, maxEndpointsToTry)) {
-    const via: RequestOptions = { endpoint, timeoutMs, signal };
+    const via: RequestOptions = { endpoint, timeoutMs: contextCallTimeoutMs, signal };
     const versions = await client.readFact('version', asked, via);
     if (versions.values.size === 0) {
       reason = explainEmptyReading(versions);
@@ -47,8 +47,8 @@ export async function checkContext(
 }
 
 /** The number is limited because each check needs a process. */
-const atOnce = 3;
-const againMs = 60_000;
+const maxConcurrentChecks = 3;
+const checkIntervalMs = 60_000;
 
 /** A context, with the function that checks its cluster. */
 export interface ResolvedContext {
@@ -58,13 +58,13 @@ export interface ResolvedContext {
 }
 
 /** The messages of errors thrown by these methods are shown to the user. */
-export interface ContextFinder {
+export interface ContextResolver {
   /** Lists all contexts. Use `find` for the details of each. */
   list(): Promise<readonly ContextEntry[]>;
   find(entry: ContextEntry): Promise<ResolvedContext>;
 }
 
-export interface ContextsState {
+export interface ContextListState {
   /** This is null until the contexts have been read. */
   readonly entries: readonly ContextEntry[] | null;
   /** The reason why the talosconfig cannot be read, or null if it can. */
@@ -72,22 +72,22 @@ export interface ContextsState {
 }
 
 /** Holds all contexts of the talosconfig. It only reads between `start` and `stop`. */
-interface ContextList {
-  getState(): ContextsState;
+interface ContextListStore {
+  getState(): ContextListState;
   subscribe(listener: () => void): () => void;
   /** Reads the talosconfig, and checks the clusters now and every minute. */
   start(): void;
   stop(): void;
 }
 
-export function createContextList(finder: ContextFinder): ContextList {
-  const store = createStore<ContextsState>()(() => ({ entries: null, failure: null }));
-  let ending = new AbortController();
+export function createContextList(finder: ContextResolver): ContextListStore {
+  const store = createStore<ContextListState>()(() => ({ entries: null, failure: null }));
+  let controller = new AbortController();
 
-  const before = (name: string): ContextEntry | undefined =>
+  const findPreviousEntry = (name: string): ContextEntry | undefined =>
     store.getState().entries?.find((entry) => entry.name === name);
 
-  function put(name: string, change: Partial<ContextEntry>): void {
+  function updateEntry(name: string, change: Partial<ContextEntry>): void {
     store.setState(({ entries }) => ({
       entries: entries?.map((entry) => (entry.name === name ? { ...entry, ...change } : entry)) ?? null,
     }));
@@ -97,21 +97,24 @@ export function createContextList(finder: ContextFinder): ContextList {
     const listed = await finder.list();
     if (signal.aborted) return;
     // Earlier results stay visible until new ones arrive.
-    const entries = listed.map((entry) => (entry.isCurrent ? entry : (before(entry.name) ?? entry)));
+    const entries = listed.map((entry) => (entry.isCurrent ? entry : (findPreviousEntry(entry.name) ?? entry)));
     store.setState({ entries, failure: null });
     const resolved: ResolvedContext[] = [];
     for (const one of listed) {
       const { entry, ask } = await finder.find(one);
       if (signal.aborted) return;
       resolved.push({ entry, ask });
-      put(entry.name, ask === null ? entry : { ...entry, check: before(entry.name)?.check ?? entry.check });
+      updateEntry(
+        entry.name,
+        ask === null ? entry : { ...entry, check: findPreviousEntry(entry.name)?.check ?? entry.check },
+      );
     }
-    const limit = pLimit(atOnce);
+    const limit = pLimit(maxConcurrentChecks);
     const checks = resolved.map(({ entry, ask }) =>
       limit(async () => {
         if (ask === null || signal.aborted) return;
         const check = await ask(signal);
-        if (!signal.aborted) put(entry.name, { check });
+        if (!signal.aborted) updateEntry(entry.name, { check });
       }),
     );
     await Promise.all(checks);
@@ -123,7 +126,7 @@ export function createContextList(finder: ContextFinder): ContextList {
         const failure = error instanceof Error ? error.message : String(error);
         if (!signal.aborted) store.setState({ failure });
       });
-      await pause(againMs, signal);
+      await abortableDelay(checkIntervalMs, signal);
     }
   }
 
@@ -131,10 +134,10 @@ export function createContextList(finder: ContextFinder): ContextList {
     getState: store.getState,
     subscribe: store.subscribe,
     start() {
-      ending.abort();
-      ending = new AbortController();
-      void keepChecking(ending.signal);
+      controller.abort();
+      controller = new AbortController();
+      void keepChecking(controller.signal);
     },
-    stop: () => ending.abort(),
+    stop: () => controller.abort(),
   };
 }

@@ -50,7 +50,7 @@ export interface DeployState {
 }
 
 /** `record` is a deployment to resume, or null for a new one. */
-export const startState = (record: DeployRecord | null): DeployState => ({
+export const createInitialDeployState = (record: DeployRecord | null): DeployState => ({
   addresses: record?.machines.map(({ address }) => address) ?? [],
   seen: {},
   machines: {},
@@ -66,18 +66,18 @@ export function withoutMachine(
   { addresses, seen, machines, fingerprints }: DeployState,
   address: string,
 ): Partial<DeployState> {
-  const without = <T>(all: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
+  const insecureResponse = <T>(all: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
     Object.fromEntries(Object.entries(all).filter(([one]) => one !== address));
   return {
     addresses: addresses.filter((one) => one !== address),
-    seen: without(seen),
-    machines: without(machines),
-    fingerprints: without(fingerprints),
+    seen: insecureResponse(seen),
+    machines: insecureResponse(machines),
+    fingerprints: insecureResponse(fingerprints),
   };
 }
 
 /** Returns the record's machines with their last observed state. */
-export const deployedMachines = ({ record, seen, busy }: DeployState): readonly DeployedMachine[] =>
+export const listDeployedMachines = ({ record, seen, busy }: DeployState): readonly DeployedMachine[] =>
   (record?.machines ?? []).map(({ address, hostname, role, isLeftOut, configuredAt }) => {
     const { situation: last = 'installing', member = null } = seen[address] ?? {};
     // The last observation may predate the configuration, and `configuredAt` is set before the sending finishes.
@@ -102,5 +102,5 @@ export function getNextDeployStep(state: DeployState, now: number): DeployStep {
     seen[address] !== undefined &&
     (seen[address].situation !== 'waiting' || (fingerprints[address] ?? machines[address]) !== undefined);
   if (!record?.machines.every(isRead)) return { kind: 'wait', words: 'Connecting to the machines' };
-  return decideNextDeployStep(deployedMachines(state), record, now);
+  return decideNextDeployStep(listDeployedMachines(state), record, now);
 }

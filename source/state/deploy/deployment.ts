@@ -7,16 +7,16 @@ import type { DeployFile } from '../../domain/deploy/patches.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { AppError } from '../../text/errors.ts';
-import { type DeployState, getNextDeployStep, startState, withoutMachine } from './deploy-state.ts';
-import { type Members, type WatchOptions, watchMachines } from './members.ts';
-import type { DeployedRecord, DeployRecord } from './record.ts';
+import { createInitialDeployState, type DeployState, getNextDeployStep, withoutMachine } from './deploy-state.ts';
+import { type MachineWatchOptions, type MemberClient, watchMachines } from './members.ts';
+import type { DeployedMachineRecord, DeployRecord } from './record.ts';
 
-const patienceMs = 60_000;
-const againMs = 2000;
+const bootstrapTimeoutMs = 60_000;
+const bootstrapRetryDelayMs = 2000;
 
-interface StartOptions {
+interface BootstrapOptions {
   /** This is null if there is no talosconfig. */
-  readonly members: Members | null;
+  readonly members: MemberClient | null;
   readonly record: DeployRecord | null;
   /** Saves which control plane received the bootstrap request. */
   note(bootstrap: DeployRecord['bootstrap']): void;
@@ -25,16 +25,16 @@ interface StartOptions {
 }
 
 /** Bootstraps a control plane as soon as it is ready. Returns the failure, or null if a cluster now exists. */
-async function startEtcd(
+async function bootstrapEtcd(
   address: string,
-  { members, record, note, now, signal }: StartOptions,
+  { members, record, note, now, signal }: BootstrapOptions,
 ): Promise<Failure | null> {
   if (!members) return { kind: 'configuration', message: 'no talosconfig found', hint: null };
   const { bootstrap: before = null, machines = [], others = [] } = record ?? {};
   const isOther = (one: string): boolean => one !== address;
   const earlier = before ? [before.address, ...(before.earlier ?? [])].filter(isOther) : [];
   const names = machines.filter((one) => isOther(one.address)).map(({ hostname }) => hostname);
-  const until = now() + patienceMs;
+  const until = now() + bootstrapTimeoutMs;
   for (;;) {
     note({ address, at: now(), earlier });
     const end = await members.bootstrap(address, signal, [...names, ...others]);
@@ -43,12 +43,13 @@ async function startEtcd(
     // A rejection says nothing about the nodes that were sent the request earlier, so their record is restored.
     note(before);
     if (end.failure.kind !== 'too-early' || now() > until) return end.failure;
-    await setTimeout(againMs, undefined, { signal }).catch(() => {});
+    await setTimeout(bootstrapRetryDelayMs, undefined, { signal }).catch(() => {});
     if (signal.aborted) return end.failure;
   }
 }
 
-export interface DeployTools extends Pick<WatchOptions, 'maintenance' | 'members' | 'fingerprint' | 'now'> {
+export interface DeployDependencies
+  extends Pick<MachineWatchOptions, 'maintenance' | 'members' | 'fingerprint' | 'now'> {
   /** Returns the files that these choices would write. @throws AppError or a file system error. */
   planFiles(choices: DeployChoices, machines: readonly BareMachine[]): Promise<readonly DeployFile[]>;
   /** Writes the folder, the secrets and the talosconfig. @throws AppError or a file system error. */
@@ -60,7 +61,7 @@ export interface DeployTools extends Pick<WatchOptions, 'maintenance' | 'members
   ): Promise<DeployRecord>;
   /** Generates a machine's configuration file and deletes it after use. @throws AppError if it is invalid. */
   withConfiguration(
-    machine: DeployedRecord,
+    machine: DeployedMachineRecord,
     use: (file: string) => Promise<Failure | null>,
     signal: AbortSignal,
   ): Promise<Failure | null>;
@@ -69,7 +70,7 @@ export interface DeployTools extends Pick<WatchOptions, 'maintenance' | 'members
   save(record: DeployRecord): void;
 }
 
-export interface Deployment {
+export interface DeploymentController {
   readonly store: StoreApi<DeployState>;
   /** Adds machines to the watch list. */
   add(addresses: readonly string[]): void;
@@ -91,7 +92,7 @@ export interface Deployment {
 }
 
 /** Each update is saved to disk before it is applied to the store. */
-function createJournal(store: StoreApi<DeployState>, { save }: DeployTools) {
+function createRecordUpdater(store: StoreApi<DeployState>, { save }: DeployDependencies) {
   /** @throws a file system error if the record cannot be saved. */
   const change = (changed: Partial<DeployRecord>): void => {
     const { record } = store.getState();
@@ -102,9 +103,9 @@ function createJournal(store: StoreApi<DeployState>, { save }: DeployTools) {
   };
   return {
     change,
-    findMachine: (address: string): DeployedRecord | null =>
+    findMachine: (address: string): DeployedMachineRecord | null =>
       store.getState().record?.machines.find((one) => one.address === address) ?? null,
-    changeMachine: (address: string, changed: Partial<DeployedRecord>): void =>
+    changeMachine: (address: string, changed: Partial<DeployedMachineRecord>): void =>
       change({
         machines: (store.getState().record?.machines ?? []).map((one) =>
           one.address === address ? { ...one, ...changed } : one,
@@ -137,26 +138,26 @@ async function findVirtualIpConflict(
 }
 
 /** This runs before any machine is configured. @throws AppError if a configuration is invalid. */
-async function checkAll(
+async function validateAllConfigs(
   { machines }: DeployRecord,
-  { withConfiguration }: DeployTools,
+  { withConfiguration }: DeployDependencies,
   signal: AbortSignal,
 ): Promise<void> {
   for (const machine of machines) await withConfiguration(machine, async () => null, signal);
 }
 
 /** `unfinished` is a deployment to resume, or null for a new one. */
-export function createDeployment(tools: DeployTools, unfinished: DeployRecord | null): Deployment {
+export function createDeployment(tools: DeployDependencies, unfinished: DeployRecord | null): DeploymentController {
   const { maintenance, now } = tools;
-  const store = createStore<DeployState>(() => startState(unfinished));
+  const store = createStore<DeployState>(() => createInitialDeployState(unfinished));
   const stopped = new AbortController();
   const { signal } = stopped;
   const pollSoon = watchMachines({ ...tools, store, signal });
-  const { change, changeMachine, findMachine } = createJournal(store, tools);
+  const { change, changeMachine, findMachine } = createRecordUpdater(store, tools);
   if (unfinished) pollSoon();
 
   /** Runs one operation at a time, and returns whether it succeeded. */
-  async function doing(busy: string, work: () => Promise<Failure | null>): Promise<boolean> {
+  async function runExclusively(busy: string, work: () => Promise<Failure | null>): Promise<boolean> {
     if (store.getState().busy !== null) return false;
     store.setState({ busy, trouble: null });
     const trouble = await work().catch(errorToFailure);
@@ -165,7 +166,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     return trouble === null;
   }
 
-  async function sendConfiguration(machine: DeployedRecord): Promise<Failure | null> {
+  async function sendConfiguration(machine: DeployedMachineRecord): Promise<Failure | null> {
     const { address, hostname } = machine;
     const command = ['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`];
     if ((await maintenance.look(address, signal)) !== 'answers') {
@@ -186,7 +187,7 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     return tools.withConfiguration(machine, use, signal);
   }
 
-  const chosen = (choices: DeployChoices): readonly BareMachine[] =>
+  const listChosenMachines = (choices: DeployChoices): readonly BareMachine[] =>
     choices.machines.flatMap(({ address }) => store.getState().machines[address] ?? []);
 
   return {
@@ -197,19 +198,19 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     },
     remove: (address) => store.setState((state) => withoutMachine(state, address)),
     planFiles: (choices) =>
-      doing('comparing the folder', async () => {
+      runExclusively('comparing the folder', async () => {
         const isListed = store.getState().addresses.includes(choices.cluster.endpoint ?? '');
-        const taken = await findVirtualIpConflict(choices, isListed, (address) => maintenance.look(address, signal));
-        if (taken) return taken;
-        store.setState({ files: await tools.planFiles(choices, chosen(choices)) });
+        const conflict = await findVirtualIpConflict(choices, isListed, (address) => maintenance.look(address, signal));
+        if (conflict) return conflict;
+        store.setState({ files: await tools.planFiles(choices, listChosenMachines(choices)) });
         return null;
       }),
     prepare: (choices) =>
-      doing('writing the folder', async () => {
-        const machines = chosen(choices);
+      runExclusively('writing the folder', async () => {
+        const machines = listChosenMachines(choices);
         try {
           const record = await tools.prepare(choices, machines, store.getState().files ?? [], signal);
-          await checkAll(record, tools, signal);
+          await validateAllConfigs(record, tools, signal);
           tools.save(record);
           store.setState({ record, addresses: record.machines.map(({ address }) => address) });
           return null;
@@ -224,11 +225,11 @@ export function createDeployment(tools: DeployTools, unfinished: DeployRecord | 
     async configure(address) {
       const machine = findMachine(address);
       if (!machine) return false;
-      return doing(`sending ${machine.hostname} its configuration`, () => sendConfiguration(machine));
+      return runExclusively(`sending ${machine.hostname} its configuration`, () => sendConfiguration(machine));
     },
     bootstrap: (address) =>
-      doing(`starting etcd on ${findMachine(address)?.hostname ?? address}`, () =>
-        startEtcd(address, {
+      runExclusively(`starting etcd on ${findMachine(address)?.hostname ?? address}`, () =>
+        bootstrapEtcd(address, {
           members: tools.members(),
           record: store.getState().record,
           note: (bootstrap) => change({ bootstrap }),

@@ -18,17 +18,17 @@ import type { RequestOptions } from '../../talosctl/reading.ts';
 import type { DeployState, MemberObservation } from './deploy-state.ts';
 
 /** No service starts without time and network. The other conditions are met eventually. */
-const waitsFor = ({ unmetConditions }: MachineStatus): UnmetCondition | null =>
+const findBlockingCondition = ({ unmetConditions }: MachineStatus): UnmetCondition | null =>
   unmetConditions.find(({ name }) => name === 'time' || name === 'network') ?? null;
 
 /** The services are checked too, because the machine status is slow to show a crashing kubelet. */
-const crashedKubelet = (services: readonly TalosService[] | undefined): UnmetCondition | null =>
+const findKubeletCrash = (services: readonly TalosService[] | undefined): UnmetCondition | null =>
   services?.some((one) => one.id === 'kubelet' && hasServiceFailed(one))
     ? { name: 'kubelet', reason: 'kubelet has crashed' }
     : null;
 
 /** Talks to machines that have their configuration. Each is its own endpoint, because no other may be running yet. */
-export interface Members {
+export interface MemberClient {
   look(address: string, signal: AbortSignal): Promise<MemberObservation>;
   /**
    * Starts etcd on a control plane. This must happen only once per cluster.
@@ -39,9 +39,9 @@ export interface Members {
 }
 
 const readTimeoutMs = 5000;
-const bootstrapMs = 30_000;
+const bootstrapTimeoutMs = 30_000;
 
-const responses: Partial<Record<FailureKind, TalosconfigProbeResult>> = {
+const responseByFailureKind: Partial<Record<FailureKind, TalosconfigProbeResult>> = {
   'certificate-expired': 'expired',
   certificate: 'unknown',
   refused: 'refused',
@@ -54,7 +54,7 @@ function getEtcdServiceState(services: readonly TalosService[] | undefined): Etc
   return etcd.state === 'Running' ? 'running' : etcd.state === 'Preparing' ? 'waiting' : null;
 }
 
-export function createMembers(client: Pick<TalosClient, 'readFact' | 'act'>): Members {
+export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'act'>): MemberClient {
   /** These machines have voting etcd members. A voter stays a voter, so its status is not read again. */
   const voters = new Set<string>();
   const via = (endpoint: string, timeoutMs: number, signal: AbortSignal): RequestOptions => ({
@@ -63,11 +63,15 @@ export function createMembers(client: Pick<TalosClient, 'readFact' | 'act'>): Me
     signal,
   });
 
-  async function readEtcdState(address: string, services: readonly TalosService[] | undefined, how: RequestOptions) {
+  async function readEtcdState(
+    address: string,
+    services: readonly TalosService[] | undefined,
+    callOptions: RequestOptions,
+  ) {
     const etcd = getEtcdServiceState(services);
     if (etcd !== 'running') voters.delete(address);
     if (etcd !== 'running' || voters.has(address)) return etcd;
-    const status = (await client.readFact('etcdStatus', [address], how)).values.get(address);
+    const status = (await client.readFact('etcdStatus', [address], callOptions)).values.get(address);
     // A member counts as a learner until it reports otherwise.
     if (status?.learner !== false) return 'learner';
     voters.add(address);
@@ -76,22 +80,22 @@ export function createMembers(client: Pick<TalosClient, 'readFact' | 'act'>): Me
 
   return {
     async look(address, signal) {
-      const how = via(address, readTimeoutMs, signal);
-      const { values, errors, endpointFailure } = await client.readFact('machineStatus', [address], how);
+      const callOptions = via(address, readTimeoutMs, signal);
+      const { values, errors, endpointFailure } = await client.readFact('machineStatus', [address], callOptions);
       const status = values.get(address);
       if (!status) {
         const kind = errors.get(address)?.kind ?? endpointFailure?.kind;
-        const response = (kind && responses[kind]) ?? 'silent';
+        const response = (kind && responseByFailureKind[kind]) ?? 'silent';
         return { response, stage: null, isReady: false, waitsFor: null, etcd: null };
       }
-      const services = await client.readFact('services', [address], how);
-      const crashed = crashedKubelet(services.values.get(address));
+      const services = await client.readFact('services', [address], callOptions);
+      const crashed = findKubeletCrash(services.values.get(address));
       return {
         response: 'answers',
         stage: status.stage,
         isReady: status.stage === 'running' && status.ready && crashed === null,
-        waitsFor: waitsFor(status) ?? crashed,
-        etcd: await readEtcdState(address, services.values.get(address), how),
+        waitsFor: findBlockingCondition(status) ?? crashed,
+        etcd: await readEtcdState(address, services.values.get(address), callOptions),
       };
     },
     async bootstrap(address, signal, others) {
@@ -103,18 +107,18 @@ export function createMembers(client: Pick<TalosClient, 'readFact' | 'act'>): Me
         const hint = 'Nothing was changed. Give each machine a fixed address.';
         return { kind: 'refused', failure: { kind: 'other', message, hint } };
       }
-      return client.act(address, ['bootstrap'], via(address, bootstrapMs, signal));
+      return client.act(address, ['bootstrap'], via(address, bootstrapTimeoutMs, signal));
     },
   };
 }
 
-const intervalMs = 2000;
+const pollIntervalMs = 2000;
 
-export interface WatchOptions {
+export interface MachineWatchOptions {
   readonly store: StoreApi<DeployState>;
   readonly maintenance: MaintenanceClient;
   /** Returns null while there is no talosconfig. */
-  members(): Members | null;
+  members(): MemberClient | null;
   fingerprint(address: string, signal: AbortSignal): Promise<string | null>;
   readonly now: () => number;
   readonly signal: AbortSignal;
@@ -127,10 +131,10 @@ const isWithoutConfiguration = (situation?: MachineDeployState): boolean =>
  * Polls all machines in the store every few seconds. The returned function starts the next round at once, or straight
  * after the current one.
  */
-export function watchMachines(options: WatchOptions): () => void {
+export function watchMachines(options: MachineWatchOptions): () => void {
   const { store, maintenance, now, signal } = options;
   let timer: NodeJS.Timeout | undefined;
-  let looking: Promise<void> | null = null;
+  let currentRound: Promise<void> | null = null;
   /** These members missed the last poll. One miss is tolerated, because the member may just have been slow. */
   const missed = new Set<string>();
 
@@ -160,13 +164,13 @@ export function watchMachines(options: WatchOptions): () => void {
   async function observeMachine(address: string): Promise<void> {
     const member = await observeMember(address);
     const isKnown = member?.response === 'answers' || member?.response === 'expired';
-    const without = isKnown ? 'configured' : await maintenance.look(address, signal);
+    const insecureResponse = isKnown ? 'configured' : await maintenance.look(address, signal);
     if (signal.aborted) return;
     const { record, machines, seen: before } = store.getState();
     const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
-    const observed = getMachineDeployState(member?.response ?? 'unknown', without, since, member?.stage);
-    const situation = debounceDeployState(before[address]?.situation, observed, without);
+    const observed = getMachineDeployState(member?.response ?? 'unknown', insecureResponse, since, member?.stage);
+    const situation = debounceDeployState(before[address]?.situation, observed, insecureResponse);
     store.setState(({ seen }) => ({ seen: { ...seen, [address]: { situation, member } } }));
     const hasStarted = !machines[address] || !isWithoutConfiguration(before[address]?.situation);
     if (isWithoutConfiguration(situation) && hasStarted) await inspect(address);
@@ -174,13 +178,13 @@ export function watchMachines(options: WatchOptions): () => void {
 
   function observeAll(): void {
     clearTimeout(timer);
-    if (signal.aborted || looking) return;
-    looking = Promise.all(store.getState().addresses.map(observeMachine)).then(() => {
-      looking = null;
-      if (!signal.aborted) timer = setTimeout(observeAll, intervalMs);
+    if (signal.aborted || currentRound) return;
+    currentRound = Promise.all(store.getState().addresses.map(observeMachine)).then(() => {
+      currentRound = null;
+      if (!signal.aborted) timer = setTimeout(observeAll, pollIntervalMs);
     });
   }
 
   signal.addEventListener('abort', () => clearTimeout(timer));
-  return () => void (looking ?? Promise.resolve()).then(observeAll);
+  return () => void (currentRound ?? Promise.resolve()).then(observeAll);
 }

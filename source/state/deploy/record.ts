@@ -3,7 +3,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable.ts';
 
-const machine = z.object({
+const machineRecordSchema = z.object({
   address: z.string(),
   hostname: z.string(),
   role: z.enum(['controlplane', 'worker']),
@@ -17,7 +17,7 @@ const machine = z.object({
   isLeftOut: z.boolean(),
 });
 
-const schema = z.object({
+const deployRecordSchema = z.object({
   version: z.literal(1),
   /** The folder that the configurations are generated from. */
   folder: z.string(),
@@ -28,7 +28,7 @@ const schema = z.object({
   isAddition: z.boolean(),
   /** Whether the folder already had the configurations. */
   isPrepared: z.boolean(),
-  machines: z.array(machine).readonly(),
+  machines: z.array(machineRecordSchema).readonly(),
   /** The names of the folder's other control planes. */
   others: z.array(z.string()).readonly(),
   bootstrap: z
@@ -38,11 +38,11 @@ const schema = z.object({
 });
 
 /** The saved progress of a deployment. It holds no secrets, which stay in the folder. */
-export type DeployRecord = z.infer<typeof schema>;
-export type DeployedRecord = DeployRecord['machines'][number];
+export type DeployRecord = z.infer<typeof deployRecordSchema>;
+export type DeployedMachineRecord = DeployRecord['machines'][number];
 
 /** Stores the record, so that an interrupted deployment can be resumed. */
-export interface DeployRecords {
+export interface DeployRecordFile {
   /** Returns null if there is no record or the deployment has finished. */
   unfinished(): DeployRecord | null;
   /** @throws a file system error if the record cannot be written. */
@@ -50,12 +50,12 @@ export interface DeployRecords {
 }
 
 /** Each configuration folder has its own record file. */
-export function openDeployRecords(stateFolder: string, folder: string): DeployRecords {
+export function openDeployRecordFile(stateFolder: string, folder: string): DeployRecordFile {
   const name = createHash('sha256').update(folder).digest('hex').slice(0, 16);
   const file = path.join(stateFolder, 'deployments', `${name}.json`);
   return {
     unfinished() {
-      const { data } = schema.safeParse(tryReadJsonFile(file));
+      const { data } = deployRecordSchema.safeParse(tryReadJsonFile(file));
       return data && !data.isFinished ? data : null;
     },
     save(record) {

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
 import { AppError } from '../../text/errors.ts';
-import { fetchFactoryJson, type ImageFactory } from '../releases/read-lists.ts';
+import { fetchFactoryJson, type ImageFactoryClient } from '../releases/read-lists.ts';
 
 /** An image that a machine downloads from an Image Factory. */
 export interface FactoryImage {
@@ -13,28 +13,28 @@ export interface FactoryImage {
   readonly text: string | null;
 }
 
-const list = z.array(z.object({ name: z.string() }));
+const extensionListSchema = z.array(z.object({ name: z.string() }));
 
 /**
  * Returns the extensions that the factory lacks for a Talos version such as "v1.13.13", or none if it has no list. The
  * factory accepts misspelt or unbuilt ones in a schematic, but the installer then cannot be downloaded.
  */
-export async function missingExtensions(
-  factory: ImageFactory,
+export async function findUnavailableExtensions(
+  factory: ImageFactoryClient,
   talos: string,
-  wanted: readonly string[],
+  requested: readonly string[],
 ): Promise<readonly string[]> {
-  if (wanted.length === 0) return [];
+  if (requested.length === 0) return [];
   const response = await fetchFactoryJson(factory, `version/${talos}/extensions/official`);
-  const official = list.safeParse('value' in response ? response.value : null).data;
-  return official ? [...new Set(wanted)].filter((name) => !official.some((one) => one.name === name)) : [];
+  const official = extensionListSchema.safeParse('value' in response ? response.value : null).data;
+  return official ? [...new Set(requested)].filter((name) => !official.some((one) => one.name === name)) : [];
 }
 
 /**
  * Registers a schematic with an Image Factory, which only builds images of registered schematics.
  * @throws AppError if the factory cannot be reached, or returns an ID other than `id`.
  */
-export async function registerSchematic(factory: ImageFactory, text: string, id: string): Promise<void> {
+export async function registerSchematic(factory: ImageFactoryClient, text: string, id: string): Promise<void> {
   const host = new URL(factory.url).host;
   const refused = (reason: string): AppError =>
     new AppError(
@@ -48,7 +48,7 @@ export async function registerSchematic(factory: ImageFactory, text: string, id:
 }
 
 /** A signed image, or one with an unknown schematic, can only come from the factory that built it. */
-function refuseOther(images: readonly FactoryImage[], host: string): void {
+function assertSameFactory(images: readonly FactoryImage[], host: string): void {
   const other = images.find(
     ({ machine: { image }, text }) =>
       image.factory !== null && image.factory !== host && (image.isSigned || text === null),
@@ -79,14 +79,14 @@ const describeAddedExtensions = (images: readonly FactoryImage[]): string =>
  * Registers the schematics that the factory may not know yet. `talos` is the version to install.
  * @throws AppError if the factory cannot be reached, or cannot build one of the images.
  */
-export async function registerImages(
-  factory: ImageFactory,
+export async function registerImageSchematics(
+  factory: ImageFactoryClient,
   talos: string,
   images: readonly FactoryImage[],
 ): Promise<void> {
   const { host } = new URL(factory.url);
-  refuseOther(images, host);
-  const missing = await missingExtensions(
+  assertSameFactory(images, host);
+  const missing = await findUnavailableExtensions(
     factory,
     talos,
     images.flatMap(({ extensions }) => extensions),
@@ -98,13 +98,13 @@ export async function registerImages(
   const unknown = images.filter(
     ({ id, machine: { image } }) => id !== image.schematic || (image.factory ?? host) !== host,
   );
-  const wanted = new Map(unknown.flatMap(({ id, text }) => (text === null ? [] : [[id, text]])));
+  const requested = new Map(unknown.flatMap(({ id, text }) => (text === null ? [] : [[id, text]])));
   try {
-    for (const [id, text] of wanted) await registerSchematic(factory, text, id);
+    for (const [id, text] of requested) await registerSchematic(factory, text, id);
   } catch (error) {
     const added = describeAddedExtensions(unknown);
     if (!(error instanceof AppError) || added === '') throw error;
-    const without = `Or press Esc, and remove what the images do not have yet: ${added}. An upgrade can add it later.`;
-    throw new AppError(error.kind, error.message, `${error.hint ?? ''} ${without}`.trim());
+    const alternativeHint = `Or press Esc, and remove what the images do not have yet: ${added}. An upgrade can add it later.`;
+    throw new AppError(error.kind, error.message, `${error.hint ?? ''} ${alternativeHint}`.trim());
   }
 }

@@ -9,25 +9,31 @@ import { loadingState, withError, withValue } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { isUnresponsive } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { Channel } from '../channel.ts';
-import { pause } from '../pause.ts';
+import type { FailoverChannel } from '../channel.ts';
+import { abortableDelay } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
-import { isSettled, whenSettled } from '../settled.ts';
+import { isClusterFullyRead, waitUntilFullyRead } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
-import { noReadings } from '../tabs/tab-store.ts';
-import { publishProblems } from './publish.ts';
-import { readEvidenceLogs, withoutOldLogs } from './read-witnesses.ts';
+import { emptyTabsState } from '../tabs/tab-store.ts';
+import { publishDoctorProblems } from './publish.ts';
+import { readEvidenceLogs, withoutStaleContainerLogs } from './read-witnesses.ts';
 import {
   type DoctorState,
   type DoctorStore,
-  logsWanted,
   selectDiagnosedNodes,
   selectDiagnosis,
+  selectLogsToRead,
 } from './select-diagnosis.ts';
-import { fewNodes, firstPass, planSecondPass, type Wanted, wantedLog } from './wanted-parts.ts';
+import {
+  type DoctorPartRequest,
+  maxSmallClusterSize,
+  planFirstPass,
+  planSecondPass,
+  toLogRequest,
+} from './wanted-parts.ts';
 
-export interface Doctor {
+export interface DoctorController {
   readonly store: DoctorStore;
   /** Reads now and then periodically, until it is stopped. */
   start(): void;
@@ -41,7 +47,7 @@ export interface Doctor {
 export interface DoctorOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<TalosClient, 'readPart'>;
-  readonly readFromNodes: Channel['readFromNodes'];
+  readonly readFromNodes: FailoverChannel['readFromNodes'];
   /** Probes a machine without the talosconfig. */
   readonly look: (address: string, signal: AbortSignal) => Promise<InsecureProbeResult>;
   /** @throws AppError if Kubernetes cannot be reached. */
@@ -60,18 +66,18 @@ export interface DoctorOptions {
 }
 
 /** These apply while the page is open or closed. The live view's own data is always current. */
-const everyMs = { open: 60_000, closed: 120_000 };
+const refreshIntervalsMs = { open: 60_000, closed: 120_000 };
 
 /** After this timeout, the doctor reads only the nodes that respond. */
 const firstResponseTimeoutMs = 10_000;
 
 /** The number is limited because each read needs at least one process. */
-const partsAtOnce = 4;
+const maxConcurrentPartReads = 4;
 
 /** Probing an unresponsive machine takes seconds, and a whole rack that is down has a single cause. */
 const maxInsecureProbes = 8;
 
-export const nothingExamined: DoctorState = {
+export const initialDoctorState: DoctorState = {
   nodes: new Map(),
   warnings: loadingState,
   insecureResponses: {},
@@ -83,15 +89,15 @@ export const nothingExamined: DoctorState = {
   readAt: null,
 };
 
-function withReadings(before: DoctorState['nodes'], results: DoctorState['nodes']): DoctorState['nodes'] {
+function mergeReadings(before: DoctorState['nodes'], results: DoctorState['nodes']): DoctorState['nodes'] {
   const merged = [...results].map(([address, { readings }]) => {
-    const known = before.get(address) ?? { ...noReadings, address };
+    const known = before.get(address) ?? { ...emptyTabsState, address };
     return [address, { ...known, readings: { ...known.readings, ...readings } }] as const;
   });
   return new Map([...before, ...merged]);
 }
 
-async function readStops(options: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
+async function loadUnexpectedStops(options: DoctorOptions, store: DoctorStore, signal: AbortSignal): Promise<void> {
   const stops = await options.readUnexpectedBoots?.(options.now() - maxStopAgeMs, signal);
   if (stops && !signal.aborted) store.setState({ stops });
 }
@@ -106,67 +112,71 @@ async function probeUnresponsiveNodes(
   if (!signal.aborted) store.setState({ insecureResponses: Object.fromEntries(results) });
 }
 
-export function createDoctor(options: DoctorOptions): Doctor {
+export function createDoctor(options: DoctorOptions): DoctorController {
   const { cluster, client, readFromNodes, readWarnings, toFailure, muted, now } = options;
-  const store = createStore<DoctorState>()(() => ({ ...nothingExamined, muted }));
+  const store = createStore<DoctorState>()(() => ({ ...initialDoctorState, muted }));
 
-  async function readPart([part, shouldRead = () => true, word]: Wanted, signal: AbortSignal): Promise<void> {
+  async function readPart(
+    [part, shouldRead = () => true, word]: DoctorPartRequest,
+    signal: AbortSignal,
+  ): Promise<void> {
     const all = selectNodes(cluster.getState().nodes);
     const known = store.getState().nodes;
     const nodes = all.filter(
       (node) =>
-        node.contact.state === 'answering' && shouldRead(node, { all, read: known.get(node.address) ?? noReadings }),
+        node.contact.state === 'answering' &&
+        shouldRead(node, { all, read: known.get(node.address) ?? emptyTabsState }),
     );
     if (signal.aborted || nodes.length === 0) return;
     store.setState({ reading: part });
     const words = word === undefined ? [] : [word];
     const results = await readTabs(nodes, [{ part, words }], { client, readFromNodes, signal, now });
-    if (!signal.aborted) store.setState({ nodes: withReadings(store.getState().nodes, results) });
+    if (!signal.aborted) store.setState({ nodes: mergeReadings(store.getState().nodes, results) });
   }
 
-  async function readParts(parts: readonly Wanted[], signal: AbortSignal): Promise<void> {
-    const limit = pLimit(partsAtOnce);
+  async function readParts(parts: readonly DoctorPartRequest[], signal: AbortSignal): Promise<void> {
+    const limit = pLimit(maxConcurrentPartReads);
     await Promise.all(parts.map((one) => limit(() => readPart(one, signal))));
   }
 
   /** The changes that preceded a problem are only read from the nodes that have one. */
-  async function readChangesOfIll(signal: AbortSignal): Promise<void> {
+  async function readSecondPass(signal: AbortSignal): Promise<void> {
     const { groups, checks } = selectDiagnosis(cluster.getState(), store.getState());
-    const ill = new Set(
+    const unhealthy = new Set(
       groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
     );
-    await readParts(planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), ill), signal);
+    await readParts(planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), unhealthy), signal);
     if (signal.aborted || !collectFindings(checks).some(isKubernetesComponent)) return;
     store.setState({ wayBack: await options.readWayBack(signal) });
   }
 
   async function readLogs(signal: AbortSignal): Promise<void> {
     const keys = await readEvidenceLogs(
-      (round) => logsWanted(cluster.getState(), store.getState(), round),
-      (logs) => readParts(logs.map(wantedLog), signal),
+      (round) => selectLogsToRead(cluster.getState(), store.getState(), round),
+      (logs) => readParts(logs.map(toLogRequest), signal),
     );
-    if (!signal.aborted) store.setState({ nodes: withoutOldLogs(store.getState().nodes, keys) });
+    if (!signal.aborted) store.setState({ nodes: withoutStaleContainerLogs(store.getState().nodes, keys) });
   }
 
   async function loadPodWarnings(signal: AbortSignal): Promise<void> {
-    const take = (next: (before: DoctorState['warnings']) => DoctorState['warnings']): void => {
+    const updateWarnings = (next: (before: DoctorState['warnings']) => DoctorState['warnings']): void => {
       if (!signal.aborted) store.setState({ warnings: next(store.getState().warnings) });
     };
     try {
-      const warnings = await readWarnings(signal, selectNodes(cluster.getState().nodes).length <= fewNodes);
-      take((before) => withValue(before, warnings, now(), () => false));
+      const warnings = await readWarnings(signal, selectNodes(cluster.getState().nodes).length <= maxSmallClusterSize);
+      updateWarnings((before) => withValue(before, warnings, now(), () => false));
     } catch (error) {
-      take((before) => withError(before, toFailure(error), now()));
+      updateWarnings((before) => withError(before, toFailure(error), now()));
     }
   }
 
   async function read(signal: AbortSignal, check?: DoctorOptions['checkApiServers']): Promise<void> {
     store.setState({ changes: options.readChanges() });
     // The page may open before every machine has responded.
-    await whenSettled(cluster, firstResponseTimeoutMs, ({ nodes }) =>
+    await waitUntilFullyRead(cluster, firstResponseTimeoutMs, ({ nodes }) =>
       selectNodes(nodes).every((node) => node.contact.state === 'answering' || isUnresponsive(node)),
     );
-    const first = readParts(firstPass(selectNodes(cluster.getState().nodes), now()), signal).then(
+    const first = readParts(planFirstPass(selectNodes(cluster.getState().nodes), now()), signal).then(
       () => store.getState().nodes,
     );
     const known = Promise.all([
@@ -176,15 +186,15 @@ export function createDoctor(options: DoctorOptions): Doctor {
       loadPodWarnings(signal),
     ]);
     // Reading the stops needs the boot times, which the live view may still be loading.
-    const booted = isSettled(cluster.getState()) ? Promise.resolve() : known;
+    const booted = isClusterFullyRead(cluster.getState()) ? Promise.resolve() : known;
     await Promise.all([
-      known.then(() => Promise.all([readChangesOfIll(signal), readLogs(signal)])),
-      booted.then(() => readStops(options, store, signal)),
+      known.then(() => Promise.all([readSecondPass(signal), readLogs(signal)])),
+      booted.then(() => loadUnexpectedStops(options, store, signal)),
     ]);
     if (signal.aborted) return;
     // The read is incomplete while any machine has neither responded nor failed, as it could have any problem.
-    const isWhole = isSettled(cluster.getState());
-    store.setState({ reading: null, ...(isWhole && { readAt: now() }) });
+    const isComplete = isClusterFullyRead(cluster.getState());
+    store.setState({ reading: null, ...(isComplete && { readAt: now() }) });
   }
 
   return {
@@ -197,8 +207,8 @@ export function createDoctor(options: DoctorOptions): Doctor {
 function scheduleReadings(
   cluster: ClusterStore,
   store: DoctorStore,
-  read: Doctor['read'],
-): Pick<Doctor, 'start' | 'close' | 'stop'> {
+  read: DoctorController['read'],
+): Pick<DoctorController, 'start' | 'close' | 'stop'> {
   let running: AbortController | null = null;
   let stopPublishing: (() => void) | null = null;
   let isOpen = false;
@@ -219,7 +229,7 @@ function scheduleReadings(
     while (!signal.aborted) {
       await read(signal);
       if (!signal.aborted) stopIfUnneeded();
-      await pause(isOpen ? everyMs.open : everyMs.closed, signal);
+      await abortableDelay(isOpen ? refreshIntervalsMs.open : refreshIntervalsMs.closed, signal);
     }
   }
 
@@ -229,7 +239,7 @@ function scheduleReadings(
       isOpen = true;
       running?.abort();
       running = new AbortController();
-      stopPublishing ??= publishProblems(cluster, store);
+      stopPublishing ??= publishDoctorProblems(cluster, store);
       void keepReading(running.signal);
     },
     close() {

@@ -1,20 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isApplicationFinding } from '../../domain/finding-kinds.ts';
-import { beyondLiveView } from '../findings.ts';
+import { filterDoctorOnlyProblems } from '../findings.ts';
 import { selectMachinesVerdict } from '../selectors.ts';
-import { type ClusterStore, update } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import { type DoctorStore, selectDiagnosis } from './select-diagnosis.ts';
 
 /**
  * Copies the problems that only the doctor detects into the cluster state, so that the header matches its page. The
  * returned function stops this and removes them, because they would go stale.
  */
-export function publishProblems(cluster: ClusterStore, doctor: DoctorStore): () => void {
+export function publishDoctorProblems(cluster: ClusterStore, doctor: DoctorStore): () => void {
   function publish(): void {
     const state = cluster.getState();
     const problems = selectDiagnosis(state, doctor.getState()).problems.filter((one) => !isApplicationFinding(one));
-    const diagnosed = beyondLiveView(state, problems);
-    if (!isDeepStrictEqual(diagnosed, state.diagnosed ?? [])) update(cluster, (now) => ({ ...now, diagnosed }));
+    const diagnosed = filterDoctorOnlyProblems(state, problems);
+    if (!isDeepStrictEqual(diagnosed, state.diagnosed ?? [])) updateStore(cluster, (now) => ({ ...now, diagnosed }));
   }
   const stops = [
     doctor.subscribe((now, before) => {
@@ -29,6 +29,6 @@ export function publishProblems(cluster: ClusterStore, doctor: DoctorStore): () 
   ];
   return () => {
     for (const stop of stops) stop();
-    if (cluster.getState().diagnosed?.length) update(cluster, (now) => ({ ...now, diagnosed: [] }));
+    if (cluster.getState().diagnosed?.length) updateStore(cluster, (now) => ({ ...now, diagnosed: [] }));
   };
 }

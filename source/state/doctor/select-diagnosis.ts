@@ -10,13 +10,13 @@ import type { Loaded } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { ClusterState } from '../cluster.ts';
-import { liveCluster } from '../findings.ts';
+import { toDoctorInput } from '../findings.ts';
 import { memoize, selectNodes } from '../selectors.ts';
-import { getPartReading, noReadings, type TabsState } from '../tabs/tab-store.ts';
+import { emptyTabsState, getPartReading, type TabsState } from '../tabs/tab-store.ts';
 
 /** Looks up what was read from one machine. The cast is safe, because a part's name determines its value type. */
 export const createDetailsLookup =
-  (read: TabsState = noReadings): DiagnosedNode['getDetail'] =>
+  (read: TabsState = emptyTabsState): DiagnosedNode['getDetail'] =>
   (part, argument) =>
     getPartReading(read, part, argument === undefined ? [] : [argument]).loaded as Loaded<never>;
 
@@ -46,37 +46,42 @@ export type DoctorStore = StoreApi<DoctorState>;
 /** Returns every machine, with the data that the live view and the doctor have about it. */
 export function selectDiagnosedNodes(
   cluster: ClusterState,
-  { nodes, insecureResponses: strangers }: DoctorState,
+  { nodes, insecureResponses }: DoctorState,
 ): readonly DiagnosedNode[] {
-  return liveCluster(cluster).diagnosedNodes.map((diagnosed) => {
-    const stranger = strangers[diagnosed.node.address];
+  return toDoctorInput(cluster).diagnosedNodes.map((diagnosed) => {
+    const insecureResponse = insecureResponses[diagnosed.node.address];
     return {
       ...diagnosed,
       getDetail: createDetailsLookup(nodes.get(diagnosed.node.address)),
-      ...(stranger && { withoutCredentials: stranger }),
+      ...(insecureResponse && { withoutCredentials: insecureResponse }),
     };
   });
 }
 
-function diagnoseAnew(cluster: ClusterState, read: DoctorState): Diagnosis {
+function computeDiagnosis(cluster: ClusterState, read: DoctorState): Diagnosis {
   const { warnings, wayBack, stops, muted } = read;
   const changes = mapChangesToNodes(read.changes, selectNodes(cluster.nodes));
   const diagnosedNodes = selectDiagnosedNodes(cluster, read);
-  return diagnoseCluster({ ...liveCluster(cluster), diagnosedNodes, warnings, changes, wayBack, stops }, muted);
+  return diagnoseCluster({ ...toDoctorInput(cluster), diagnosedNodes, warnings, changes, wayBack, stops }, muted);
 }
 
-const byState = memoize((cluster: ClusterState) => memoize((read: DoctorState) => diagnoseAnew(cluster, read)));
+const memoizedDiagnosis = memoize((cluster: ClusterState) =>
+  memoize((read: DoctorState) => computeDiagnosis(cluster, read)),
+);
 
-export const selectDiagnosis = (cluster: ClusterState, read: DoctorState): Diagnosis => byState(cluster)(read);
+export const selectDiagnosis = (cluster: ClusterState, read: DoctorState): Diagnosis =>
+  memoizedDiagnosis(cluster)(read);
 
 /** Returns the logs that may explain the findings, causes first, and logs that may reveal hidden problems. */
-export function logsWanted(cluster: ClusterState, read: DoctorState, round: number): readonly LogToRead[] {
+export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round: number): readonly LogToRead[] {
   const { groups, checks } = selectDiagnosis(cluster, read);
-  const byPlace = new Map(collectFindings(checks).map((one) => [`${one.key} ${one.node}`, one]));
+  const findingByKeyAndNode = new Map(collectFindings(checks).map((one) => [`${one.key} ${one.node}`, one]));
   const shown = [
     ...groups.map(({ cause, addresses }) => ({ finding: cause, addresses })),
     ...groups.flatMap(({ follows }) => follows),
-  ].flatMap(({ finding, addresses }) => addresses.flatMap((one) => byPlace.get(`${finding.key} ${one}`) ?? []));
+  ].flatMap(({ finding, addresses }) =>
+    addresses.flatMap((one) => findingByKeyAndNode.get(`${finding.key} ${one}`) ?? []),
+  );
   const patients = selectDiagnosedNodes(cluster, read);
   // In an outage every service logs errors, so the time is better spent on the logs of the failing ones.
   const seemsHealthy = !shown.some(({ gravity }) => gravity === 'bad');

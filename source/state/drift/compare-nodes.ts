@@ -23,26 +23,26 @@ import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/op
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import { inGroups } from '../batches.ts';
-import type { Channel } from '../channel.ts';
+import { splitIntoChunks } from '../batches.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
 /** Each node returns two configurations of about 10 kB, and a larger response would delay key presses. */
-const nodesPerCall = 25;
+const maxNodesPerConfigRead = 25;
 
-export interface CompareOptions {
+export interface DriftCompareOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<TalosClient, 'readConfigurations'>;
-  readonly channel: Pick<Channel, 'readFromNodes'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   readonly publicKeyOf: PublicKeyGetter;
 }
 
-type ReadFolder = Extract<FolderReading, { readonly kind: 'read' }>;
+type LoadedConfigFolder = Extract<FolderReading, { readonly kind: 'read' }>;
 
 /** Returns the fields by which a node is matched to a file in the folder. */
-export const matchedNode = (node: NodeRecord): NodeToMatch => ({
+export const toMatchedNode = (node: NodeRecord): NodeToMatch => ({
   address: node.address,
   hostname: getLastValue(node.facts.hostname) ?? node.announced.hostname,
   role: getNodeRole(node),
@@ -51,7 +51,7 @@ export const matchedNode = (node: NodeRecord): NodeToMatch => ({
 
 /** A node that has never responded has no hostname, so it is unknown whether a file matches it. */
 function explainMissingEntry(node: NodeRecord): NodeComparison {
-  if (matchedNode(node).hostname !== null) return { kind: 'no file' };
+  if (toMatchedNode(node).hostname !== null) return { kind: 'no file' };
   return { kind: 'unread', reason: node.contact.error?.message ?? 'not responding' };
 }
 
@@ -61,11 +61,15 @@ export function findConfigReadBlocker({ roles }: ClusterState): string | null {
   return `only os:admin may read machine configurations; this talosconfig has ${roles.join(', ') || 'no role'}`;
 }
 
-function toFolderView({ entries, ...read }: ReadFolder, none: readonly string[], before: FolderView): FolderView {
+function toFolderView(
+  { entries, ...read }: LoadedConfigFolder,
+  unmatchedFiles: readonly string[],
+  before: FolderView,
+): FolderView {
   const comparedAt = before.kind === 'read' && before.path === read.path ? before.comparedAt : null;
   // Unreadable files are already reported as errors, so they are not also listed as unmatched.
   const broken = entries.flatMap(({ file, problem }) => (problem === undefined ? [] : [file]));
-  const unmatched = none.filter((file) => !broken.includes(file));
+  const unmatched = unmatchedFiles.filter((file) => !broken.includes(file));
   const places = entries.flatMap(({ file, place }) =>
     place && unmatched.includes(file) ? [[file, place] as const] : [],
   );
@@ -77,25 +81,27 @@ function toFolderView({ entries, ...read }: ReadFolder, none: readonly string[],
   };
 }
 
-const inClear =
+const provideValueRemedy =
   'Set the key or variable that it needs, or set a command that prints the real value: configCommand in config.json.';
 
 /** Returns the folder's documents, with the node's own values wherever the folder specifies none. */
-function documentsFor(
+function buildDesiredDocuments(
   { documents, layers, alsoSet, leftToNode, missing }: FolderConfiguration,
   there: NodeConfigurations,
-): Pick<FolderAndNode, 'documents' | 'missing'> {
+): Pick<FolderComparison, 'documents' | 'missing'> {
   const own = getPersistedDocuments(there) ?? [];
   if (layers) return { documents: withPatchLayers(own, layers, alsoSet ?? null), missing: missing ?? null };
   const fromFolder = leftToNode?.secrets ? withNodeSecrets(documents, own, true) : documents;
   const filled = leftToNode ? fillFromNode(fromFolder, own, leftToNode) : fromFolder;
   const closed = resolvePlaceholders(withNodeHostname(filled, own), own);
   const { open } = closed;
-  const lacks = open ? { reason: `the folder has no value for ${formatConfigLocation(open)}`, next: inClear } : null;
-  return { documents: closed.documents, missing: missing ?? lacks };
+  const missingValue = open
+    ? { reason: `the folder has no value for ${formatConfigLocation(open)}`, next: provideValueRemedy }
+    : null;
+  return { documents: closed.documents, missing: missing ?? missingValue };
 }
 
-export interface FolderAndNode {
+export interface FolderComparison {
   /** The configuration that the node should have. */
   readonly documents: FolderConfiguration['documents'];
   /** This is null if the node has no readable configuration. */
@@ -104,20 +110,20 @@ export interface FolderAndNode {
   readonly missing: PartialReadReason | null;
 }
 
-export function compareNode(
+export function compareNodeWithFolder(
   { facts }: NodeRecord,
   entry: FolderConfiguration,
   there: NodeConfigurations,
   publicKeyOf: PublicKeyGetter,
-): FolderAndNode {
+): FolderComparison {
   // If the folder does not specify the installer, the running version and schematic cannot count as drift.
-  const isOpen = entry.leftToNode?.installer === true;
+  const isInstallerUnset = entry.leftToNode?.installer === true;
   const running = {
-    talos: isOpen ? null : (getLastValue(facts.version)?.talosVersion ?? null),
+    talos: isInstallerUnset ? null : (getLastValue(facts.version)?.talosVersion ?? null),
     kubernetes: getLastValue(facts.kubernetesVersion),
-    schematic: isOpen ? null : (getLastValue(facts.extensions)?.schematic ?? null),
+    schematic: isInstallerUnset ? null : (getLastValue(facts.extensions)?.schematic ?? null),
   };
-  const { documents, missing } = documentsFor(entry, there);
+  const { documents, missing } = buildDesiredDocuments(entry, there);
   const drift = computeNodeDrift(documents, there, running, publicKeyOf, entry.wanted);
   return { documents, drift, missing };
 }
@@ -125,7 +131,7 @@ export function compareNode(
 type LayoutConverter = typeof import('../../domain/convert/result.ts').convertToFolderForm;
 
 /** The converter loads lazily, because it is only needed if the folder has documents of the new kinds. */
-async function rulesFor({ entries }: ReadFolder): Promise<LayoutConverter | null> {
+async function loadLayoutConverter({ entries }: LoadedConfigFolder): Promise<LayoutConverter | null> {
   const isNew = entries.some((entry) => getEntryDocuments(entry).some(({ kind }) => kind !== 'v1alpha1'));
   return isNew ? (await import('../../domain/convert/result.ts')).convertToFolderForm : null;
 }
@@ -133,13 +139,13 @@ async function rulesFor({ entries }: ReadFolder): Promise<LayoutConverter | null
 const getEntryDocuments = ({ documents, layers }: FolderConfiguration) => layers?.flat() ?? documents;
 
 /** Converts the node's configuration to the folder's layout, or every setting in a new document would differ. */
-function inForm(
+function convertToEntryLayout(
   node: NodeRecord,
   entry: FolderConfiguration,
   there: NodeConfigurations,
   convertLayout: LayoutConverter | null,
 ): { readonly there: NodeConfigurations; readonly oldForm: readonly string[] | null } {
-  const { hostname, role, address } = matchedNode(node);
+  const { hostname, role, address } = toMatchedNode(node);
   const convert = (one: NodeConfigurations['disk']) =>
     one?.documents && convertLayout?.(getEntryDocuments(entry), one.documents, { name: hostname ?? address, role });
   const [active, disk] = [convert(there.active), convert(there.disk)];
@@ -155,18 +161,18 @@ function inForm(
 }
 
 /** Compares every node with its configuration, and stores each result as soon as it is ready. */
-export async function compareNodes(
-  reading: ReadFolder,
-  { cluster, client, channel, publicKeyOf }: CompareOptions,
+export async function compareNodesWithFolder(
+  reading: LoadedConfigFolder,
+  { cluster, client, channel, publicKeyOf }: DriftCompareOptions,
   store: StoreApi<DriftState>,
   signal: AbortSignal,
 ): Promise<void> {
-  const convertLayout = await rulesFor(reading);
+  const convertLayout = await loadLayoutConverter(reading);
 
   function compare(node: NodeRecord, entry: FolderConfiguration, own: NodeConfigurations): NodeComparison {
     const { file, locate } = entry;
-    const { there, oldForm } = inForm(node, entry, own, convertLayout);
-    const { drift, missing } = compareNode(node, entry, there, publicKeyOf);
+    const { there, oldForm } = convertToEntryLayout(node, entry, own, convertLayout);
+    const { drift, missing } = compareNodeWithFolder(node, entry, there, publicKeyOf);
     if (!drift) return { kind: 'unread', reason: 'no configuration' };
     return {
       kind: 'compared',
@@ -180,7 +186,7 @@ export async function compareNodes(
     };
   }
 
-  function put(nodes: Readonly<Record<string, NodeComparison>>): void {
+  function saveComparisons(nodes: Readonly<Record<string, NodeComparison>>): void {
     if (!signal.aborted) store.setState((state) => ({ nodes: { ...state.nodes, ...nodes } }));
   }
 
@@ -195,7 +201,7 @@ export async function compareNodes(
       if (signal.aborted) return;
       const [entry, there] = [entries[node.address], reading.values.get(node.address)];
       const reason = reading.errors.get(node.address)?.message ?? reading.endpointFailure?.message ?? 'no response';
-      if (entry) put({ [node.address]: there ? compare(node, entry, there) : { kind: 'unread', reason } });
+      if (entry) saveComparisons({ [node.address]: there ? compare(node, entry, there) : { kind: 'unread', reason } });
       // Yielding between nodes lets key presses be handled.
       await new Promise((resolve) => setImmediate(resolve));
     }
@@ -203,13 +209,13 @@ export async function compareNodes(
 
   async function readNodes(): Promise<void> {
     const nodes = selectNodes(cluster.getState().nodes);
-    const matched = nodes.map(matchedNode);
+    const matched = nodes.map(toMatchedNode);
     const { entries, ambiguous, unmatched } = matchConfigsToNodes(reading.entries, matched);
     // If a node's hostname is unknown, its file would wrongly appear to match no node.
-    const isWhole = matched.every(({ hostname }) => hostname !== null);
+    const areAllNamed = matched.every(({ hostname }) => hostname !== null);
     const forbidden = findConfigReadBlocker(cluster.getState());
     const known = store.getState().nodes;
-    const begun = nodes.map((node): readonly [string, NodeComparison] => {
+    const initial = nodes.map((node): readonly [string, NodeComparison] => {
       const { address } = node;
       const files = ambiguous[address];
       if (files) return [address, { kind: 'ambiguous', files }];
@@ -221,15 +227,15 @@ export async function compareNodes(
       return [address, before?.kind === 'compared' ? before : { kind: 'reading' }];
     });
     store.setState(({ folder }) => ({
-      folder: toFolderView(reading, isWhole ? unmatched : [], folder),
-      nodes: Object.fromEntries(begun),
+      folder: toFolderView(reading, areAllNamed ? unmatched : [], folder),
+      nodes: Object.fromEntries(initial),
     }));
     if (forbidden !== null) return;
-    const wanted = nodes.filter(({ address }) => entries[address] && entries[address].problem === undefined);
+    const comparable = nodes.filter(({ address }) => entries[address] && entries[address].problem === undefined);
     const [answering, silent] = [true, false].map((is) =>
-      wanted.filter(({ contact }) => (contact.state === 'answering') === is),
+      comparable.filter(({ contact }) => (contact.state === 'answering') === is),
     );
-    put(
+    saveComparisons(
       Object.fromEntries(
         (silent ?? []).map(({ address, contact }) => [
           address,
@@ -237,7 +243,7 @@ export async function compareNodes(
         ]),
       ),
     );
-    for (const group of inGroups(answering ?? [], nodesPerCall)) await readGroup(group, entries);
+    for (const group of splitIntoChunks(answering ?? [], maxNodesPerConfigRead)) await readGroup(group, entries);
   }
 
   await readNodes();

@@ -2,19 +2,19 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { DriftState, FolderReading } from '../../domain/drift/drift-state.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { ClusterState } from '../cluster.ts';
-import { whenSettled } from '../settled.ts';
-import { type CompareOptions, compareNodes } from './compare-nodes.ts';
+import { waitUntilFullyRead } from '../settled.ts';
+import { compareNodesWithFolder, type DriftCompareOptions } from './compare-nodes.ts';
 
 /** This is long enough to read hundreds of nodes. After it, whatever is known is compared. */
-const firstReadingMs = 60_000;
+const firstReadTimeoutMs = 60_000;
 /** The nodes are polled, because no event signals that a configuration was applied. */
-const intervalMs = 600_000;
+const refreshIntervalMs = 600_000;
 /** An upgrade changes several values of a node, one after the other. */
-const upgradeMs = 2000;
+const upgradeDebounceMs = 2000;
 /** A file is saved in several steps, and an editor may save several files. */
-const quietMs = 300;
+const fileChangeDebounceMs = 300;
 
-function hasUpgraded({ nodes }: ClusterState, { nodes: before }: ClusterState): boolean {
+function hasAnyVersionChanged({ nodes }: ClusterState, { nodes: before }: ClusterState): boolean {
   if (nodes === before) return false;
   return nodes.ids.some((id) => {
     const [facts, old] = [nodes.byId[id]?.facts, before.byId[id]?.facts];
@@ -37,7 +37,7 @@ export interface ConfigurationFolder {
   watch(path: string, changed: () => void): () => void;
 }
 
-export interface DriftReaderOptions extends CompareOptions {
+export interface DriftReaderOptions extends DriftCompareOptions {
   readonly folder: ConfigurationFolder;
 }
 
@@ -58,28 +58,28 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const stopped = new AbortController();
   const { signal } = stopped;
-  const endings: (() => void)[] = [];
+  const cleanups: (() => void)[] = [];
   let timer: NodeJS.Timeout | undefined;
   let watched: { readonly path: string; readonly end: () => void } | null = null;
   let currentRead: Promise<void> | null = null;
-  let isWanted = false;
+  let isWatching = false;
 
   function watch(path: string): void {
     if (watched?.path === path) return;
     watched?.end();
     watched = {
       path,
-      end: folder.watch(path, () => later(quietMs)),
+      end: folder.watch(path, () => scheduleRead(fileChangeDebounceMs)),
     };
   }
 
   async function readOnce(): Promise<void> {
-    await whenSettled(cluster, firstReadingMs);
+    await waitUntilFullyRead(cluster, firstReadTimeoutMs);
     if (signal.aborted) return;
     const reading = await folder.read(cluster.getState(), signal);
     if (signal.aborted) return;
-    if (isWanted && reading.kind !== 'none') watch(reading.path);
-    if (reading.kind === 'read') await compareNodes(reading, options, store, signal);
+    if (isWatching && reading.kind !== 'none') watch(reading.path);
+    if (reading.kind === 'read') await compareNodesWithFolder(reading, options, store, signal);
     else store.setState({ folder: reading, nodes: {} });
   }
 
@@ -90,34 +90,37 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
     return currentRead;
   }
 
-  function later(ms: number): void {
+  function scheduleRead(ms: number): void {
     clearTimeout(timer);
     if (signal.aborted) return;
     // A read in progress may have missed the change, so a new one follows it.
-    timer = setTimeout(() => void (currentRead ?? Promise.resolve()).then(read).then(() => later(intervalMs)), ms);
+    timer = setTimeout(
+      () => void (currentRead ?? Promise.resolve()).then(read).then(() => scheduleRead(refreshIntervalMs)),
+      ms,
+    );
   }
 
   return {
     store,
     read,
     keepUpdated() {
-      if (isWanted) return;
-      isWanted = true;
-      later(0);
-      endings.push(
+      if (isWatching) return;
+      isWatching = true;
+      scheduleRead(0);
+      cleanups.push(
         cluster.subscribe((now, before) => {
-          if (now.refreshed !== before.refreshed) later(0);
+          if (now.refreshed !== before.refreshed) scheduleRead(0);
           // An upgrade leaves the folder out of date, and a prompt read lets the user update it straight away.
-          else if (hasUpgraded(now, before)) later(upgradeMs);
+          else if (hasAnyVersionChanged(now, before)) scheduleRead(upgradeDebounceMs);
         }),
       );
     },
-    again: () => later(0),
+    again: () => scheduleRead(0),
     stop() {
       stopped.abort();
       clearTimeout(timer);
       watched?.end();
-      for (const end of endings) end();
+      for (const end of cleanups) end();
     },
   };
 }

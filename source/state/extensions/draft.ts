@@ -14,7 +14,7 @@ export interface ExtensionsDraft {
   readonly problem: string | null;
 }
 
-export const emptyDraft: ExtensionsDraft = {
+export const emptyExtensionsDraft: ExtensionsDraft = {
   official: null,
   edits: [],
   proposal: null,
@@ -22,4 +22,4 @@ export const emptyDraft: ExtensionsDraft = {
   problem: null,
 };
 
-export const createDraftStore = () => createStore<ExtensionsDraft>(() => emptyDraft);
+export const createExtensionsDraftStore = () => createStore<ExtensionsDraft>(() => emptyExtensionsDraft);

@@ -18,25 +18,25 @@ import { compareVersions } from '../../domain/versions.ts';
 import { formatNameList } from '../../domain/words.ts';
 import { isMatchingSchematic } from '../../talosctl/parse/resources.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { fetchFactoryJson, fetchFactoryText, type ImageFactory } from '../releases/read-lists.ts';
+import { fetchFactoryJson, fetchFactoryText, type ImageFactoryClient } from '../releases/read-lists.ts';
 
-interface Problem {
+interface FactoryProblem {
   readonly problem: string;
 }
 
-const noVersion: Problem = { problem: 'no node has reported its Talos version' };
+const noVersionProblem: FactoryProblem = { problem: 'no node has reported its Talos version' };
 
-const getFactoryHost = ({ url }: ImageFactory): string => new URL(url).host;
+const getFactoryHost = ({ url }: ImageFactoryClient): string => new URL(url).host;
 
 /** A name is inserted into a schematic verbatim, so it must not need quoting. */
 export const isExtensionName = (text: string): boolean => /^[a-z\d][\w.-]*\/[a-z\d][\w.-]*$/.test(text);
 
-const officialList = z
+const officialExtensionsSchema = z
   .array(z.object({ name: z.string().refine(isExtensionName), description: z.string().nullish() }))
   .min(1);
 
 /** Returns null if no node reports a version. */
-export const newestVersion = (nodes: readonly NodeRecord[]): string | null =>
+export const findNewestTalosVersion = (nodes: readonly NodeRecord[]): string | null =>
   nodes
     .flatMap((node) => getTalosVersion(node) ?? [])
     .filter(isFullVersion)
@@ -44,13 +44,13 @@ export const newestVersion = (nodes: readonly NodeRecord[]): string | null =>
     .at(-1) ?? null;
 
 /** Returns the factory's extensions for this Talos version, sorted by name. */
-export async function readOfficial(
-  factory: ImageFactory,
+export async function fetchOfficialExtensions(
+  factory: ImageFactoryClient,
   version: string | null,
-): Promise<readonly OfficialExtension[] | Problem> {
-  if (version === null) return noVersion;
+): Promise<readonly OfficialExtension[] | FactoryProblem> {
+  if (version === null) return noVersionProblem;
   const response = await fetchFactoryJson(factory, `version/${version}/extensions/official`);
-  const list = 'value' in response ? officialList.safeParse(response.value).data : undefined;
+  const list = 'value' in response ? officialExtensionsSchema.safeParse(response.value).data : undefined;
   if (!list) {
     const reason = 'problem' in response ? response.problem : 'the response is not a list of extensions';
     return { problem: `${getFactoryHost(factory)} did not list the extensions of Talos ${version}: ${reason}` };
@@ -62,9 +62,9 @@ export async function readOfficial(
 
 /** The text comes from the node, from its extension list if that gives the same ID, or else from the factory. */
 async function resolveSchematicText(
-  factory: ImageFactory,
+  factory: ImageFactoryClient,
   { schematic, list, contents }: NodeExtensions,
-): Promise<string | Problem> {
+): Promise<string | FactoryProblem> {
   if (schematic === null || schematic === vanillaSchematicId) {
     return list.length === 0 ? formatSchematicYaml([]) : { problem: 'it runs a custom image' };
   }
@@ -76,10 +76,10 @@ async function resolveSchematicText(
   return { problem: `neither the node nor ${getFactoryHost(factory)} shows its schematic: ${reason}` };
 }
 
-async function newSchematic(
-  factory: ImageFactory,
+async function buildEditedSchematic(
+  factory: ImageFactoryClient,
   nodes: readonly NodeRecord[],
-  wanted: readonly SchematicEdit[],
+  requestedEdits: readonly SchematicEdit[],
 ): Promise<ProposedSchematic | string> {
   const names = nodes.map(nodeName);
   const all = nodes.flatMap(({ facts }) => getLastValue(facts.extensions) ?? []);
@@ -87,7 +87,7 @@ async function newSchematic(
   if (!running) return `${formatNameList(names)} cannot be changed: its extensions could not be read`;
   const contents = await resolveSchematicText(factory, running);
   if (typeof contents !== 'string') return `${formatNameList(names)} cannot be changed: ${contents.problem}`;
-  const { text, edits } = editSchematic(contents, wanted);
+  const { text, edits } = editSchematic(contents, requestedEdits);
   const builtBy =
     all.find((one) => one.factory && one.factory !== publicFactoryHost)?.factory ?? running.factory ?? null;
   const to = createHash('sha256').update(text).digest('hex');
@@ -95,18 +95,18 @@ async function newSchematic(
 }
 
 /** Builds each node's new schematic, without sending any to the factory. */
-export async function propose(
-  factory: ImageFactory,
+export async function proposeSchematics(
+  factory: ImageFactoryClient,
   nodes: readonly NodeRecord[],
   edits: readonly SchematicEdit[],
-): Promise<SchematicProposal | Problem> {
-  const version = newestVersion(nodes);
-  if (version === null) return noVersion;
+): Promise<SchematicProposal | FactoryProblem> {
+  const version = findNewestTalosVersion(nodes);
+  if (version === null) return noVersionProblem;
   const groups = Map.groupBy(nodes, ({ facts }) => {
     const read = getLastValue(facts.extensions);
     return `${read?.schematic} ${read?.list.length === 0}`;
   });
-  const results = await Promise.all([...groups.values()].map((group) => newSchematic(factory, group, edits)));
+  const results = await Promise.all([...groups.values()].map((group) => buildEditedSchematic(factory, group, edits)));
   return {
     factory: getFactoryHost(factory),
     version,
@@ -116,11 +116,14 @@ export async function propose(
   };
 }
 
-const created = z.object({ id: z.string(), schematic: z.string().optional() });
-const withoutLayout = (text: string): string => text.replaceAll(/[\s'"]/g, '');
+const createdSchematicSchema = z.object({ id: z.string(), schematic: z.string().optional() });
+const stripFormatting = (text: string): string => text.replaceAll(/[\s'"]/g, '');
 
 /** A factory may reformat the text, which changes its ID. Any other difference is rejected. */
-async function register(factory: ImageFactory, one: ProposedSchematic): Promise<ProposedSchematic | Problem> {
+async function registerNewSchematic(
+  factory: ImageFactoryClient,
+  one: ProposedSchematic,
+): Promise<ProposedSchematic | FactoryProblem> {
   const host = getFactoryHost(factory);
   if (host === publicFactoryHost && (one.builtBy ?? host) !== host) {
     return {
@@ -129,19 +132,19 @@ async function register(factory: ImageFactory, one: ProposedSchematic): Promise<
   }
   const response = await fetchFactoryJson(factory, 'schematics', one.text);
   if ('problem' in response) return { problem: `${host} did not accept the schematic: ${response.problem}` };
-  const { id = '', schematic: text = one.text } = created.safeParse(response.value).data ?? {};
-  const isSame = isMatchingSchematic(id, text) && withoutLayout(text) === withoutLayout(one.text);
+  const { id = '', schematic: text = one.text } = createdSchematicSchema.safeParse(response.value).data ?? {};
+  const isSame = isMatchingSchematic(id, text) && stripFormatting(text) === stripFormatting(one.text);
   return isSame ? { ...one, to: id, text } : { problem: `${host} did not return the id of the schematic` };
 }
 
 /** Registers the new schematics, because a factory only builds images of those that it knows. */
-export async function sendProposal(
-  factory: ImageFactory,
+export async function registerProposal(
+  factory: ImageFactoryClient,
   proposal: SchematicProposal,
-): Promise<SchematicProposal | Problem> {
+): Promise<SchematicProposal | FactoryProblem> {
   const registered = new Map<ProposedSchematic, ProposedSchematic>();
   for (const one of listChangedSchematics(proposal)) {
-    const result = await register(factory, one);
+    const result = await registerNewSchematic(factory, one);
     if ('problem' in result) return result;
     registered.set(one, result);
   }

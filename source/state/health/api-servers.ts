@@ -5,22 +5,22 @@ import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { type ApiServerProblem, getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
-import { whenSettled } from '../settled.ts';
-import { type ClusterStore, update } from '../store.ts';
+import { waitUntilFullyRead } from '../settled.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
-import { getPartReading, noReadings, type TabsState } from '../tabs/tab-store.ts';
+import { emptyTabsState, getPartReading, type TabsState } from '../tabs/tab-store.ts';
 import type { ApiServerProber } from './ask-servers.ts';
 
 /** The control planes' `pods` and `staticPods` readings, by address. */
-type Pods = Promise<ReadonlyMap<string, TabsState>>;
+type PendingPodReadings = Promise<ReadonlyMap<string, TabsState>>;
 
 /** Records any API server problem on each control plane's node record. */
 export interface ApiServerWatch {
   /** Pass `pods` if the caller reads them anyway. */
-  read(pods?: Pods): Promise<void>;
+  read(pods?: PendingPodReadings): Promise<void>;
   /**
    * Reads after the first complete refresh, then occasionally, and whenever something suggests a change.
    * @param isShown - whether the cluster's health is displayed. It is not "healthy" until the first read ends.
@@ -32,55 +32,55 @@ export interface ApiServerWatch {
 export interface ApiServerWatchOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<TalosClient, 'readPart'>;
-  readonly readFromNodes: Channel['readFromNodes'];
+  readonly readFromNodes: FailoverChannel['readFromNodes'];
   readonly probeApiServers: ApiServerProber;
   /** This is true if the user named the nodes, in which case the Node objects are never listed. */
   readonly fixedNodes: boolean;
 }
 
 /** Polling can be rare, because a crash loop changes the machine's status, which triggers events. */
-const idleMs = 600_000;
-const troubledMs = 30_000;
+const healthyPollIntervalMs = 600_000;
+const unhealthyPollIntervalMs = 30_000;
 /** A restart changes the status several times. */
-const gatherMs = 5000;
-const firstReadingMs = 60_000;
+const changeDebounceMs = 5000;
+const firstReadTimeoutMs = 60_000;
 /** The first read waits this long for the Node objects before it probes the API servers instead. */
-const listMs = 2000;
+const nodeListTimeoutMs = 2000;
 
-const wanted = [
+const podPartRequests = [
   { part: 'pods', words: [] },
   { part: 'staticPods', words: [] },
 ] as const;
 
 /** If listing the Node objects fails in one of these ways, the API servers may be the cause. */
-const suspicious: readonly FailureKind[] = ['refused', 'timeout', 'unavailable'];
+const apiOutageFailureKinds: readonly FailureKind[] = ['refused', 'timeout', 'unavailable'];
 
-const isSuspect = ({ kubernetesNodes }: ClusterState): boolean =>
-  suspicious.some((kind) => kind === getLoadError(kubernetesNodes)?.kind);
+const isApiOutageSuspected = ({ kubernetesNodes }: ClusterState): boolean =>
+  apiOutageFailureKinds.some((kind) => kind === getLoadError(kubernetesNodes)?.kind);
 
-const isListOver = ({ kubernetesNodes }: ClusterState): boolean => kubernetesNodes.status !== 'loading';
+const isNodeListSettled = ({ kubernetesNodes }: ClusterState): boolean => kubernetesNodes.status !== 'loading';
 
-const controlPlanes = ({ nodes }: ClusterState): readonly NodeRecord[] =>
+const listLiveControlPlanes = ({ nodes }: ClusterState): readonly NodeRecord[] =>
   selectNodes(nodes).filter((node) => getNodeRole(node) === 'controlplane' && node.contact.state === 'answering');
 
 /** Returns whether the state suggests that an API server has changed. */
-function isStirred(now: ClusterState, before: ClusterState): boolean {
-  if (now.refreshed !== before.refreshed || isSuspect(now) !== isSuspect(before)) return true;
-  const statusIn = ({ nodes }: ClusterState, address: string) => {
+function shouldRecheckApiServers(now: ClusterState, before: ClusterState): boolean {
+  if (now.refreshed !== before.refreshed || isApiOutageSuspected(now) !== isApiOutageSuspected(before)) return true;
+  const getStatus = ({ nodes }: ClusterState, address: string) => {
     const node = nodes.byId[address];
     return node?.contact.state === 'answering' ? getLastValue(node.facts.machineStatus) : null;
   };
   return (
     now.nodes !== before.nodes &&
-    controlPlanes(now).some(({ address }) => statusIn(now, address) !== statusIn(before, address))
+    listLiveControlPlanes(now).some(({ address }) => getStatus(now, address) !== getStatus(before, address))
   );
 }
 
 /** As elsewhere, a permission error does not count as a problem. */
-const unread = (error: Failure | null): ApiServerProblem | null =>
+const toUnreadProblem = (error: Failure | null): ApiServerProblem | null =>
   error === null || error.kind === 'permission' ? null : { kind: 'unread', message: error.message };
 
-function withProblem(state: ClusterState, address: string, problem: ApiServerProblem | null): ClusterState {
+function withApiServerProblem(state: ClusterState, address: string, problem: ApiServerProblem | null): ClusterState {
   const node = state.nodes.byId[address];
   if (!node || isDeepStrictEqual(node.apiServer, problem)) return state;
   const byId = { ...state.nodes.byId, [address]: { ...node, apiServer: problem } };
@@ -103,37 +103,42 @@ export function watchApiServers({
 
   /** The Node list usually shows that Kubernetes is serving, so each API server is only probed without it. */
   async function probeServers(nodes: readonly NodeRecord[], isShown: boolean): Promise<readonly ReadyzResult[]> {
-    if (isShown && !fixedNodes) await whenSettled(cluster, listMs, isListOver);
+    if (isShown && !fixedNodes) await waitUntilFullyRead(cluster, nodeListTimeoutMs, isNodeListSettled);
     const state = cluster.getState();
-    const hasReason = isSuspect(state) || nodes.some(({ apiServer }) => apiServer?.kind === 'not serving');
-    const isRoutine = !hasReason && isShown && !isListOver(state) && (state.roles?.includes('os:admin') ?? true);
+    const hasReason = isApiOutageSuspected(state) || nodes.some(({ apiServer }) => apiServer?.kind === 'not serving');
+    const isRoutine = !hasReason && isShown && !isNodeListSettled(state) && (state.roles?.includes('os:admin') ?? true);
     if (signal.aborted || !(hasReason || isRoutine)) return [];
     const addresses = nodes.map(({ address }) => address);
     return probeApiServers(addresses, isRoutine, signal);
   }
 
-  async function read(isShown: boolean, given?: Pods): Promise<void> {
-    const nodes = controlPlanes(cluster.getState());
+  async function read(isShown: boolean, given?: PendingPodReadings): Promise<void> {
+    const nodes = listLiveControlPlanes(cluster.getState());
     if (nodes.length === 0) return;
     const [readings, responses] = await Promise.all([
-      given ?? readTabs(nodes, wanted, { client, readFromNodes, signal, now: Date.now }),
+      given ?? readTabs(nodes, podPartRequests, { client, readFromNodes, signal, now: Date.now }),
       probeServers(nodes, isShown),
     ]);
     if (signal.aborted) return;
     const problems = nodes.map((node, at) => {
-      const own = readings.get(node.address) ?? noReadings;
+      const own = readings.get(node.address) ?? emptyTabsState;
       const [listed, reported] = [getPartReading(own, 'pods').loaded, getPartReading(own, 'staticPods').loaded];
       const [containers, pods] = [getLastValue(listed), getLastValue(reported)];
       const response = responses[at];
       const failing = response?.kind === 'failing' ? response.checks : null;
       const problem = detectApiServerProblem(node, { containers, pods, failing }, Date.now());
-      return [node.address, problem ?? (containers || pods?.length ? null : unread(getLoadError(listed)))] as const;
+      return [
+        node.address,
+        problem ?? (containers || pods?.length ? null : toUnreadProblem(getLoadError(listed))),
+      ] as const;
     });
-    update(cluster, (now) => problems.reduce((next, [address, one]) => withProblem(next, address, one), now));
+    updateStore(cluster, (now) =>
+      problems.reduce((next, [address, one]) => withApiServerProblem(next, address, one), now),
+    );
   }
 
   /** Schedules a read within `ms`, unless an earlier one is already due. */
-  function plan(ms: number, isShown: boolean): void {
+  function scheduleRead(ms: number, isShown: boolean): void {
     const at = performance.now() + ms;
     if (signal.aborted || at >= dueAt) return;
     dueAt = at;
@@ -142,9 +147,9 @@ export function watchApiServers({
       dueAt = Number.POSITIVE_INFINITY;
       currentRead = currentRead.then(async () => {
         await read(isShown);
-        update(cluster, (now) => (now.isCheckingApi ? { ...now, isCheckingApi: false } : now));
-        const isTroubled = controlPlanes(cluster.getState()).some(({ apiServer }) => apiServer);
-        plan(isTroubled ? troubledMs : idleMs, isShown);
+        updateStore(cluster, (now) => (now.isCheckingApi ? { ...now, isCheckingApi: false } : now));
+        const hasProblem = listLiveControlPlanes(cluster.getState()).some(({ apiServer }) => apiServer);
+        scheduleRead(hasProblem ? unhealthyPollIntervalMs : healthyPollIntervalMs, isShown);
       });
     }, ms);
   }
@@ -152,12 +157,12 @@ export function watchApiServers({
   return {
     read: (pods) => read(true, pods),
     keepUpdated(isShown) {
-      if (isShown) update(cluster, (now) => ({ ...now, isCheckingApi: true }));
-      void whenSettled(cluster, firstReadingMs).then(() => {
+      if (isShown) updateStore(cluster, (now) => ({ ...now, isCheckingApi: true }));
+      void waitUntilFullyRead(cluster, firstReadTimeoutMs).then(() => {
         if (signal.aborted) return;
-        plan(0, isShown);
+        scheduleRead(0, isShown);
         unsubscribe = cluster.subscribe((now, before) => {
-          if (isStirred(now, before)) plan(gatherMs, isShown);
+          if (shouldRecheckApiServers(now, before)) scheduleRead(changeDebounceMs, isShown);
         });
       });
     },

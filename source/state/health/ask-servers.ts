@@ -1,14 +1,14 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { Channel } from '../channel.ts';
-import { defaultApiPort, readApiPorts } from '../preflight/api-ports.ts';
-import type { Result } from '../preflight/survey-store.ts';
+import type { FailoverChannel } from '../channel.ts';
+import { defaultApiServerPort, readApiServerPorts } from '../preflight/api-ports.ts';
+import type { ReadResult } from '../preflight/survey-store.ts';
 
-export interface ServerAskerOptions {
+export interface ApiServerProberOptions {
   readonly client: Pick<TalosClient, 'readSurvey'>;
-  readonly readFromNodes: Channel['readFromNodes'];
-  readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
+  readonly readFromNodes: FailoverChannel['readFromNodes'];
+  readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
   readonly requestReadyz: (
     kubeconfig: string,
     server: { readonly host: string; readonly port: number },
@@ -28,17 +28,17 @@ export type ApiServerProber = (
   signal: AbortSignal,
 ) => Promise<readonly ReadyzResult[]>;
 
-const routineConnectMs = 1000;
+const routineConnectTimeoutMs = 1000;
 
 /** Probes each API server on its own port. The port is cached until the server stops responding on it. */
-export function createServerAsker(options: ServerAskerOptions): ApiServerProber {
+export function createApiServerProber(options: ApiServerProberOptions): ApiServerProber {
   const { readKubeconfig, requestReadyz, timeoutMs } = options;
   const ports = new Map<string, number>();
   const responding = new Set<string>();
 
   async function readPorts(addresses: readonly string[], signal: AbortSignal): Promise<void> {
     if (addresses.length === 0) return;
-    const portsByAddress = await readApiPorts(addresses, options, { signal, timeoutMs });
+    const portsByAddress = await readApiServerPorts(addresses, options, { signal, timeoutMs });
     for (const [address, port] of portsByAddress) ports.set(address, port);
   }
 
@@ -46,9 +46,9 @@ export function createServerAsker(options: ServerAskerOptions): ApiServerProber 
     const unknown = addresses.filter((address) => !ports.has(address));
     const [kubeconfig] = await Promise.all([readKubeconfig(signal), readPorts(unknown, signal)]);
     if ('problem' in kubeconfig) return [];
-    const limits = { signal, timeoutMs, ...(isRoutine && { connectMs: routineConnectMs }) };
+    const limits = { signal, timeoutMs, ...(isRoutine && { connectMs: routineConnectTimeoutMs }) };
     const probe = async (address: string): Promise<ReadyzResult> => {
-      const port = ports.get(address) ?? defaultApiPort;
+      const port = ports.get(address) ?? defaultApiServerPort;
       const response = await requestReadyz(kubeconfig.value, { host: toCanonicalHost(address), port }, limits);
       if (response.kind === 'serving' || response.kind === 'failing') responding.add(address);
       else if (responding.delete(address)) {

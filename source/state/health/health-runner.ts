@@ -1,18 +1,18 @@
 import type { Failure } from '../../domain/failure.ts';
 import type { HealthReport } from '../../domain/health/types.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
-import { whenIs } from '../pause.ts';
+import { waitForState } from '../pause.ts';
 import { selectControlPlanesToTry } from '../preflight/cluster-sources.ts';
-import { attemptHealth } from '../preflight/health-attempts.ts';
-import { healthCommand } from '../preflight/health-run.ts';
-import type { Result } from '../preflight/survey-store.ts';
+import { runHealthWithFallback } from '../preflight/health-attempts.ts';
+import { buildHealthCommand } from '../preflight/health-run.ts';
+import type { ReadResult } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
 import { createHealthStore, type HealthStore } from './health-store.ts';
 
 export interface HealthRunnerOptions {
   readonly cluster: ClusterStore;
-  readonly follow: Channel['follow'];
+  readonly follow: FailoverChannel['follow'];
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }
@@ -36,7 +36,7 @@ function getNoControlPlaneFailure({ trouble }: ClusterState): Failure {
 
 /** Resolves to the usable control planes once they are known, or to null if it is aborted first. */
 async function waitForControlPlanes(cluster: ClusterStore, signal: AbortSignal): Promise<readonly string[] | null> {
-  const known = await whenIs(cluster, (state) => selectControlPlanesToTry(state) !== null, signal);
+  const known = await waitForState(cluster, (state) => selectControlPlanesToTry(state) !== null, signal);
   return signal.aborted ? null : selectControlPlanesToTry(known);
 }
 
@@ -44,7 +44,7 @@ export function createHealthRunner({ cluster, follow, now }: HealthRunnerOptions
   const store = createHealthStore();
   let running: AbortController | null = null;
 
-  function conclude(result: Result<HealthReport>): void {
+  function finish(result: ReadResult<HealthReport>): void {
     const ended = { isRunning: false, endedAt: now() };
     if ('problem' in result) {
       const { kind, message, hint } = result.problem;
@@ -55,18 +55,18 @@ export function createHealthRunner({ cluster, follow, now }: HealthRunnerOptions
   async function run(signal: AbortSignal): Promise<void> {
     const controlPlanes = await waitForControlPlanes(cluster, signal);
     if (controlPlanes === null) return;
-    if (controlPlanes.length === 0) return conclude({ problem: getNoControlPlaneFailure(cluster.getState()) });
-    const result = await attemptHealth({
+    if (controlPlanes.length === 0) return finish({ problem: getNoControlPlaneFailure(cluster.getState()) });
+    const result = await runHealthWithFallback({
       follow,
       controlPlanes,
-      command: () => healthCommand(cluster.getState()),
+      command: () => buildHealthCommand(cluster.getState()),
       signal,
       onAttempt: (node) => store.setState({ node }),
       onProgress(report) {
         if (!signal.aborted) store.setState({ report });
       },
     });
-    if (result) conclude(result);
+    if (result) finish(result);
   }
 
   function stop(): void {
@@ -80,8 +80,8 @@ export function createHealthRunner({ cluster, follow, now }: HealthRunnerOptions
     start() {
       stop();
       running = new AbortController();
-      const begun = { node: null, isRunning: true, report: null, error: null };
-      store.setState({ ...begun, startedAt: now(), endedAt: null });
+      const initial = { node: null, isRunning: true, report: null, error: null };
+      store.setState({ ...initial, startedAt: now(), endedAt: null });
       void run(running.signal);
     },
     stop,

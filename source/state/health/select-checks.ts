@@ -2,11 +2,11 @@ import { formatRemedyClause } from '../../domain/doctor/finding.ts';
 import { talosHealthChecks } from '../../domain/health/talos-checks.ts';
 import { createHealthCheck, createHealthFinding, type HealthCheck } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';
-import { problemText, selectOtherProblems } from '../findings.ts';
-import { memoizeSteady, selectEtcd, selectNodes } from '../selectors.ts';
+import { formatProblemWithNode, selectOtherProblems } from '../findings.ts';
+import { memoizeStable, selectEtcd, selectNodes } from '../selectors.ts';
 
 /** Evaluates the health checks that Talos would report, using the current data. */
-export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoizeSteady((state) =>
+export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoizeStable((state) =>
   talosHealthChecks({
     now: state.clock,
     nodes: selectNodes(state.nodes),
@@ -17,9 +17,9 @@ export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] 
 );
 
 /** Returns a check only if there is a problem that no other check reports. */
-export function otherProblemChecks(state: ClusterState): readonly HealthCheck[] {
+export function listOtherProblemChecks(state: ClusterState): readonly HealthCheck[] {
   const findings = selectOtherProblems(state).map((one) =>
-    createHealthFinding('failed', problemText(state, one), null, formatRemedyClause(one)),
+    createHealthFinding('failed', formatProblemWithNode(state, one), null, formatRemedyClause(one)),
   );
   const titles = { id: 'problems', title: 'nothing else is wrong', passed: '' };
   return findings.length === 0 ? [] : [createHealthCheck({ ...titles, findings, reading: null })];

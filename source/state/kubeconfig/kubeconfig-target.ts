@@ -17,7 +17,7 @@ export interface KubeconfigTarget {
 }
 
 /** Writes files atomically and readable only by their owner (see config/private-file.ts). */
-export interface FileWriters {
+export interface AtomicFileWriters {
   readonly createFile: (path: string, fill: (file: FileHandle) => Promise<void>) => Promise<void>;
   readonly replaceFile: (path: string, fill: (file: FileHandle) => Promise<void>) => Promise<void>;
 }
@@ -25,65 +25,65 @@ export interface FileWriters {
 /** This is enough for hundreds of clusters. */
 const maxKubeconfigBytes = 4 * 1024 * 1024;
 
-const other = 'the file was not changed; choose another one';
+const chooseOtherFileHint = 'the file was not changed; choose another one';
 
-function refused(what: string, hint: string = other): AppError {
-  return new AppError('configuration', what, hint);
+function createFileError(message: string, hint: string = chooseOtherFileHint): AppError {
+  return new AppError('configuration', message, hint);
 }
 
 /** Returns null if nothing exists at the path. */
-async function resolveRealPath(named: string): Promise<string | null> {
+async function resolveRealPath(filePath: string): Promise<string | null> {
   try {
-    const stats = await lstat(named);
-    if (!stats.isSymbolicLink()) return named;
+    const stats = await lstat(filePath);
+    if (!stats.isSymbolicLink()) return filePath;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw error;
   }
   try {
-    return await realpath(named);
+    return await realpath(filePath);
   } catch {
-    throw refused('the file is a broken symbolic link');
+    throw createFileError('the file is a broken symbolic link');
   }
 }
 
 function decodeFileText(bytes: Uint8Array): string {
   const decoded = decodeText(bytes);
   if ('text' in decoded) return decoded.text;
-  throw refused(`the existing file cannot be read: ${decoded.problem}`);
+  throw createFileError(`the existing file cannot be read: ${decoded.problem}`);
 }
 
 /**
  * Reads the existing file. Symbolic links are followed, because people often keep these files elsewhere.
  * @throws AppError `configuration` if it is not a regular file or is too large, or a file system error.
  */
-export async function readKubeconfigTarget(named: string): Promise<KubeconfigTarget> {
-  const place = await resolveRealPath(named);
-  if (place === null) return { path: named, text: null, bytes: new Uint8Array(), owner: null };
+export async function readKubeconfigTarget(filePath: string): Promise<KubeconfigTarget> {
+  const realPath = await resolveRealPath(filePath);
+  if (realPath === null) return { path: filePath, text: null, bytes: new Uint8Array(), owner: null };
   // O_NONBLOCK is needed because opening a pipe would otherwise wait for its other end.
-  const file = await open(place, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
+  const file = await open(realPath, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
     const stats = await file.stat();
     const { uid, gid, size } = stats;
-    if (stats.isDirectory()) throw refused('the path is a directory', 'choose a file in it');
-    if (!stats.isFile()) throw refused('the path is not a regular file');
-    if (size > maxKubeconfigBytes) throw refused('the existing file is larger than 4 MiB');
+    if (stats.isDirectory()) throw createFileError('the path is a directory', 'choose a file in it');
+    if (!stats.isFile()) throw createFileError('the path is not a regular file');
+    if (size > maxKubeconfigBytes) throw createFileError('the existing file is larger than 4 MiB');
     const bytes = await file.readFile();
-    return { path: place, text: decodeFileText(bytes), bytes, owner: { uid, gid } };
+    return { path: realPath, text: decodeFileText(bytes), bytes, owner: { uid, gid } };
   } finally {
     await file.close();
   }
 }
 
 /** Locks the file in the same way as kubectl and similar tools (client-go, `lockFile` in tools/clientcmd). */
-async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {
+async function withKubectlLock<T>(file: string, work: () => Promise<T>): Promise<T> {
   const lock = `${file}.lock`;
   try {
     await (await open(lock, 'wx', 0o600)).close();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     const hint = `try again; if no kubectl is running, remove ${lock}`;
-    throw refused('another program is changing this file', hint);
+    throw createFileError('another program is changing this file', hint);
   }
   try {
     return await work();
@@ -93,14 +93,18 @@ async function withLock<T>(file: string, work: () => Promise<T>): Promise<T> {
 }
 
 /** @throws a file system error if the file belonged to another user and that owner cannot be restored. */
-async function fill(file: FileHandle, content: string | Uint8Array, owner: KubeconfigTarget['owner']): Promise<void> {
+async function writeWithOwner(
+  file: FileHandle,
+  content: string | Uint8Array,
+  owner: KubeconfigTarget['owner'],
+): Promise<void> {
   await file.writeFile(content);
   const own = await file.stat();
   if (owner && owner.uid !== own.uid) await file.chown(owner.uid, owner.gid);
 }
 
-export interface WriteOptions {
-  readonly writers: FileWriters;
+export interface TargetWriteOptions {
+  readonly writers: AtomicFileWriters;
   /** The suffix that is appended to the file's name for its backup, or null for no backup. */
   readonly backupSuffix: string | null;
 }
@@ -109,25 +113,25 @@ export interface WriteOptions {
  * Replaces the file atomically, and returns the path of the backup or null if there is none.
  * @throws AppError `configuration` if the file has changed since it was read, or a file system error.
  */
-export async function writeTarget(
+export async function writeKubeconfigTarget(
   target: KubeconfigTarget,
   text: string,
-  { writers, backupSuffix: backupEnding }: WriteOptions,
+  { writers, backupSuffix }: TargetWriteOptions,
 ): Promise<string | null> {
   const folder = path.dirname(target.path);
   makePrivateFolderSync(folder);
-  return withLock(target.path, async () => {
+  return withKubectlLock(target.path, async () => {
     const now = await readKubeconfigTarget(target.path);
     if (now.text !== target.text) {
-      throw refused('the file has changed since it was checked', 'the file was not changed; check it again');
+      throw createFileError('the file has changed since it was checked', 'the file was not changed; check it again');
     }
     const isNew = target.text === null;
-    const backup = isNew || backupEnding === null ? null : `${target.path}${backupEnding}`;
+    const backup = isNew || backupSuffix === null ? null : `${target.path}${backupSuffix}`;
     if (backup !== null) {
-      await writers.createFile(backup, (file) => fill(file, target.bytes, target.owner));
+      await writers.createFile(backup, (file) => writeWithOwner(file, target.bytes, target.owner));
     }
     const put = isNew ? writers.createFile : writers.replaceFile;
-    await put(target.path, (file) => fill(file, text, target.owner));
+    await put(target.path, (file) => writeWithOwner(file, text, target.owner));
     syncFolder(folder);
     return backup;
   });

@@ -11,12 +11,17 @@ import type {
 import { AppError } from '../../text/errors.ts';
 import { formatFileTimestamp } from '../../text/file-words.ts';
 import type { ClusterState } from '../cluster.ts';
-import { whenIs } from '../pause.ts';
+import { waitForState } from '../pause.ts';
 import { explainNoControlPlane, selectControlPlanesToTry } from '../preflight/cluster-sources.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
-import type { Result } from '../preflight/survey-store.ts';
+import type { ReadResult } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
-import { type FileWriters, type KubeconfigTarget, readKubeconfigTarget, writeTarget } from './kubeconfig-target.ts';
+import {
+  type AtomicFileWriters,
+  type KubeconfigTarget,
+  readKubeconfigTarget,
+  writeKubeconfigTarget,
+} from './kubeconfig-target.ts';
 
 /** Specifies where and how to write the kubeconfig. */
 export interface KubeconfigRequest extends KubeconfigWriteOptions {
@@ -45,12 +50,12 @@ export interface KubeconfigState {
 }
 
 /** The result of writing, or the reason why nothing was written. */
-export type KubeconfigWritten =
+export type KubeconfigWriteResult =
   | { readonly path: string; readonly backup: string | null; readonly plan: KubeconfigPlan }
   | { readonly problem: string };
 
 /** Holds the cluster's kubeconfig in memory until it is written. */
-export interface KubeconfigFiles {
+export interface KubeconfigExporter {
   getState(): KubeconfigState;
   subscribe(listener: () => void): () => void;
   /** Reads the kubeconfig from the cluster. */
@@ -58,19 +63,19 @@ export interface KubeconfigFiles {
   /** Checks what a request would do. */
   look(request: KubeconfigRequest): Promise<void>;
   /** Writes the last checked request. Concurrent calls share the same write. */
-  write(): Promise<KubeconfigWritten>;
+  write(): Promise<KubeconfigWriteResult>;
   /** Returns the whole kubeconfig, for standard output only, or null if it has not been read. */
   print(contextName: string | null): string | null;
   /** Discards the kubeconfig and stops reading. */
   close(): void;
 }
 
-export interface KubeconfigOptions {
+export interface KubeconfigExporterOptions {
   readonly cluster: ClusterStore;
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
   /** @throws AppError `configuration` if the text is not a kubeconfig. */
   readonly openOffer: (text: string) => AdminKubeconfig | Promise<AdminKubeconfig>;
-  readonly writers: FileWriters;
+  readonly writers: AtomicFileWriters;
   /** The absolute paths, in order, of the files in KUBECONFIG, which kubectl merges. */
   readonly listed: readonly string[];
   /** Explains why a file could not be read or written, and what to do about it. */
@@ -79,15 +84,15 @@ export interface KubeconfigOptions {
   readonly now: () => number;
 }
 
-const initial: KubeconfigState = { isReading: false, offered: null, failure: null, look: null };
+const initialKubeconfigState: KubeconfigState = { isReading: false, offered: null, failure: null, look: null };
 
 const controlPlaneTimeoutMs = 30_000;
 
 /** Tries the control planes in turn until one returns the kubeconfig. */
 async function fetchKubeconfigText(
-  { cluster, survey }: KubeconfigOptions,
+  { cluster, survey }: KubeconfigExporterOptions,
   signal: AbortSignal,
-): Promise<Result<string>> {
+): Promise<ReadResult<string>> {
   const tried = new Set<string>();
   let failure: Failure | null = null;
   // The command for getting the kubeconfig depends on the version of talosctl.
@@ -95,7 +100,7 @@ async function fetchKubeconfigText(
   const isKnown = (state: ClusterState): boolean => selectControlPlanesToTry(state, tried) !== null;
   const until = AbortSignal.any([signal, AbortSignal.timeout(controlPlaneTimeoutMs)]);
   for (;;) {
-    await whenIs(cluster, isKnown, until);
+    await waitForState(cluster, isKnown, until);
     const controlPlanes = selectControlPlanesToTry(cluster.getState(), tried) ?? [];
     if (controlPlanes.length === 0 || signal.aborted)
       return { problem: failure ?? explainNoControlPlane(cluster.getState()) };
@@ -106,7 +111,10 @@ async function fetchKubeconfigText(
   }
 }
 
-async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<AdminKubeconfig | Failure> {
+async function loadKubeconfigOffer(
+  options: KubeconfigExporterOptions,
+  signal: AbortSignal,
+): Promise<AdminKubeconfig | Failure> {
   const result = await fetchKubeconfigText(options, signal);
   if ('problem' in result) return result.problem;
   try {
@@ -121,14 +129,14 @@ async function read(options: KubeconfigOptions, signal: AbortSignal): Promise<Ad
  * Summarises the other files in KUBECONFIG. Returns nothing if the target is not one of the listed files.
  * @throws AppError `configuration`, with the file's path, if one cannot be read.
  */
-async function readListed(
+async function readOtherKubeconfigs(
   { path }: KubeconfigTarget,
   listed: readonly string[],
   offer: AdminKubeconfig,
 ): Promise<readonly OtherKubeconfigFile[]> {
   const read = async (file: string) => ({
     file,
-    target: await naming(file, () => readKubeconfigTarget(file)),
+    target: await withPathInErrors(file, () => readKubeconfigTarget(file)),
   });
   const all = await Promise.all(listed.map(read));
   const own = all.findIndex(({ target }) => target.path === path);
@@ -136,14 +144,14 @@ async function readListed(
   const others = all.map(async ({ file, target }, index) => {
     const { text } = target;
     if (text === null || target.path === path) return [];
-    const summary = await naming(file, async () => offer.summarise(text));
+    const summary = await withPathInErrors(file, async () => offer.summarise(text));
     return [{ ...summary, path: file, isEarlier: index < own }];
   });
   return (await Promise.all(others)).flat();
 }
 
 /** An error about a file other than the one that the user entered must include its path. */
-async function naming<T>(file: string, work: () => Promise<T>): Promise<T> {
+async function withPathInErrors<T>(file: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
@@ -152,14 +160,14 @@ async function naming<T>(file: string, work: () => Promise<T>): Promise<T> {
   }
 }
 
-export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFiles {
+export function createKubeconfigExporter(options: KubeconfigExporterOptions): KubeconfigExporter {
   const { writers, listed, describeFileError, now } = options;
-  const store = createStore<KubeconfigState>()(() => initial);
+  const store = createStore<KubeconfigState>()(() => initialKubeconfigState);
   let offer: AdminKubeconfig | null = null;
   let checked: { readonly target: KubeconfigTarget; readonly plan: KubeconfigPlan } | null = null;
   let session = new AbortController();
   let previewCount = 0;
-  let writing: Promise<KubeconfigWritten> | null = null;
+  let writing: Promise<KubeconfigWriteResult> | null = null;
 
   /** @throws the error itself if it is a bug rather than an AppError or a file system error. */
   function describeError(error: unknown): string {
@@ -179,8 +187,8 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
       if (own !== previewCount || !offer) return;
       const { text } = target;
       const isSummarised = text !== null && request.way === 'merge';
-      const there = isSummarised ? offer.summarise(text) : text === null ? null : nothing;
-      const plan = planKubeconfig(offer.offered, there, request, await readListed(target, listed, offer));
+      const existing = isSummarised ? offer.summarise(text) : text === null ? null : emptyKubeconfigSummary;
+      const plan = planKubeconfig(offer.offered, existing, request, await readOtherKubeconfigs(target, listed, offer));
       if (own !== previewCount) return;
       checked = { target, plan };
       result = { request, path: target.path, plan, problem: null };
@@ -190,15 +198,15 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
     if (own === previewCount) store.setState({ look: result });
   }
 
-  async function write(): Promise<KubeconfigWritten> {
+  async function write(): Promise<KubeconfigWriteResult> {
     if (!offer || !checked) return { problem: 'not checked yet' };
     const { target, plan } = checked;
     if (plan.blocked !== null) return { problem: plan.blocked };
     const isOwn = store.getState().look?.request.way === 'own';
     try {
       const text = offer.merged(isOwn ? null : target.text, plan);
-      const backupEnding = plan.replaces ? `.bak-${formatFileTimestamp(now())}` : null;
-      const backup = await writeTarget(target, text, { writers, backupSuffix: backupEnding });
+      const backupSuffix = plan.replaces ? `.bak-${formatFileTimestamp(now())}` : null;
+      const backup = await writeKubeconfigTarget(target, text, { writers, backupSuffix });
       return { path: target.path, backup, plan };
     } catch (error) {
       return { problem: `not written: ${describeError(error)}` };
@@ -214,8 +222,8 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
       const own = new AbortController();
       session = own;
       offer = null;
-      store.setState({ ...initial, isReading: true });
-      const response = await read(options, own.signal);
+      store.setState({ ...initialKubeconfigState, isReading: true });
+      const response = await loadKubeconfigOffer(options, own.signal);
       if (own.signal.aborted) return;
       if ('offered' in response) offer = response;
       const failure = 'offered' in response ? null : response;
@@ -229,18 +237,18 @@ export function createKubeconfigFiles(options: KubeconfigOptions): KubeconfigFil
     },
     print(contextName) {
       if (!offer) return null;
-      const wishes = { way: 'own', contextName, makesCurrent: true, overwrites: false } as const;
-      return offer.merged(null, planKubeconfig(offer.offered, null, wishes));
+      const preferences = { way: 'own', contextName, makesCurrent: true, overwrites: false } as const;
+      return offer.merged(null, planKubeconfig(offer.offered, null, preferences));
     },
     close() {
       session.abort();
       previewCount += 1;
       offer = null;
       checked = null;
-      store.setState(initial, true);
+      store.setState(initialKubeconfigState, true);
     },
   };
 }
 
 /** This stands in for a file that will be replaced entirely, since its content does not matter. */
-const nothing = { clusters: [], users: [], contexts: [], current: null } as const;
+const emptyKubeconfigSummary = { clusters: [], users: [], contexts: [], current: null } as const;

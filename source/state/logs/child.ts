@@ -1,26 +1,26 @@
 import { createLineSplitter } from '../../talosctl/lines.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
-import { type Channel, dialledMs } from '../channel.ts';
-import { logCommand } from './commands.ts';
-import { createFeeder } from './intake.ts';
+import { defaultCallTimeoutMs, type FailoverChannel } from '../channel.ts';
+import { buildLogCommand } from './commands.ts';
+import { createLogDispatcher } from './intake.ts';
 import { getLongTailPerLog } from './joining.ts';
-import type { Track } from './track.ts';
+import type { LogTrack } from './track.ts';
 
 /** Lines that have not arrived after this long are assumed not to be coming. */
-const silenceMs = 1000;
+const silenceTimeoutMs = 1000;
 /**
  * A busy log is never silent, so its backlog counts as read after `all` plus `each` per log of the process. Reading 1
  * MiB takes a while over a slow link.
  */
-const pastMs = { all: 30_000, each: 1000 };
+const backlogTimeoutsMs = { all: 30_000, each: 1000 };
 
 /** Standard error is ignored after this many lines, because no cluster has more nodes to report on. */
 const maxErrorLines = 2000;
 
-export interface LogChildOptions {
+export interface LogProcessOptions {
   /** The logs to follow, with one command for all their nodes. */
-  readonly tracks: readonly Track[];
-  readonly follow: Channel['follow'];
+  readonly tracks: readonly LogTrack[];
+  readonly follow: FailoverChannel['follow'];
   readonly wanted: AbortSignal;
   /** This is called whenever the process prints something. */
   readonly onChunk: () => void;
@@ -31,24 +31,24 @@ export interface LogChildOptions {
 }
 
 /** Resolves to null as soon as the stream is cancelled, because a stalled process takes a moment to exit. */
-export function waitForStreamEnd(end: Promise<StreamResult>, wanted: AbortSignal): Promise<StreamResult | null> {
+export function waitForStreamEnd(end: Promise<StreamResult>, signal: AbortSignal): Promise<StreamResult | null> {
   const { promise, resolve } = Promise.withResolvers<null>();
   const stop = (): void => resolve(null);
-  wanted.addEventListener('abort', stop);
-  if (wanted.aborted) stop();
-  return Promise.race([end, promise]).finally(() => wanted.removeEventListener('abort', stop));
+  signal.addEventListener('abort', stop);
+  if (signal.aborted) stop();
+  return Promise.race([end, promise]).finally(() => signal.removeEventListener('abort', stop));
 }
 
 /** Notifies the logs that are still joining their backlog after a silence, or after a timeout if output never stops. */
-function createSilence(tracks: readonly Track[], onSilence: () => void) {
+function createSilenceDetector(tracks: readonly LogTrack[], onSilence: () => void) {
   let silence: NodeJS.Timeout | null = null;
-  let past: NodeJS.Timeout | null = null;
+  let backlogTimer: NodeJS.Timeout | null = null;
 
   function stop(): void {
     if (silence) clearTimeout(silence);
-    if (past) clearTimeout(past);
+    if (backlogTimer) clearTimeout(backlogTimer);
     silence = null;
-    past = null;
+    backlogTimer = null;
   }
 
   function end(mayStall: boolean): void {
@@ -66,8 +66,8 @@ function createSilence(tracks: readonly Track[], onSilence: () => void) {
         return;
       }
       if (silence) clearTimeout(silence);
-      silence = setTimeout(end, silenceMs, true);
-      past ??= setTimeout(end, pastMs.all + pastMs.each * tracks.length, false);
+      silence = setTimeout(end, silenceTimeoutMs, true);
+      backlogTimer ??= setTimeout(end, backlogTimeoutsMs.all + backlogTimeoutsMs.each * tracks.length, false);
     },
   };
 }
@@ -81,39 +81,39 @@ function getLongestTail(tails: readonly number[]): number {
  * Runs one process that follows logs, and returns how it ended, or null if it was cancelled. A cancelled process
  * reports nothing more, but may take a moment to exit.
  */
-export async function runChild(options: LogChildOptions): Promise<StreamResult | null> {
-  const { tracks, follow, wanted, onChunk, onError, onTooShort } = options;
+export async function runFollowProcess(options: LogProcessOptions): Promise<StreamResult | null> {
+  const { tracks, follow, wanted: signal, onChunk, onError, onTooShort } = options;
   const [first] = tracks;
   if (!first) return null;
   const isLong = tracks.some(({ needsLongTail }) => needsLongTail);
   const wantedTail = getLongestTail(tracks.map((track) => track.requestedTail()));
   const tail = isLong && wantedTail >= 0 ? getLongTailPerLog(tracks.length) : wantedTail;
   for (const track of tracks) track.begin(tail, isLong);
-  const feed = createFeeder(tracks);
+  const feed = createLogDispatcher(tracks);
   const errors = createLineSplitter();
   let errorLines = 0;
   const checkTailLength = (): void => {
     const isShort = tracks.some((track) => track.needsRecovery || (!isLong && track.needsLongTail));
     if (isShort) onTooShort();
   };
-  const silence = createSilence(tracks, checkTailLength);
+  const silence = createSilenceDetector(tracks, checkTailLength);
   const quiet = setTimeout(() => {
     for (const track of tracks) track.quiet();
-  }, dialledMs);
+  }, defaultCallTimeoutMs);
   const end = follow(
     tracks.map(({ source }) => source.address),
     {
-      command: logCommand(first.current, { tail, follow: true }),
-      signal: wanted,
+      command: buildLogCommand(first.current, { tail, follow: true }),
+      signal,
       onBytes(chunk) {
-        if (wanted.aborted) return;
+        if (signal.aborted) return;
         onChunk();
         feed(chunk);
         silence.break();
         checkTailLength();
       },
       onErrors(text) {
-        if (wanted.aborted || errorLines >= maxErrorLines) return;
+        if (signal.aborted || errorLines >= maxErrorLines) return;
         for (const line of errors.push(Buffer.from(text))) {
           errorLines++;
           onError(line);
@@ -122,7 +122,7 @@ export async function runChild(options: LogChildOptions): Promise<StreamResult |
     },
   );
   try {
-    return await waitForStreamEnd(end, wanted);
+    return await waitForStreamEnd(end, signal);
   } finally {
     clearTimeout(quiet);
     silence.stop();

@@ -1,12 +1,12 @@
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 
 /** Sources with the same key can share a process that runs one command for several nodes. */
-function commandKey({ kind, name }: LogSource): string {
+function getCommandKey({ kind, name }: LogSource): string {
   return `${kind} ${name}`;
 }
 
 /** talosctl would take a name that starts with a dash for a flag. */
-function isAskable({ name }: LogSource): boolean {
+function hasUsableName({ name }: LogSource): boolean {
   return !name.startsWith('-');
 }
 
@@ -14,40 +14,43 @@ function isAskable({ name }: LogSource): boolean {
  * A null `tail` prints the whole log, and events are always followed. dmesg always prints everything, because its
  * `--tail` is a switch that means "only new messages".
  */
-export function logCommand(
+export function buildLogCommand(
   { kind, name }: LogSource,
   { tail, follow }: { readonly tail: number | null; readonly follow: boolean },
 ): readonly string[] {
-  const on = follow ? ['-f'] : [];
-  const last = tail === null ? [] : ['--tail', String(tail)];
+  const followArgs = follow ? ['-f'] : [];
+  const tailArgs = tail === null ? [] : ['--tail', String(tail)];
   switch (kind) {
     case 'kernel':
-      return ['dmesg', ...on];
+      return ['dmesg', ...followArgs];
     case 'earlier-boot':
       throw new Error('an earlier boot is read from a file');
     case 'events':
       return ['events', '--tail', String(tail ?? -1)];
     case 'container':
-      return ['logs', '-k', name, ...on, ...last];
+      return ['logs', '-k', name, ...followArgs, ...tailArgs];
     case 'service':
-      return ['logs', name, ...on, ...last];
+      return ['logs', name, ...followArgs, ...tailArgs];
   }
 }
 
 /** The sources that one process follows, with one command for all their nodes. */
-export type ChildPlan = readonly LogSource[];
+export type LogProcessGroup = readonly LogSource[];
 
 /** Assigns sources to processes, and gives the reason for each source that cannot be followed. */
-interface Plan {
-  readonly children: readonly ChildPlan[];
+interface LogProcessPlan {
+  readonly children: readonly LogProcessGroup[];
   readonly refused: readonly { readonly source: LogSource; readonly error: string }[];
 }
 
 /** The order is preserved. A container runs on one node and a file is read from one, so those are never grouped. */
-function groupShareableSources(sources: readonly LogSource[], isAlone: (source: LogSource) => boolean): ChildPlan[] {
+function groupShareableSources(
+  sources: readonly LogSource[],
+  isAlone: (source: LogSource) => boolean,
+): LogProcessGroup[] {
   const groups = Map.groupBy(sources, (source) => {
     const isSingle = source.kind === 'container' || source.kind === 'earlier-boot' || isAlone(source);
-    return isSingle ? getLogSourceKey(source) : `shared ${commandKey(source)}`;
+    return isSingle ? getLogSourceKey(source) : `shared ${getCommandKey(source)}`;
   });
   return [...groups.values()];
 }
@@ -57,26 +60,26 @@ function groupShareableSources(sources: readonly LogSource[], isAlone: (source: 
  * sources that still do not fit are rejected.
  * @param isAlone - returns true for a source that would block the others in its process.
  */
-export function planChildren(
+export function planLogProcesses(
   sources: readonly LogSource[],
   maxProcesses: number,
   isAlone: (source: LogSource) => boolean,
-): Plan {
-  const askable = sources.filter(isAskable);
-  const groups = groupShareableSources(askable, isAlone);
-  const shared = new Set<ChildPlan>();
-  let count = askable.length;
+): LogProcessPlan {
+  const usable = sources.filter(hasUsableName);
+  const groups = groupShareableSources(usable, isAlone);
+  const shared = new Set<LogProcessGroup>();
+  let count = usable.length;
   for (const group of groups.toSorted((a, b) => b.length - a.length)) {
     if (count <= maxProcesses || group.length === 1) break;
     shared.add(group);
     count -= group.length - 1;
   }
-  const all = groups.flatMap((group): ChildPlan[] => (shared.has(group) ? [group] : group.map((one) => [one])));
-  const unnamed = sources.filter((source) => !isAskable(source));
+  const all = groups.flatMap((group): LogProcessGroup[] => (shared.has(group) ? [group] : group.map((one) => [one])));
+  const unusable = sources.filter((source) => !hasUsableName(source));
   return {
     children: all.slice(0, maxProcesses),
     refused: [
-      ...unnamed.map((source) => ({ source, error: 'talosctl cannot read a log with this name' })),
+      ...unusable.map((source) => ({ source, error: 'talosctl cannot read a log with this name' })),
       ...all
         .slice(maxProcesses)
         .flat()

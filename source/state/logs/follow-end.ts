@@ -12,32 +12,33 @@ export interface LogInterruption {
 }
 
 /** As recorded, Talos gives this error for a service that does not exist or has logged nothing since boot. */
-export function saysNoLog(message: string): boolean {
+export function isNoLogMessage(message: string): boolean {
   return /was not registered/.test(message);
 }
 
 /** This error was recorded during upgrades, as `error reading from server: EOF`. */
-const brokenOff = /error reading from server: (?:EOF|read tcp)|unexpected EOF/;
+const brokenConnectionPattern = /error reading from server: (?:EOF|read tcp)|unexpected EOF/;
 
 /** talosctl prints this notice when it is stopped. */
-const notice = /^Signal received/;
+const signalNoticePattern = /^Signal received/;
 
 function toLogInterruption(
   failure: Failure | ClassifiedFailure | null,
   { address, kind, name }: LogSource,
 ): LogInterruption {
   if (!failure) return { error: 'the log has ended; trying again', slow: false };
-  if (saysNoLog(failure.message)) {
+  if (isNoLogMessage(failure.message)) {
     return { error: `${name} has no log yet; retrying from time to time`, slow: true };
   }
   if (failure.kind === 'permission') {
-    const what = kind === 'events' ? 'receive events' : 'read logs';
+    const permission = kind === 'events' ? 'receive events' : 'read logs';
     return {
-      error: `the role of this talosconfig is not allowed to ${what} (${failure.message})`,
+      error: `the role of this talosconfig is not allowed to ${permission} (${failure.message})`,
       slow: true,
     };
   }
-  if (brokenOff.test(failure.message)) return { error: 'the stream was interrupted; reconnecting', slow: false };
+  if (brokenConnectionPattern.test(failure.message))
+    return { error: 'the stream was interrupted; reconnecting', slow: false };
   const connection = 'connection' in failure && failure.connection;
   if (!connection) return { error: `${failure.message}; trying again`, slow: false };
   return { error: `no response from ${failure.dialled ?? address}; trying again`, slow: false };
@@ -49,7 +50,7 @@ function isFailureOfSource({ address }: LogSource, failure: ClassifiedFailure): 
 }
 
 /** A followed log never ends by itself, so any end is an interruption. Returns null if talos-tui stopped it. */
-export function describeEnd({ stderr, failure }: StreamResult, source: LogSource): LogInterruption | null {
+export function explainLogStreamEnd({ stderr, failure }: StreamResult, source: LogSource): LogInterruption | null {
   if (failure?.kind === 'cancelled') return null;
   const { byNode, unnamed } = parseErrorReport(stderr);
   const own = byNode.get(source.address) ?? unnamed.find((one) => isFailureOfSource(source, one));
@@ -65,7 +66,7 @@ export interface NodeLogError {
 
 /** Parses one line of a process's standard error. Returns null if the line is not about a node. */
 export function parseNodeLogError(line: string, sources: readonly LogSource[]): NodeLogError | null {
-  if (notice.test(line)) return null;
+  if (signalNoticePattern.test(line)) return null;
   const { byNode, unnamed } = parseErrorReport(line);
   const [named] = byNode;
   const failure = named?.[1] ?? unnamed[0];

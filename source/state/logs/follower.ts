@@ -1,60 +1,60 @@
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
-import { type Channel, dialledMs } from '../channel.ts';
-import { pause } from '../pause.ts';
-import { runChild } from './child.ts';
-import { describeEnd, parseNodeLogError } from './follow-end.ts';
-import { recover } from './recover.ts';
-import { type Gate, watchForStall } from './stall-watch.ts';
-import { type ListContainers, watchContainer } from './successor-watch.ts';
-import type { Track } from './track.ts';
+import { defaultCallTimeoutMs, type FailoverChannel } from '../channel.ts';
+import { abortableDelay } from '../pause.ts';
+import { runFollowProcess } from './child.ts';
+import { explainLogStreamEnd, parseNodeLogError } from './follow-end.ts';
+import { recoverStalledLog } from './recover.ts';
+import { type ProbeRateLimiter, watchForStall } from './stall-watch.ts';
+import { type ContainerLister, watchContainerReplacement } from './successor-watch.ts';
+import type { LogTrack } from './track.ts';
 
-export interface FollowerOptions {
+export interface LogFollowerOptions {
   /** The logs to follow, with one command for all their nodes. */
-  readonly tracks: readonly Track[];
-  readonly follow: Channel['follow'];
+  readonly tracks: readonly LogTrack[];
+  readonly follow: FailoverChannel['follow'];
   readonly signal: AbortSignal;
   /** Calls back whenever streams from this node should restart; returns a function that stops this. */
   readonly onRenewal: (address: string, callback: () => void) => () => void;
   readonly isAnswering: (address: string) => boolean;
-  readonly gate: Gate;
-  readonly listContainers: ListContainers;
+  readonly gate: ProbeRateLimiter;
+  readonly listContainers: ContainerLister;
   /** This is called for a log that stalls its reader, and so must not share a process with others. */
   readonly onStalling: (source: LogSource) => void;
 }
 
 /** The delay before a restart doubles each time, and resets after a run that outlasts the longest delay. */
-const retryMs = { first: 1000, longest: 30_000 };
+const retryDelaysMs = { first: 1000, longest: 30_000 };
 /** A healthy log prints a line of its backlog within this time. */
-const firstLinesMs = 1000;
+const firstLineTimeoutMs = 1000;
 /** A stream that may be dead is restarted if it prints no line within this time. */
-const proofMs = 1000;
+const livenessTimeoutMs = 1000;
 /**
  * A process that printed nothing gets this much extra time on the next attempt, doubling each time. On a busy machine
  * or through a jump host, starting can take longer than a whole request.
  */
-const graceMs = { first: 5000, longest: dialledMs };
-const recoveriesAtOnce = 4;
+const startupGracePeriodsMs = { first: 5000, longest: defaultCallTimeoutMs };
+const maxConcurrentRecoveries = 4;
 
-function createRetries() {
-  let delay = retryMs.first;
+function createBackoff() {
+  let delay = retryDelaysMs.first;
   return {
     next(isSlow: boolean): number {
-      const now = isSlow ? retryMs.longest : delay;
-      delay = Math.min(retryMs.longest, now * 2);
+      const now = isSlow ? retryDelaysMs.longest : delay;
+      delay = Math.min(retryDelaysMs.longest, now * 2);
       return now;
     },
     reset(): void {
-      delay = retryMs.first;
+      delay = retryDelaysMs.first;
     },
   };
 }
 
-type Retries = ReturnType<typeof createRetries>;
+type RetryBackoff = ReturnType<typeof createBackoff>;
 
 /** Reports to the logs why their process ended. Returns null if the whole program is exiting. */
-function reportStreamEnd(tracks: readonly Track[], end: StreamResult): { readonly isSlow: boolean } | null {
-  const interruptions = tracks.map((track) => ({ track, trouble: describeEnd(end, track.source) }));
+function reportStreamEnd(tracks: readonly LogTrack[], end: StreamResult): { readonly isSlow: boolean } | null {
+  const interruptions = tracks.map((track) => ({ track, trouble: explainLogStreamEnd(end, track.source) }));
   for (const { track, trouble } of interruptions) if (trouble) track.interrupt(trouble.error);
   if (interruptions.every(({ trouble }) => trouble === null)) return null;
   return { isSlow: interruptions.every(({ trouble }) => trouble?.slow ?? true) };
@@ -64,40 +64,47 @@ function reportStreamEnd(tracks: readonly Track[], end: StreamResult): { readonl
  * Reports that one node failed while the others continue, then waits before the restart. An error that names no node is
  * attributed to the logs without output. Returns whether to start a new process.
  */
-async function loseNode(
-  tracks: readonly Track[],
+async function handleNodeError(
+  tracks: readonly LogTrack[],
   line: string,
-  retries: Retries,
-  during: AbortSignal,
+  backoff: RetryBackoff,
+  processSignal: AbortSignal,
 ): Promise<boolean> {
   const nodeError = parseNodeLogError(
     line,
     tracks.map(({ source }) => source),
   );
   if (!nodeError) return false;
-  if (!nodeError.isNamed) await pause(firstLinesMs, during);
-  if (during.aborted) return false;
+  if (!nodeError.isNamed) await abortableDelay(firstLineTimeoutMs, processSignal);
+  if (processSignal.aborted) return false;
   const lost = tracks.filter((track) => (nodeError.isNamed ? nodeError.of(track.source) : !track.hasLines));
   const interruptions = lost.map((track) => ({ track, ...nodeError.trouble(track.source) }));
   for (const { track, error } of interruptions) track.interrupt(error);
-  await pause(retries.next(interruptions.length > 0 && interruptions.every(({ slow }) => slow)), during);
-  return !during.aborted;
+  await abortableDelay(
+    backoff.next(interruptions.length > 0 && interruptions.every(({ slow }) => slow)),
+    processSignal,
+  );
+  return !processSignal.aborted;
 }
 
-async function mendStall(options: FollowerOptions, since: number, wanted: AbortSignal): Promise<void> {
+async function recoverStalledLogs(
+  options: LogFollowerOptions,
+  since: number,
+  attemptSignal: AbortSignal,
+): Promise<void> {
   const { tracks, follow, onStalling } = options;
   const rest = [...tracks];
   const worker = async (): Promise<void> => {
     for (let track = rest.shift(); track !== undefined; track = rest.shift()) {
-      const isStalling = await recover(track, follow, since, wanted);
+      const isStalling = await recoverStalledLog(track, follow, since, attemptSignal);
       if (isStalling && tracks.length > 1) onStalling(track.source);
     }
   };
-  await Promise.all(Array.from({ length: recoveriesAtOnce }, worker));
+  await Promise.all(Array.from({ length: maxConcurrentRecoveries }, worker));
 }
 
 /** Kernel messages and events do not stall. */
-function canStall([first]: readonly Track[]): boolean {
+function canStall([first]: readonly LogTrack[]): boolean {
   return first?.source.kind === 'service' || first?.source.kind === 'container';
 }
 
@@ -105,36 +112,36 @@ function canStall([first]: readonly Track[]): boolean {
  * Follows logs until the signal aborts, with one process at a time, restarted after growing delays. Nothing is reported
  * after the abort, but the last process may take a moment to exit (see `TalosctlRunner`).
  */
-export async function followLogs(options: FollowerOptions): Promise<void> {
+export async function followLogs(options: LogFollowerOptions): Promise<void> {
   const { tracks, follow, signal, onRenewal, isAnswering, gate } = options;
-  const retries = createRetries();
+  const backoff = createBackoff();
   let renewal = new AbortController();
   /** The time of the last output or of the process's start, in ms on the monotonic clock and since the epoch. */
   let last = { monotonic: 0, epoch: 0 };
   /** If true, newer lines must be read step by step, because the log has stalled or would stall. */
-  let needsMending = false;
+  let shouldRecover = false;
 
   /** The extra start-up time for the next process. See `startupGracePeriodsMs`. */
   let grace = 0;
 
   /** This is null unless a process is running. */
-  let life: AbortController | null = null;
+  let currentProcess: AbortController | null = null;
 
   const renew = (): void => renewal.abort();
   /** The stream is kept as long as lines arrive, because a new one could miss some. */
-  async function doubt(track: Track): Promise<void> {
+  async function restartIfSilent(track: LogTrack): Promise<void> {
     const { heard } = track;
-    const running = life;
-    if (running) await pause(proofMs, running.signal);
-    if (life === null || (running === life && track.heard === heard)) renew();
+    const running = currentProcess;
+    if (running) await abortableDelay(livenessTimeoutMs, running.signal);
+    if (currentProcess === null || (running === currentProcess && track.heard === heard)) renew();
   }
   const touch = (): void => {
     last = { monotonic: performance.now(), epoch: Date.now() };
   };
 
-  async function watch(during: AbortSignal): Promise<void> {
+  async function watch(processSignal: AbortSignal): Promise<void> {
     const lastChunkAt = (): number => last.monotonic;
-    const begun = lastChunkAt();
+    const outputAtStart = lastChunkAt();
     const stalled = await watchForStall({
       tracks,
       follow,
@@ -142,38 +149,39 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
       isAnswering,
       lastChunkAt,
       graceMs: grace,
-      signal: during,
+      signal: processSignal,
     });
-    if (!stalled || during.aborted) return;
-    if (lastChunkAt() === begun) grace = Math.min(graceMs.longest, Math.max(graceMs.first, 2 * grace));
-    needsMending = true;
+    if (!stalled || processSignal.aborted) return;
+    if (lastChunkAt() === outputAtStart)
+      grace = Math.min(startupGracePeriodsMs.longest, Math.max(startupGracePeriodsMs.first, 2 * grace));
+    shouldRecover = true;
     renew();
   }
 
   /** Runs one process. Returns null if it was cancelled. */
-  async function once(wanted: AbortSignal): Promise<StreamResult | null> {
+  async function runOnce(attemptSignal: AbortSignal): Promise<StreamResult | null> {
     touch();
     const own = new AbortController();
-    life = own;
-    const during = AbortSignal.any([wanted, own.signal]);
-    if (canStall(tracks)) void watch(during);
+    currentProcess = own;
+    const processSignal = AbortSignal.any([attemptSignal, own.signal]);
+    if (canStall(tracks)) void watch(processSignal);
     try {
-      return await runChild({
+      return await runFollowProcess({
         tracks,
         follow,
-        wanted,
+        wanted: attemptSignal,
         onChunk: touch,
         onTooShort() {
-          needsMending ||= tracks.some(({ needsRecovery }) => needsRecovery);
+          shouldRecover ||= tracks.some(({ needsRecovery }) => needsRecovery);
           renew();
         },
         async onError(line) {
           if (tracks.length === 1) return;
-          if (await loseNode(tracks, line, retries, during)) renew();
+          if (await handleNodeError(tracks, line, backoff, processSignal)) renew();
         },
       });
     } finally {
-      life = null;
+      currentProcess = null;
       own.abort();
     }
   }
@@ -181,27 +189,27 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
   const stops = tracks.map((track) =>
     onRenewal(track.source.address, () => {
       track.noteBoot();
-      void doubt(track);
+      void restartIfSilent(track);
     }),
   );
-  void watchContainer({ ...options, onReplaced: renew });
+  void watchContainerReplacement({ ...options, onReplaced: renew });
   while (!signal.aborted) {
     renewal = new AbortController();
-    const wanted = AbortSignal.any([signal, renewal.signal]);
-    if (needsMending) await mendStall(options, last.epoch, wanted);
-    needsMending = false;
+    const attemptSignal = AbortSignal.any([signal, renewal.signal]);
+    if (shouldRecover) await recoverStalledLogs(options, last.epoch, attemptSignal);
+    shouldRecover = false;
     const startedAt = performance.now();
-    const end = await once(wanted);
-    if (performance.now() - startedAt > retryMs.longest) retries.reset();
+    const end = await runOnce(attemptSignal);
+    if (performance.now() - startedAt > retryDelaysMs.longest) backoff.reset();
     if (!end) {
       for (const track of tracks) track.interrupt(null);
       continue;
     }
     const outcome = reportStreamEnd(tracks, end);
     if (!outcome) break;
-    await pause(retries.next(outcome.isSlow), wanted);
+    await abortableDelay(backoff.next(outcome.isSlow), attemptSignal);
     // A requested restart resets the backoff.
-    if (renewal.signal.aborted) retries.reset();
+    if (renewal.signal.aborted) backoff.reset();
   }
   for (const stop of stops) stop();
 }

@@ -1,36 +1,42 @@
 import type { LogKind } from '../../domain/logs/source.ts';
-import { createJoin, type Join, type JoinLine, type JoinVerdict, kernelTolerance } from './join.ts';
-import type { Ledger } from './ledger.ts';
+import {
+  createOverlapFinder,
+  kernelTimeToleranceMs,
+  type LogLineKey,
+  type OverlapFinder,
+  type OverlapResult,
+} from './join.ts';
+import type { LogRecorder } from './ledger.ts';
 
-interface HeldLine {
+interface PendingLine {
   readonly text: string;
-  readonly key: JoinLine;
+  readonly key: LogLineKey;
 }
 
 /** Holds lines until it is known which of them are new. */
-interface HeldLines {
-  add(line: HeldLine): void;
+interface PendingLineBuffer {
+  add(line: PendingLine): void;
   /** Returns the lines from this index on, counted from the first line ever added. */
-  from(count: number): readonly HeldLine[];
+  from(count: number): readonly PendingLine[];
 }
 
 const pendingBufferLimits = { lines: 40_000, characters: 8 * 1024 * 1024 };
 
 /** The oldest lines are dropped when the buffer is full. */
-function createHeldLines(): HeldLines {
-  let lines: HeldLine[] = [];
+function createPendingLineBuffer(): PendingLineBuffer {
+  let lines: PendingLine[] = [];
   let first = 0;
   let characters = 0;
 
   /** The buffer shrinks to half its limit, so that this does not run for every line. */
   function shrink(): void {
-    let gone = 0;
-    while (lines.length - gone > pendingBufferLimits.lines / 2 || characters > pendingBufferLimits.characters / 2) {
-      characters -= lines[gone]?.text.length ?? 0;
-      gone++;
+    let dropped = 0;
+    while (lines.length - dropped > pendingBufferLimits.lines / 2 || characters > pendingBufferLimits.characters / 2) {
+      characters -= lines[dropped]?.text.length ?? 0;
+      dropped++;
     }
-    lines = lines.slice(gone);
-    first += gone;
+    lines = lines.slice(dropped);
+    first += dropped;
   }
 
   return {
@@ -44,17 +50,17 @@ function createHeldLines(): HeldLines {
 }
 
 /** Talos keeps about 1 MiB of a log. */
-export const longTail = 20_000;
+export const longTailLineCount = 20_000;
 
 /** The logs of one process share the limit, because their pending lines are held in memory. */
 export function getLongTailPerLog(logs: number): number {
-  return Math.max(1000, Math.floor(longTail / logs));
+  return Math.max(1000, Math.floor(longTailLineCount / logs));
 }
 
 /** Compares a new process's first output with the known lines, so that only new lines are added. */
-export function createJoining(kind: LogKind, ledger: Ledger) {
-  let join: Join | null = null;
-  let held = createHeldLines();
+export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
+  let join: OverlapFinder | null = null;
+  let pending = createPendingLineBuffer();
   let needsLongTail = false;
   let hasRequestedLong = false;
   let recovery: 'none' | 'needed' | 'tried' = 'none';
@@ -62,14 +68,14 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
   let interruption: { readonly from: number; readonly isTold: boolean } | null = null;
 
   /** Appends the pending lines from this index on, which are the new ones. */
-  function settle(from: number): void {
-    for (const { text, key } of held.from(from)) ledger.appendText(text, key);
+  function flushPending(from: number): void {
+    for (const { text, key } of pending.from(from)) ledger.appendText(text, key);
     stop();
   }
 
   function stop(): void {
     join = null;
-    held = createHeldLines();
+    pending = createPendingLineBuffer();
     needsLongTail = false;
     hasRequestedLong = false;
     recovery = 'none';
@@ -88,18 +94,18 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     return recovery === 'needed';
   }
 
-  function conclude(verdict: JoinVerdict): void {
+  function applyVerdict(verdict: OverlapResult): void {
     if (verdict === 'undecided') return;
     if (verdict === 'apart' && requestMoreBacklog()) return;
     const { from, isTold } = interruption ?? { from: Date.now(), isTold: false };
     if (verdict === 'apart') {
       ledger.markMissing(from);
-      settle(0);
+      flushPending(0);
       return;
     }
     if (isTold) ledger.markResumed(from);
     ledger.noteBoot();
-    settle(verdict.known);
+    flushPending(verdict.known);
   }
 
   const isWaiting = (): boolean => recovery === 'needed' || (needsLongTail && !hasRequestedLong);
@@ -112,23 +118,23 @@ export function createJoining(kind: LogKind, ledger: Ledger) {
     begin(tail: number, isLong: boolean): void {
       if (recovery === 'needed') recovery = 'tried';
       hasRequestedLong = needsLongTail && isLong;
-      held = createHeldLines();
+      pending = createPendingLineBuffer();
       ledger.learnBoot();
       const known = ledger.known();
-      const tolerance = kind === 'kernel' ? kernelTolerance : null;
+      const tolerance = kind === 'kernel' ? kernelTimeToleranceMs : null;
       const history = kind === 'kernel' ? Number.POSITIVE_INFINITY : tail;
-      join = known.length > 0 && history > 0 ? createJoin({ known, history, tolerance }) : null;
+      join = known.length > 0 && history > 0 ? createOverlapFinder({ known, history, tolerance }) : null;
     },
-    push(text: string, key: JoinLine): void {
+    push(text: string, key: LogLineKey): void {
       if (!join || isWaiting()) return;
-      held.add({ text, key });
-      conclude(join.push(key));
+      pending.add({ text, key });
+      applyVerdict(join.push(key));
     },
     /** `mayStall` is true if more lines may still arrive. */
     silent(mayStall: boolean): void {
       if (!join || isWaiting()) return;
       // A short read is cheap and is followed by a long one, so it is not worth waiting for.
-      conclude(join.silent(mayStall && (hasRequestedLong || kind === 'kernel')));
+      applyVerdict(join.silent(mayStall && (hasRequestedLong || kind === 'kernel')));
     },
     interrupt(isTold: boolean): void {
       ledger.learnBoot();

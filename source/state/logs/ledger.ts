@@ -2,16 +2,16 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import { parseArchiveEntry } from '../../domain/logs/line.ts';
 import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
-import { type JoinLine, joinLine, linesSinceBreak, maxComparedLines } from './join.ts';
+import { type LogLineKey, listLinesSinceGap, maxComparedLines, toLogLineKey } from './join.ts';
 
 /** Stores the lines of one log, and the marks between them. */
-export interface Ledger {
+export interface LogRecorder {
   /** Appends a line. `bytes[from, to)` holds the same content as `text`. `key` identifies it if its text does not. */
-  append(bytes: Uint8Array, from: number, to: number, text: string, key: JoinLine | null): void;
+  append(bytes: Uint8Array, from: number, to: number, text: string, key: LogLineKey | null): void;
   /** Appends a line that is only available as text. */
-  appendText(text: string, key: JoinLine | null): void;
+  appendText(text: string, key: LogLineKey | null): void;
   /** Returns the last lines that have no gap between them. */
-  known(): readonly JoinLine[];
+  known(): readonly LogLineKey[];
   knownCount(): number;
   /** Returns whether the known lines start after a 64 KiB line that stalled talosctl. */
   isBehindStall(): boolean;
@@ -30,25 +30,25 @@ export interface Ledger {
 }
 
 /** A reboot may be detected up to this long after the new boot's log was read. */
-const lateBootMs = 120_000;
+const maxBootDetectionDelayMs = 120_000;
 
 /** Stores the keys of lines that their text does not identify, namely the IDs of events. */
-function createKeys() {
-  let keys: JoinLine[] = [];
+function createKeyBuffer() {
+  let keys: LogLineKey[] = [];
   return {
-    add(key: JoinLine): void {
+    add(key: LogLineKey): void {
       keys.push(key);
       if (keys.length > 2 * maxComparedLines) keys = keys.slice(-maxComparedLines);
     },
     clear(): void {
       keys = [];
     },
-    last: (): readonly JoinLine[] => keys.slice(-maxComparedLines),
+    last: (): readonly LogLineKey[] => keys.slice(-maxComparedLines),
   };
 }
 
 /** The returned function adds a mark and returns its position. Consecutive marks of the same kind are merged. */
-function createMarker(archive: LogArchive, ring: LogRing): (mark: LogMark) => number {
+function createMarkWriter(archive: LogArchive, ring: LogRing): (mark: LogMark) => number {
   return (mark) => {
     const line = ring.next - 1;
     const last = line >= ring.first ? ring.mark(line) : null;
@@ -62,19 +62,23 @@ function createMarker(archive: LogArchive, ring: LogRing): (mark: LogMark) => nu
 }
 
 /** `bootMarker` returns a value that changes with each boot of the node, or null if it is unknown. */
-export function createLedger(source: LogSource, archive: LogArchive, bootMarker: () => string | null): Ledger {
+export function createLogRecorder(
+  source: LogSource,
+  archive: LogArchive,
+  bootMarker: () => string | null,
+): LogRecorder {
   const { kind } = source;
   const ring = archive.open(source);
-  const put = createMarker(archive, ring);
-  const keys = createKeys();
+  const writeMark = createMarkWriter(archive, ring);
+  const keys = createKeyBuffer();
   /** The boot that the lines which are known are of. */
   let boot = bootMarker();
   /** A gap that may turn out to be a reboot. */
-  let doubtful: { readonly line: number; readonly mark: LogMark } | null = null;
+  let unexplainedGap: { readonly line: number; readonly mark: LogMark } | null = null;
 
   const hasBooted = (now: string | null): boolean => boot !== null && now !== null && boot !== now;
 
-  const append: Ledger['append'] = (bytes, from, to, text, key) => {
+  const append: LogRecorder['append'] = (bytes, from, to, text, key) => {
     const now = Date.now();
     const { time, level } = parseArchiveEntry(source, text, now);
     archive.append(ring, bytes, from, to, time, level, now);
@@ -90,30 +94,30 @@ export function createLedger(source: LogSource, archive: LogArchive, bootMarker:
     known() {
       if (kind === 'events') return keys.last();
       const now = Date.now();
-      return linesSinceBreak(ring).lines.map((line) => joinLine(kind, ring.text(line), now));
+      return listLinesSinceGap(ring).lines.map((line) => toLogLineKey(kind, ring.text(line), now));
     },
-    knownCount: () => linesSinceBreak(ring).lines.length,
+    knownCount: () => listLinesSinceGap(ring).lines.length,
     isBehindStall() {
-      const { breakAt } = linesSinceBreak(ring);
+      const { breakAt } = listLinesSinceGap(ring);
       return breakAt !== null && ring.mark(breakAt)?.kind === 'stalled';
     },
     markResumed(from) {
-      put({ kind: 'resumed', from, to: Date.now() });
+      writeMark({ kind: 'resumed', from, to: Date.now() });
     },
     markMissing(from) {
       const now = bootMarker();
       const mark: LogMark = { kind: hasBooted(now) ? 'reboot' : 'gap', from, to: Date.now() };
-      const line = put(mark);
-      doubtful = mark.kind === 'gap' ? { line, mark } : null;
+      const line = writeMark(mark);
+      unexplainedGap = mark.kind === 'gap' ? { line, mark } : null;
       keys.clear();
       boot = now ?? boot;
     },
     markStalled(from) {
-      put({ kind: 'stalled', from, to: Date.now() });
+      writeMark({ kind: 'stalled', from, to: Date.now() });
       keys.clear();
     },
     markReplaced() {
-      put({ kind: 'replaced', from: Date.now(), to: Date.now() });
+      writeMark({ kind: 'replaced', from: Date.now(), to: Date.now() });
     },
     learnBoot() {
       boot ??= bootMarker();
@@ -123,11 +127,11 @@ export function createLedger(source: LogSource, archive: LogArchive, bootMarker:
     },
     explainGap() {
       const now = bootMarker();
-      if (!doubtful || !hasBooted(now)) return false;
-      const { line, mark } = doubtful;
-      doubtful = null;
+      if (!unexplainedGap || !hasBooted(now)) return false;
+      const { line, mark } = unexplainedGap;
+      unexplainedGap = null;
       boot = now;
-      if (Date.now() - mark.to > lateBootMs) return false;
+      if (Date.now() - mark.to > maxBootDetectionDelayMs) return false;
       archive.replaceMark(ring, line, { ...mark, kind: 'reboot' });
       return true;
     },

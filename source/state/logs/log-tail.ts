@@ -1,13 +1,13 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
-import type { Channel } from '../channel.ts';
-import { type ChildPlan, planChildren } from './commands.ts';
-import { showEarlierBoot } from './earlier-boot.ts';
+import type { FailoverChannel } from '../channel.ts';
+import { type LogProcessGroup, planLogProcesses } from './commands.ts';
+import { loadEarlierBootLog } from './earlier-boot.ts';
 import { followLogs } from './follower.ts';
-import { createGate } from './stall-watch.ts';
-import type { ListContainers } from './successor-watch.ts';
-import { createTrack, type FollowedLog, type Track } from './track.ts';
+import { createProbeRateLimiter } from './stall-watch.ts';
+import type { ContainerLister } from './successor-watch.ts';
+import { createLogTrack, type FollowedLog, type LogTrack } from './track.ts';
 
 /** The lines themselves live in the archive, because they arrive often and must not be copied. */
 export interface LogState {
@@ -24,35 +24,35 @@ export function createLogStore(): LogStore {
 }
 
 /** Fills the archive with the lines of the logs on the screen, and keeps the store up to date. */
-export interface LogTail {
+export interface LogTailer {
   /** Follows exactly these logs from now on. Those already followed continue, and the others' lines are dropped. */
   show(sources: readonly LogSource[]): void;
   stop(): void;
 }
 
-export interface LogTailOptions {
+export interface LogTailerOptions {
   readonly store: LogStore;
   readonly archive: LogArchive;
   /** Each new stream goes through the endpoint that is in use at that time. */
-  readonly follow: Channel['follow'];
+  readonly follow: FailoverChannel['follow'];
   /** Calls back when this node's streams should restart (see replaced.ts). Returns an unsubscribe function. */
   readonly onRenewal: (address: string, callback: () => void) => () => void;
   /** Returns a value that changes with each boot of the node, or null if it is unknown. */
   readonly bootMarker: (address: string) => string | null;
   readonly isAnswering: (address: string) => boolean;
-  readonly listContainers: ListContainers;
+  readonly listContainers: ContainerLister;
   /** The number of earlier lines to show when a log is opened. A negative number means all. */
   readonly tailLines: number;
 }
 
 /** A log is only opened after this delay, because a moving cursor passes over many. */
-const settleMs = 250;
+const openDebounceMs = 250;
 const storeUpdateIntervalMs = 100;
 const maxLogProcesses = 16;
 
-interface RunningChild {
+interface RunningLogProcess {
   readonly abort: AbortController;
-  readonly tracks: readonly Track[];
+  readonly tracks: readonly LogTrack[];
 }
 
 /** Updates the store, at most as often as the screen can show it. */
@@ -86,25 +86,25 @@ function createStoreUpdater(
   };
 }
 
-export function createLogTail(options: LogTailOptions): LogTail {
+export function createLogTailer(options: LogTailerOptions): LogTailer {
   const { store, archive, follow, onRenewal, bootMarker, isAnswering, tailLines } = options;
-  const gate = createGate();
+  const gate = createProbeRateLimiter();
   /** The key is the source, and the order is the display order. */
-  let tracks = new Map<string, Track>();
+  let tracks = new Map<string, LogTrack>();
   /** The key is the set of sources that the process follows. */
-  const children = new Map<string, RunningChild>();
+  const children = new Map<string, RunningLogProcess>();
   const stalling = new Set<string>();
   const updater = createStoreUpdater(store, archive, () => [...tracks.values()].map(({ followed }) => followed));
-  let settling: NodeJS.Timeout | null = null;
+  let reconcileTimer: NodeJS.Timeout | null = null;
 
-  const planKey = (plan: ChildPlan): string => plan.map(getLogSourceKey).toSorted().join('\n');
+  const planKey = (plan: LogProcessGroup): string => plan.map(getLogSourceKey).toSorted().join('\n');
 
-  function start(plan: ChildPlan): void {
+  function start(plan: LogProcessGroup): void {
     const abort = new AbortController();
     const followed = plan.flatMap((source) => tracks.get(getLogSourceKey(source)) ?? []);
     children.set(planKey(plan), { abort, tracks: followed });
     if (followed[0]?.source.kind === 'earlier-boot') {
-      void showEarlierBoot(followed[0], follow, abort.signal);
+      void loadEarlierBootLog(followed[0], follow, abort.signal);
       return;
     }
     void followLogs({
@@ -117,20 +117,20 @@ export function createLogTail(options: LogTailOptions): LogTail {
       listContainers: options.listContainers,
       onStalling(source) {
         stalling.add(getLogSourceKey(source));
-        settle();
+        scheduleReconcile();
       },
     });
   }
 
   function reconcile(): void {
-    settling = null;
+    reconcileTimer = null;
     const sources = [...tracks.values()].map(({ source }) => source);
-    const plan = planChildren(sources, maxLogProcesses, (source) => stalling.has(getLogSourceKey(source)));
-    const wanted = new Set(plan.children.map(planKey));
+    const plan = planLogProcesses(sources, maxLogProcesses, (source) => stalling.has(getLogSourceKey(source)));
+    const plannedKeys = new Set(plan.children.map(planKey));
     for (const [key, child] of children) {
       // A log that was closed and reopened in the meantime has a new track, so its process must restart.
-      const isOfOthers = child.tracks.some((track) => tracks.get(getLogSourceKey(track.source)) !== track);
-      if (wanted.has(key) && !isOfOthers) continue;
+      const hasStaleTrack = child.tracks.some((track) => tracks.get(getLogSourceKey(track.source)) !== track);
+      if (plannedKeys.has(key) && !hasStaleTrack) continue;
       child.abort.abort();
       children.delete(key);
     }
@@ -138,14 +138,14 @@ export function createLogTail(options: LogTailOptions): LogTail {
     for (const { source, error } of plan.refused) tracks.get(getLogSourceKey(source))?.refuse(error);
   }
 
-  function settle(): void {
-    if (settling) clearTimeout(settling);
-    settling = setTimeout(reconcile, settleMs);
+  function scheduleReconcile(): void {
+    if (reconcileTimer) clearTimeout(reconcileTimer);
+    reconcileTimer = setTimeout(reconcile, openDebounceMs);
   }
 
-  function open(source: LogSource): Track {
+  function open(source: LogSource): LogTrack {
     const marker = (): string | null => bootMarker(source.address);
-    return createTrack({
+    return createLogTrack({
       source,
       archive,
       tailLines: source.moment ? -1 : tailLines,
@@ -155,7 +155,7 @@ export function createLogTail(options: LogTailOptions): LogTail {
   }
 
   /** Stops followers at once if none of their logs is on the screen. */
-  function endUnwanted(): void {
+  function stopHiddenFollowers(): void {
     for (const [key, child] of children) {
       if (key.split('\n').some((one) => tracks.has(one))) continue;
       child.abort.abort();
@@ -176,17 +176,17 @@ export function createLogTail(options: LogTailOptions): LogTail {
       archive.close(track.source);
       stalling.delete(key);
     }
-    endUnwanted();
+    stopHiddenFollowers();
     updater.now();
-    const isOther = tracks.size !== before.size || [...tracks.keys()].some((key) => !before.has(key));
-    if (isOther) settle();
+    const hasChanged = tracks.size !== before.size || [...tracks.keys()].some((key) => !before.has(key));
+    if (hasChanged) scheduleReconcile();
   }
 
   return {
     show,
     stop() {
       show([]);
-      if (settling) clearTimeout(settling);
+      if (reconcileTimer) clearTimeout(reconcileTimer);
       updater.stop();
     },
   };

@@ -1,11 +1,11 @@
 import type { LogSource } from '../../domain/logs/source.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import { waitForStreamEnd } from './child.ts';
-import { logCommand } from './commands.ts';
-import { createIntake } from './intake.ts';
-import { createJoin, type JoinLine, type JoinVerdict, joinLine } from './join.ts';
-import { longTail } from './joining.ts';
-import type { Track } from './track.ts';
+import { buildLogCommand } from './commands.ts';
+import { createLogOutputParser } from './intake.ts';
+import { createOverlapFinder, type LogLineKey, type OverlapResult, toLogLineKey } from './join.ts';
+import { longTailLineCount } from './joining.ts';
+import type { LogTrack } from './track.ts';
 
 /** The last lines of one log on some nodes, read once. */
 interface TailReading {
@@ -19,8 +19,8 @@ interface TailReading {
 const maxTailBytes = 16 * 1024 * 1024;
 
 /** Reads the last lines of one log on one or more nodes, once. It does not wait for a hanging process to exit. */
-export async function readTail(
-  follow: Channel['follow'],
+export async function readLogTail(
+  follow: FailoverChannel['follow'],
   sources: readonly LogSource[],
   tail: number,
   silenceMs: number,
@@ -30,16 +30,16 @@ export async function readTail(
   if (!first) return { lines: [], outcome: 'whole' };
   const nodes = sources.map(({ address }) => address);
   const lines: string[][] = sources.map(() => []);
-  const intake = createIntake(nodes, (node, _bytes, _from, _to, text) => lines[node]?.push(text));
+  const intake = createLogOutputParser(nodes, (node, _bytes, _from, _to, text) => lines[node]?.push(text));
   const limit = new AbortController();
-  const wanted = AbortSignal.any([signal, limit.signal]);
+  const combinedSignal = AbortSignal.any([signal, limit.signal]);
   let bytes = 0;
   const timer = setTimeout(() => limit.abort(), silenceMs);
   const reading = follow(nodes, {
-    command: logCommand(first, { tail, follow: false }),
-    signal: wanted,
+    command: buildLogCommand(first, { tail, follow: false }),
+    signal: combinedSignal,
     onBytes(chunk) {
-      if (wanted.aborted) return;
+      if (combinedSignal.aborted) return;
       // The timeout restarts with each chunk, because a long tail takes a while over a slow link.
       timer.refresh();
       bytes += chunk.length;
@@ -47,7 +47,7 @@ export async function readTail(
       else intake.push(chunk);
     },
   });
-  const end = await waitForStreamEnd(reading, wanted);
+  const end = await waitForStreamEnd(reading, combinedSignal);
   clearTimeout(timer);
   if (signal.aborted) return { lines, outcome: 'failed' };
   if (!end) return { lines, outcome: 'hung' };
@@ -55,31 +55,34 @@ export async function readTail(
 }
 
 /** Times a request that is unrelated to logs, in ms. Returns null if the node does not respond. */
-async function answersWithin(
-  follow: Channel['follow'],
+async function measureResponseTime(
+  follow: FailoverChannel['follow'],
   address: string,
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<number | null> {
-  const begun = performance.now();
+  const startedAt = performance.now();
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), timeoutMs);
-  const wanted = AbortSignal.any([signal, limit.signal]);
-  const end = await waitForStreamEnd(follow([address], { command: ['version'], signal: wanted, onBytes() {} }), wanted);
+  const combinedSignal = AbortSignal.any([signal, limit.signal]);
+  const end = await waitForStreamEnd(
+    follow([address], { command: ['version'], signal: combinedSignal, onBytes() {} }),
+    combinedSignal,
+  );
   clearTimeout(timer);
-  return end?.exitCode === 0 ? performance.now() - begun : null;
+  return end?.exitCode === 0 ? performance.now() - startedAt : null;
 }
 
 /** These numbers of lines are requested in turn, for as long as each response arrives. */
-const tails = [1, 2, 8, 32, 128, 512, 2048, 8192, longTail];
+const recoveryTailSizes = [1, 2, 8, 32, 128, 512, 2048, 8192, longTailLineCount];
 /** A 64 KiB line stalls the response, which is detected after this much silence. */
 const stallTimeoutMs = 2000;
 /** A node that takes longer than this for an unrelated request is slow in general. */
-const slowMs = 500;
+const slowNodeThresholdMs = 500;
 
-function alignment(known: readonly JoinLine[], lines: readonly JoinLine[]): JoinVerdict {
+function findOverlap(known: readonly LogLineKey[], lines: readonly LogLineKey[]): OverlapResult {
   if (known.length === 0 || lines.length === 0) return 'undecided';
-  const join = createJoin({ known, history: lines.length, tolerance: null });
+  const join = createOverlapFinder({ known, history: lines.length, tolerance: null });
   for (const line of lines) {
     const verdict = join.push(line);
     if (verdict !== 'undecided') return verdict;
@@ -87,20 +90,20 @@ function alignment(known: readonly JoinLine[], lines: readonly JoinLine[]): Join
   return join.silent();
 }
 
-type ReadLines = (tail: number) => Promise<readonly string[] | 'hung' | 'failed'>;
+type TailReader = (tail: number) => Promise<readonly string[] | 'hung' | 'failed'>;
 
 /** Appends the new lines if these lines continue the known ones, and returns whether they do. */
-function joinUp(track: Track, known: readonly JoinLine[], texts: readonly string[]): boolean {
+function appendIfOverlapping(track: LogTrack, known: readonly LogLineKey[], texts: readonly string[]): boolean {
   const now = Date.now();
-  const lines = texts.map((text) => joinLine(track.source.kind, text, now));
-  const verdict = alignment(known, lines);
+  const lines = texts.map((text) => toLogLineKey(track.source.kind, text, now));
+  const verdict = findOverlap(known, lines);
   if (typeof verdict !== 'object') return false;
   track.fill(texts.slice(verdict.known));
   return true;
 }
 
 /** Marks the gap and appends the newest lines, so that the next process finds an overlap with the shown lines. */
-async function giveUp(track: Track, read: ReadLines, count: number, since: number): Promise<boolean> {
+async function resumeAfterLostLines(track: LogTrack, read: TailReader, count: number, since: number): Promise<boolean> {
   const newest = count === 0 ? [] : await read(count);
   if (newest === 'failed') return false;
   track.stalled(since);
@@ -109,7 +112,7 @@ async function giveUp(track: Track, read: ReadLines, count: number, since: numbe
 }
 
 /** The next process detects that the log restarted, unless it requests no backlog, so then the lines are added here. */
-function begunAnew(track: Track, texts: readonly string[]): false {
+function handleRestartedLog(track: LogTrack, texts: readonly string[]): false {
   if (track.requestedTail() === 0) track.fill(texts);
   return false;
 }
@@ -120,37 +123,38 @@ function begunAnew(track: Track, texts: readonly string[]): false {
  * @param since - the time of the last line, in ms since the epoch.
  * @returns whether the log contains such a line, which must not be requested again.
  */
-export async function recover(
-  track: Track,
-  follow: Channel['follow'],
+export async function recoverStalledLog(
+  track: LogTrack,
+  follow: FailoverChannel['follow'],
   since: number,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const requestTail = (tail: number, silenceMs: number) => readTail(follow, [track.current], tail, silenceMs, signal);
-  const read: ReadLines = async (tail) => {
+  const requestTail = (tail: number, silenceMs: number) =>
+    readLogTail(follow, [track.current], tail, silenceMs, signal);
+  const read: TailReader = async (tail) => {
     let { lines, outcome } = await requestTail(tail, stallTimeoutMs);
     if (outcome === 'hung') {
       // If other requests hang too, the connection is at fault, and the log is followed again once it recovers.
-      const otherMs = await answersWithin(follow, track.source.address, stallTimeoutMs, signal);
+      const otherMs = await measureResponseTime(follow, track.source.address, stallTimeoutMs, signal);
       if (otherMs === null) return 'failed';
       // If the node is slow in general, the log gets a longer timeout.
-      if (otherMs > slowMs) ({ lines, outcome } = await requestTail(tail, stallTimeoutMs + 3 * otherMs));
+      if (otherMs > slowNodeThresholdMs) ({ lines, outcome } = await requestTail(tail, stallTimeoutMs + 3 * otherMs));
     }
     return outcome === 'whole' ? (lines[0] ?? []) : outcome;
   };
   const known = track.known();
   let count = 0;
-  for (const tail of tails) {
+  for (const tail of recoveryTailSizes) {
     const texts = await read(tail);
     if (texts === 'failed') return false;
-    if (texts === 'hung') return giveUp(track, read, count, since);
+    if (texts === 'hung') return resumeAfterLostLines(track, read, count, since);
     if (known.length === 0 && (texts.length >= track.initialBacklog || texts.length < tail)) {
       track.fill(texts, Math.max(0, texts.length - track.initialBacklog));
       return false;
     }
-    if (joinUp(track, known, texts)) return false;
+    if (appendIfOverlapping(track, known, texts)) return false;
     // Fewer lines than requested means that this is the whole log, so it has restarted.
-    if (texts.length < tail) return begunAnew(track, texts);
+    if (texts.length < tail) return handleRestartedLog(track, texts);
     count = tail;
   }
   return false;

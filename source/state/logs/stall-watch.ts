@@ -1,20 +1,20 @@
-import type { Channel } from '../channel.ts';
-import { pause } from '../pause.ts';
-import { readTail } from './recover.ts';
-import type { Track } from './track.ts';
+import type { FailoverChannel } from '../channel.ts';
+import { abortableDelay } from '../pause.ts';
+import { readLogTail } from './recover.ts';
+import type { LogTrack } from './track.ts';
 
 /** Allows at most one check per second across all followers. */
-export type Gate = (signal: AbortSignal) => Promise<void>;
+export type ProbeRateLimiter = (signal: AbortSignal) => Promise<void>;
 
-const betweenProbesMs = 1000;
+const minProbeIntervalMs = 1000;
 
-export function createGate(): Gate {
+export function createProbeRateLimiter(): ProbeRateLimiter {
   let next = Number.NEGATIVE_INFINITY;
   return async (signal) => {
     const now = performance.now();
     const at = Math.max(now, next);
-    next = at + betweenProbesMs;
-    await pause(at - now, signal);
+    next = at + minProbeIntervalMs;
+    await abortableDelay(at - now, signal);
   };
 }
 
@@ -22,22 +22,22 @@ export function createGate(): Gate {
  * A follower is checked after a silence of `first`. Each false alarm adds `more`, up to `longest`, so that a log with a
  * line every few seconds is not checked constantly.
  */
-const patience = { first: 3000, more: 1000, longest: 5000 };
+const silenceThresholdsMs = { first: 3000, more: 1000, longest: 5000 };
 /** The longer a silence lasts, the less often it is rechecked. Times are in ms. */
-const again = [
+const recheckSchedule = [
   { until: 60_000, every: 6000 },
   { until: 600_000, every: 30_000 },
   { until: Number.POSITIVE_INFINITY, every: 60_000 },
 ] as const;
-const probeMs = 4000;
+const probeTimeoutMs = 4000;
 /** The follower may be about to receive the same lines, so it gets this much time. */
 const inFlightGraceMs = 1000;
 
 export interface StallWatchOptions {
   /** The logs of one process. */
-  readonly tracks: readonly Track[];
-  readonly follow: Channel['follow'];
-  readonly gate: Gate;
+  readonly tracks: readonly LogTrack[];
+  readonly follow: FailoverChannel['follow'];
+  readonly gate: ProbeRateLimiter;
   /** Returns whether the node responds to other requests. If it does, the log itself causes the hang. */
   readonly isAnswering: (address: string) => boolean;
   /** Returns when the process last printed something or started, in ms on the monotonic clock. */
@@ -48,12 +48,12 @@ export interface StallWatchOptions {
 }
 
 /** The result of comparing a silent follower with the end of its logs. */
-type Finding = 'well' | 'behind' | 'hung';
+type StallProbeResult = 'well' | 'behind' | 'hung';
 
-async function probeLogTail(options: StallWatchOptions): Promise<Finding> {
+async function probeLogTail(options: StallWatchOptions): Promise<StallProbeResult> {
   const { tracks, follow, isAnswering, signal } = options;
   const sources = tracks.map(({ current }) => current);
-  const { lines, outcome } = await readTail(follow, sources, 1, probeMs, signal);
+  const { lines, outcome } = await readLogTail(follow, sources, 1, probeTimeoutMs, signal);
   const isBehind = tracks.some((track, index) => {
     const last = lines[index]?.at(-1);
     return last !== undefined && last !== track.lastText;
@@ -65,29 +65,29 @@ async function probeLogTail(options: StallWatchOptions): Promise<Finding> {
 }
 
 /** Checks whether a silence is a stall. Returns null if lines arrive in the meantime. */
-async function checkSilence(options: StallWatchOptions): Promise<Finding | null> {
+async function checkSilence(options: StallWatchOptions): Promise<StallProbeResult | null> {
   const { gate, lastChunkAt, signal } = options;
-  const begun = lastChunkAt();
-  const isBroken = (): boolean => signal.aborted || lastChunkAt() !== begun;
+  const initialOutputAt = lastChunkAt();
+  const isInterrupted = (): boolean => signal.aborted || lastChunkAt() !== initialOutputAt;
   await gate(signal);
-  if (isBroken()) return null;
+  if (isInterrupted()) return null;
   const requestedAt = performance.now();
   const finding = await probeLogTail(options);
   // A follower that has just started may need as long as the probe took.
   const inFlightMs = Math.max(inFlightGraceMs, performance.now() - requestedAt);
-  if (finding === 'behind' && !isBroken()) await pause(inFlightMs, signal);
-  return isBroken() ? null : finding;
+  if (finding === 'behind' && !isInterrupted()) await abortableDelay(inFlightMs, signal);
+  return isInterrupted() ? null : finding;
 }
 
-function pauseAfter(silence: number): number {
-  return again.find(({ until }) => silence < until)?.every ?? 0;
+function getRecheckDelayMs(silence: number): number {
+  return recheckSchedule.find(({ until }) => silence < until)?.every ?? 0;
 }
 
 /** Waits until the process prints something or its grace period ends. */
-async function untilBegun({ lastChunkAt, graceMs, signal }: StallWatchOptions): Promise<void> {
-  const begun = lastChunkAt();
-  const isBeginning = (): boolean => lastChunkAt() === begun && performance.now() < begun + graceMs;
-  while (!signal.aborted && isBeginning()) await pause(betweenProbesMs, signal);
+async function waitForFirstOutput({ lastChunkAt, graceMs, signal }: StallWatchOptions): Promise<void> {
+  const initialOutputAt = lastChunkAt();
+  const isStarting = (): boolean => lastChunkAt() === initialOutputAt && performance.now() < initialOutputAt + graceMs;
+  while (!signal.aborted && isStarting()) await abortableDelay(minProbeIntervalMs, signal);
 }
 
 /**
@@ -96,16 +96,17 @@ async function untilBegun({ lastChunkAt, graceMs, signal }: StallWatchOptions): 
  */
 export async function watchForStall(options: StallWatchOptions): Promise<boolean> {
   const { lastChunkAt, signal } = options;
-  await untilBegun(options);
-  let wait: number = patience.first;
+  await waitForFirstOutput(options);
+  let wait: number = silenceThresholdsMs.first;
   let silentSince = lastChunkAt();
   let next = performance.now() + wait;
-  let before: Finding | null = null;
+  let before: StallProbeResult | null = null;
   while (!signal.aborted) {
-    await pause(Math.max(0, next - performance.now()), signal);
-    const isOther = lastChunkAt() !== silentSince;
-    if (isOther && before === 'well') wait = Math.min(patience.longest, wait + patience.more);
-    const finding = isOther || signal.aborted ? null : await checkSilence(options);
+    await abortableDelay(Math.max(0, next - performance.now()), signal);
+    const hasNewOutput = lastChunkAt() !== silentSince;
+    if (hasNewOutput && before === 'well')
+      wait = Math.min(silenceThresholdsMs.longest, wait + silenceThresholdsMs.more);
+    const finding = hasNewOutput || signal.aborted ? null : await checkSilence(options);
     if (finding === 'behind' || (finding === 'hung' && before === 'hung')) return true;
     before = finding;
     const now = performance.now();
@@ -113,7 +114,7 @@ export async function watchForStall(options: StallWatchOptions): Promise<boolean
       silentSince = lastChunkAt();
       next = silentSince + wait;
     } else if (finding === 'well') {
-      next = now + pauseAfter(now - silentSince);
+      next = now + getRecheckDelayMs(now - silentSince);
     }
   }
   return false;

@@ -1,29 +1,29 @@
 import { findSuccessorContainer, type ListedContainer } from '../../domain/logs/successor.ts';
-import { pause } from '../pause.ts';
-import type { Gate } from './stall-watch.ts';
-import type { Track } from './track.ts';
+import { abortableDelay } from '../pause.ts';
+import type { ProbeRateLimiter } from './stall-watch.ts';
+import type { LogTrack } from './track.ts';
 
 /** Lists a node's Kubernetes containers, or returns null if they cannot be read. */
-export type ListContainers = (address: string) => Promise<readonly ListedContainer[] | null>;
+export type ContainerLister = (address: string) => Promise<readonly ListedContainer[] | null>;
 
 interface SuccessorWatchOptions {
   /** The logs of one follower. A container is always followed alone, and other logs are not watched. */
-  readonly tracks: readonly Track[];
-  readonly listContainers: ListContainers;
-  readonly gate: Gate;
+  readonly tracks: readonly LogTrack[];
+  readonly listContainers: ContainerLister;
+  readonly gate: ProbeRateLimiter;
   readonly signal: AbortSignal;
   /** This is called when the track switches to another container, so that the follower restarts. */
   readonly onReplaced: () => void;
 }
 
 /** The pause between two checks doubles while the log is silent. */
-const intervalMs = { min: 3000, max: 30_000 };
+const checkIntervalRangeMs = { min: 3000, max: 30_000 };
 
 /**
  * Talos keeps a stopped container's stream open and silent, so only the container list shows a replacement. The list is
  * read at the start and whenever the log is silent, until the signal aborts.
  */
-export async function watchContainer(options: SuccessorWatchOptions): Promise<void> {
+export async function watchContainerReplacement(options: SuccessorWatchOptions): Promise<void> {
   const { tracks, listContainers, gate, signal, onReplaced } = options;
   const [track] = tracks;
   if (track?.source.kind !== 'container') return;
@@ -33,7 +33,7 @@ export async function watchContainer(options: SuccessorWatchOptions): Promise<vo
     return signal.aborted ? null : listContainers(track.source.address);
   };
   let known = await list();
-  let interval = intervalMs.min;
+  let interval = checkIntervalRangeMs.min;
 
   const compare = (listed: readonly ListedContainer[]): void => {
     const { name } = track.current;
@@ -45,16 +45,16 @@ export async function watchContainer(options: SuccessorWatchOptions): Promise<vo
       return;
     }
     known = listed;
-    interval = intervalMs.min;
+    interval = checkIntervalRangeMs.min;
     track.replace(successor);
     onReplaced();
   };
 
   while (!signal.aborted) {
     const { heard } = track;
-    await pause(interval, signal);
+    await abortableDelay(interval, signal);
     const isSilent = track.heard === heard;
-    interval = isSilent ? Math.min(intervalMs.max, 2 * interval) : intervalMs.min;
+    interval = isSilent ? Math.min(checkIntervalRangeMs.max, 2 * interval) : checkIntervalRangeMs.min;
     const listed = isSilent ? await list() : null;
     if (listed !== null && !signal.aborted) compare(listed);
   }

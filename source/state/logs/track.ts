@@ -1,8 +1,8 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
-import { type JoinLine, joinLine } from './join.ts';
-import { createJoining, longTail } from './joining.ts';
-import { createLedger, type Ledger } from './ledger.ts';
+import { type LogLineKey, toLogLineKey } from './join.ts';
+import { createLogResumer, longTailLineCount } from './joining.ts';
+import { createLogRecorder, type LogRecorder } from './ledger.ts';
 
 /** The state of a log on the screen. */
 export interface FollowedLog {
@@ -17,7 +17,7 @@ export interface FollowedLog {
 }
 
 /** Represents one log on the screen, and writes its lines to the archive without gaps or duplicates. */
-export interface Track {
+export interface LogTrack {
   readonly source: LogSource;
   /** The log that talosctl reads. This is the source, or the container that has replaced it. */
   readonly current: LogSource;
@@ -40,11 +40,11 @@ export interface Track {
   /** The number of recent lines to show while none are known. After a 64 KiB line, it is unlimited. */
   readonly initialBacklog: number;
   /** Returns the last lines that have no gap between them, or just the last line if no backlog is shown. */
-  known(): readonly JoinLine[];
+  known(): readonly LogLineKey[];
   /** Call this when a process starts with a backlog of `tail` lines (all if negative). `isLong` marks the maximum. */
   begin(tail: number, isLong?: boolean): void;
   /** Adds a line. `bytes[from, to)` holds the same content as `text`. `key` identifies an event by its ID. */
-  line(bytes: Uint8Array, from: number, to: number, text: string, key?: JoinLine): void;
+  line(bytes: Uint8Array, from: number, to: number, text: string, key?: LogLineKey): void;
   /** Appends lines that are known to follow the existing ones. Lines before index `from` are not shown. */
   fill(texts: readonly string[], from?: number): void;
   /** Reports a second of silence (`mayStall`, as more may arrive), or that the time for the backlog has run out. */
@@ -69,7 +69,7 @@ export interface Track {
   close(): void;
 }
 
-export interface TrackOptions {
+export interface LogTrackOptions {
   readonly source: LogSource;
   readonly archive: LogArchive;
   /** The number of earlier lines to show at first. A negative number means all. */
@@ -82,7 +82,7 @@ export interface TrackOptions {
 /** At least this many lines are requested, even if too few are known for a reliable match. */
 const minTailLines = 50;
 
-function createStatus(source: LogSource, onChange: () => void) {
+function createStatusHolder(source: LogSource, onChange: () => void) {
   let followed: FollowedLog = { source, status: 'starting', error: null };
   return {
     get: () => followed,
@@ -95,15 +95,15 @@ function createStatus(source: LogSource, onChange: () => void) {
 }
 
 /** Returns the methods of a track that change its status without adding lines. */
-function statusChanges(
-  status: ReturnType<typeof createStatus>,
-  joining: ReturnType<typeof createJoining>,
+function createStatusMethods(
+  status: ReturnType<typeof createStatusHolder>,
+  resumer: ReturnType<typeof createLogResumer>,
   isClosed: () => boolean,
-): Pick<Track, 'interrupt' | 'quiet' | 'refuse' | 'end' | 'stopped'> {
+): Pick<LogTrack, 'interrupt' | 'quiet' | 'refuse' | 'end' | 'stopped'> {
   return {
     interrupt(error) {
       if (isClosed()) return;
-      joining.interrupt(error !== null);
+      resumer.interrupt(error !== null);
       if (error !== null) status.set('waiting', error);
     },
     quiet() {
@@ -119,33 +119,33 @@ function statusChanges(
 }
 
 /** Returns how many past lines a new process must print to overlap the known ones. */
-function tailFor(ledger: Ledger, withoutKnownLines: number): number {
-  const count = ledger.knownCount();
-  if (ledger.isBehindStall()) return count;
+function getResumeTailSize(recorder: LogRecorder, withoutKnownLines: number): number {
+  const count = recorder.knownCount();
+  if (recorder.isBehindStall()) return count;
   return count === 0 ? withoutKnownLines : Math.max(minTailLines, count);
 }
 
-export function createTrack(options: TrackOptions): Track {
+export function createLogTrack(options: LogTrackOptions): LogTrack {
   const { source, archive, tailLines, bootMarker, onChange } = options;
-  const ledger = createLedger(source, archive, bootMarker);
-  const status = createStatus(source, onChange);
-  const joining = createJoining(source.kind, ledger);
+  const recorder = createLogRecorder(source, archive, bootMarker);
+  const status = createStatusHolder(source, onChange);
+  const resumer = createLogResumer(source.kind, recorder);
   let lastText: string | null = null;
   let hasLines = false;
   let heard = 0;
   let closed = false;
   let current = source;
 
-  function add(bytes: Uint8Array, from: number, to: number, text: string, key?: JoinLine): void {
+  function add(bytes: Uint8Array, from: number, to: number, text: string, key?: LogLineKey): void {
     hasLines = true;
     heard += 1;
     lastText = text;
     status.set('following', null);
-    if (joining.isOn()) {
-      joining.push(text, key ?? joinLine(source.kind, text, Date.now()));
+    if (resumer.isOn()) {
+      resumer.push(text, key ?? toLogLineKey(source.kind, text, Date.now()));
     } else {
-      joining.flows();
-      ledger.append(bytes, from, to, text, key ?? null);
+      resumer.flows();
+      recorder.append(bytes, from, to, text, key ?? null);
     }
     onChange();
   }
@@ -168,61 +168,62 @@ export function createTrack(options: TrackOptions): Track {
       return heard;
     },
     get isJoining() {
-      return joining.isOn() && hasLines;
+      return resumer.isOn() && hasLines;
     },
     get needsLongTail() {
-      return joining.needsLongTail();
+      return resumer.needsLongTail();
     },
     get needsRecovery() {
-      return joining.needsRecovery();
+      return resumer.needsRecovery();
     },
     get initialBacklog() {
-      return tailLines < 0 || current !== source || ledger.isBehindStall() ? Number.POSITIVE_INFINITY : tailLines;
+      return tailLines < 0 || current !== source || recorder.isBehindStall() ? Number.POSITIVE_INFINITY : tailLines;
     },
     known() {
-      const lines = ledger.known();
+      const lines = recorder.known();
       if (lines.length > 0 || lastText === null) return lines;
-      return [joinLine(source.kind, lastText, Date.now())];
+      return [toLogLineKey(source.kind, lastText, Date.now())];
     },
     // All lines of a replacement container are new, so its whole log is requested.
-    requestedTail: () => (joining.needsLongTail() ? longTail : tailFor(ledger, current === source ? tailLines : -1)),
+    requestedTail: () =>
+      resumer.needsLongTail() ? longTailLineCount : getResumeTailSize(recorder, current === source ? tailLines : -1),
     begin(tail, isLong = false) {
       hasLines = false;
-      joining.begin(tail < 0 ? longTail : tail, isLong);
+      resumer.begin(tail < 0 ? longTailLineCount : tail, isLong);
     },
     line(bytes, from, to, text, key) {
       if (!closed) add(bytes, from, to, text, key);
     },
     fill(texts, from = 0) {
       if (closed) return;
-      for (const text of texts.slice(from)) ledger.appendText(text, null);
+      for (const text of texts.slice(from)) recorder.appendText(text, null);
       lastText = texts.at(-1) ?? lastText;
       onChange();
     },
     silent(mayStall) {
       if (closed || !hasLines) return;
-      joining.silent(mayStall);
+      resumer.silent(mayStall);
       onChange();
     },
-    ...statusChanges(status, joining, () => closed),
+    ...createStatusMethods(status, resumer, () => closed),
     stalled(since) {
       if (closed) return;
-      ledger.markStalled(since);
-      joining.stop();
+      recorder.markStalled(since);
+      resumer.stop();
       lastText = null;
       onChange();
     },
     replace(id) {
       if (closed) return;
       current = { ...source, name: id };
-      ledger.markReplaced();
-      joining.stop();
+      recorder.markReplaced();
+      resumer.stop();
       lastText = null;
       status.set('following', null);
       onChange();
     },
     noteBoot() {
-      if (!closed && ledger.explainGap()) onChange();
+      if (!closed && recorder.explainGap()) onChange();
     },
     close() {
       closed = true;

@@ -10,40 +10,40 @@ import { compareByLoad, getPodUsages } from '../../domain/tabs/pods.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
-import { type ClusterStore, update } from '../store.ts';
-import { findSensor, type ReadOfNode, readSensor, type Sensor } from './read-sensor.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
+import { type CpuTemperatureSensor, findCpuSensor, type NodePartReader, readCpuTemperature } from './read-sensor.ts';
 import { selectMeters } from './select-meters.ts';
 
-type Gauge = Exclude<keyof NodeGauges, 'recent'>;
+type GaugeName = Exclude<keyof NodeGauges, 'recent'>;
 
 /** Each read starts a talosctl process. With three nodes, these intervals add up to 1.8 processes a minute. */
-const intervals: Readonly<Record<Gauge, number>> = {
+const intervalMsByGauge: Readonly<Record<GaugeName, number>> = {
   disk: 300_000,
   temperature: 300_000,
   traffic: 120_000,
   pods: 120_000,
 };
 /** This interval applies while the user is away. */
-const unwatchedMs = 600_000;
-const gauges = Object.keys(intervals) as readonly Gauge[];
+const unwatchedIntervalMs = 600_000;
+const gaugeNames = Object.keys(intervalMsByGauge) as readonly GaugeName[];
 /** Gauges that need one call per node are read for all nodes only up to this cluster size. */
 export const maxNodesReadIndividually = 6;
-const callsAtOnce = 3;
+const maxConcurrentCalls = 3;
 /** The wait for the selection to rest. In ms. */
-const settleMs = 700;
+const readDebounceMs = 700;
 /** This is the time between the first two samples of a counter. */
-const firstRateMs = 1500;
+const secondSampleDelayMs = 1500;
 
 /** This state is kept until the node reboots or stops responding. */
-interface Visit {
+interface NodeGaugeState {
   readonly address: string;
   readonly bootMarker: string | null;
   /** The time at which each gauge expires, in ms since the epoch. A gauge without a value has no entry. */
-  readonly dueAt: Partial<Record<Gauge, number>>;
-  sensor?: Sensor | 'none';
+  readonly dueAt: Partial<Record<GaugeName, number>>;
+  sensor?: CpuTemperatureSensor | 'none';
   counters?: TrafficSample | null;
   pods?: { readonly uses: readonly ContainerUsage[]; readonly at: number } | null;
 }
@@ -51,7 +51,7 @@ interface Visit {
 interface GaugeReaderOptions {
   readonly store: ClusterStore;
   readonly client: Pick<TalosClient, 'readPart'>;
-  readonly channel: Pick<Channel, 'readFromNodes'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   /** Returns whether the user is watching the screen. The default is always true. */
   readonly isWatched?: () => boolean;
 }
@@ -63,25 +63,25 @@ export const isReadyForGauges = ({ contact, facts }: NodeRecord): boolean =>
 /** Reads /var, temperatures, network rates and the busiest pods while they are on the screen. */
 export class GaugeReader {
   readonly #options: GaugeReaderOptions;
-  readonly #visits = new Map<string, Visit>();
+  readonly #entries = new Map<string, NodeGaugeState>();
   readonly #abort = new AbortController();
-  readonly #limit = pLimit(callsAtOnce);
+  readonly #limit = pLimit(maxConcurrentCalls);
   readonly #unsubscribe: () => void;
-  #wanted: VisibleMeters = { rows: [], card: null };
+  #requested: VisibleMeters = { rows: [], card: null };
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: GaugeReaderOptions) {
     this.#options = options;
     this.#unsubscribe = options.store.subscribe((state, before) => {
-      if (state.refreshed !== before.refreshed) this.#outdate();
+      if (state.refreshed !== before.refreshed) this.#expireAll();
       if (state.nodes !== before.nodes || state.clock !== before.clock) this.#scheduleRead();
     });
     this.#scheduleRead();
   }
 
-  readonly want = (wanted: VisibleMeters): void => {
-    if (isDeepStrictEqual(wanted, this.#wanted)) return;
-    this.#wanted = wanted;
+  readonly want = (requested: VisibleMeters): void => {
+    if (isDeepStrictEqual(requested, this.#requested)) return;
+    this.#requested = requested;
     this.#timer?.refresh();
     this.#scheduleRead();
   };
@@ -97,8 +97,8 @@ export class GaugeReader {
     if (this.#timer) clearTimeout(this.#timer);
   }
 
-  #outdate(): void {
-    for (const { dueAt } of this.#visits.values()) for (const gauge of gauges) dueAt[gauge] &&= 1;
+  #expireAll(): void {
+    for (const { dueAt } of this.#entries.values()) for (const gauge of gaugeNames) dueAt[gauge] &&= 1;
     this.#scheduleRead();
   }
 
@@ -107,71 +107,75 @@ export class GaugeReader {
     this.#timer ??= setTimeout(() => {
       this.#timer = null;
       this.#readDueGauges();
-    }, settleMs);
+    }, readDebounceMs);
   }
 
   #readDueGauges(): void {
     const state = this.#options.store.getState();
-    this.#forgetVisits(state);
-    const visits = selectNodes(state.nodes)
+    this.#dropStaleEntries(state);
+    const entries = selectNodes(state.nodes)
       .filter(isReadyForGauges)
       .map((node) => this.#getEntry(node));
-    const { rows, card } = this.#wanted;
+    const { rows, card } = this.#requested;
     const mayRead = findPermissionBlocker(state, 'read file') === null;
-    const isShown = ({ address }: Visit): boolean => address === card || rows.includes(address);
-    const isCard = ({ address }: Visit): boolean => mayRead && address === card;
+    const isShown = ({ address }: NodeGaugeState): boolean => address === card || rows.includes(address);
+    const isCard = ({ address }: NodeGaugeState): boolean => mayRead && address === card;
     const isSmall = mayRead && state.nodes.ids.length <= maxNodesReadIndividually;
 
-    void this.#readDisks(this.#takeDue('disk', visits, isShown));
-    for (const visit of this.#takeDue('traffic', visits, isCard)) void this.#readTraffic(visit);
-    const hasPods = ({ address }: Visit): boolean => address === card && this.#wanted.hasPods === true;
-    for (const visit of this.#takeDue('pods', visits, hasPods)) void this.#readPods(visit);
-    const hasTemperature = (visit: Visit): boolean => isCard(visit) || (isSmall && isShown(visit));
-    for (const visit of this.#takeDue('temperature', visits, hasTemperature)) void this.#readTemperature(visit);
+    void this.#readDisks(this.#takeDue('disk', entries, isShown));
+    for (const entry of this.#takeDue('traffic', entries, isCard)) void this.#readTraffic(entry);
+    const hasPods = ({ address }: NodeGaugeState): boolean => address === card && this.#requested.hasPods === true;
+    for (const entry of this.#takeDue('pods', entries, hasPods)) void this.#readPods(entry);
+    const hasTemperature = (entry: NodeGaugeState): boolean => isCard(entry) || (isSmall && isShown(entry));
+    for (const entry of this.#takeDue('temperature', entries, hasTemperature)) void this.#readTemperature(entry);
   }
 
-  #getEntry(node: NodeRecord): Visit {
+  #getEntry(node: NodeRecord): NodeGaugeState {
     const { address } = node;
-    const visit = this.#visits.get(address) ?? { address, bootMarker: getBootMarker(node), dueAt: {} };
-    this.#visits.set(address, visit);
-    return visit;
+    const entry = this.#entries.get(address) ?? { address, bootMarker: getBootMarker(node), dueAt: {} };
+    this.#entries.set(address, entry);
+    return entry;
   }
 
-  #forgetVisits({ nodes }: ClusterState): void {
-    for (const visit of this.#visits.values()) {
-      const node = nodes.byId[visit.address];
-      if (node && !isUnresponsive(node) && getBootMarker(node) === visit.bootMarker) continue;
-      this.#show(visit, emptyGauges);
-      this.#visits.delete(visit.address);
+  #dropStaleEntries({ nodes }: ClusterState): void {
+    for (const entry of this.#entries.values()) {
+      const node = nodes.byId[entry.address];
+      if (node && !isUnresponsive(node) && getBootMarker(node) === entry.bootMarker) continue;
+      this.#show(entry, emptyGauges);
+      this.#entries.delete(entry.address);
     }
   }
 
   /** Returns the nodes to read now. An expired value that is not read again is removed. */
-  #takeDue(gauge: Gauge, visits: readonly Visit[], isWanted: (visit: Visit) => boolean): readonly Visit[] {
+  #takeDue(
+    gauge: GaugeName,
+    entries: readonly NodeGaugeState[],
+    isRequested: (entry: NodeGaugeState) => boolean,
+  ): readonly NodeGaugeState[] {
     const now = Date.now();
     // A due time too far in the future means that the clock was set back.
-    const graceMs = this.#options.isWatched?.() === false ? unwatchedMs - intervals[gauge] : 0;
-    const isDue = (at = 0): boolean => at + graceMs <= now || at > now + intervals[gauge];
-    const due = visits.filter(({ dueAt }) => isDue(dueAt[gauge]));
-    for (const visit of due) {
-      if (isWanted(visit)) visit.dueAt[gauge] = now + intervals[gauge];
-      else if (visit.dueAt[gauge] !== undefined) {
-        delete visit.dueAt[gauge];
-        if (gauge === 'traffic') visit.counters = null;
-        if (gauge === 'pods') visit.pods = null;
-        this.#show(visit, { [gauge]: null });
+    const graceMs = this.#options.isWatched?.() === false ? unwatchedIntervalMs - intervalMsByGauge[gauge] : 0;
+    const isDue = (at = 0): boolean => at + graceMs <= now || at > now + intervalMsByGauge[gauge];
+    const due = entries.filter(({ dueAt }) => isDue(dueAt[gauge]));
+    for (const entry of due) {
+      if (isRequested(entry)) entry.dueAt[gauge] = now + intervalMsByGauge[gauge];
+      else if (entry.dueAt[gauge] !== undefined) {
+        delete entry.dueAt[gauge];
+        if (gauge === 'traffic') entry.counters = null;
+        if (gauge === 'pods') entry.pods = null;
+        this.#show(entry, { [gauge]: null });
       }
     }
-    return due.filter(isWanted);
+    return due.filter(isRequested);
   }
 
-  #show(visit: Visit, values: Partial<NodeGauges>): void {
-    if (this.#abort.signal.aborted || this.#visits.get(visit.address) !== visit) return;
-    update(this.#options.store, (state) => {
+  #show(entry: NodeGaugeState, values: Partial<NodeGauges>): void {
+    if (this.#abort.signal.aborted || this.#entries.get(entry.address) !== entry) return;
+    updateStore(this.#options.store, (state) => {
       const meters = selectMeters(state);
-      const old = getNodeMeters(meters, visit.address);
+      const old = getNodeMeters(meters, entry.address);
       if (isDeepStrictEqual(old, { ...old, ...values })) return state;
-      return { ...state, meters: withGauges(meters, visit.address, values) };
+      return { ...state, meters: withGauges(meters, entry.address, values) };
     });
   }
 
@@ -188,7 +192,7 @@ export class GaugeReader {
     });
   }
 
-  #createNodeReader({ address }: Visit): ReadOfNode {
+  #createNodeReader({ address }: NodeGaugeState): NodePartReader {
     return async (part, ...words) => {
       const reading = await this.#read(part, words, [address]);
       const value = reading?.values.get(address);
@@ -197,52 +201,52 @@ export class GaugeReader {
     };
   }
 
-  async #readDisks(visits: readonly Visit[]): Promise<void> {
-    if (visits.length === 0) return;
-    const addresses = visits.map(({ address }) => address);
+  async #readDisks(entries: readonly NodeGaugeState[]): Promise<void> {
+    if (entries.length === 0) return;
+    const addresses = entries.map(({ address }) => address);
     const reading = await this.#read('mounts', [], addresses);
-    for (const visit of visits) {
-      const disk = toDiskMeter(reading?.values.get(visit.address) ?? []);
-      this.#show(visit, { disk });
-      if (disk === null) this.#retry(visit, 'disk');
+    for (const entry of entries) {
+      const disk = toDiskMeter(reading?.values.get(entry.address) ?? []);
+      this.#show(entry, { disk });
+      if (disk === null) this.#retry(entry, 'disk');
     }
   }
 
-  async #readTraffic(visit: Visit): Promise<void> {
-    const counters = await this.#createNodeReader(visit)('deviceCounters');
-    const before = visit.counters;
-    visit.counters = typeof counters === 'string' ? null : { ...counters, at: Date.now() };
-    this.#show(visit, { traffic: before && visit.counters ? toTrafficMeter(before, visit.counters) : null });
-    if (!before && visit.counters) this.#scheduleSecondSample(visit, 'traffic');
+  async #readTraffic(entry: NodeGaugeState): Promise<void> {
+    const counters = await this.#createNodeReader(entry)('deviceCounters');
+    const before = entry.counters;
+    entry.counters = typeof counters === 'string' ? null : { ...counters, at: Date.now() };
+    this.#show(entry, { traffic: before && entry.counters ? toTrafficMeter(before, entry.counters) : null });
+    if (!before && entry.counters) this.#scheduleSecondSample(entry, 'traffic');
   }
 
-  async #readPods(visit: Visit): Promise<void> {
-    const stats = await this.#createNodeReader(visit)('podStats');
-    const [before, at] = [visit.pods, Date.now()];
-    visit.pods = typeof stats === 'string' ? null : { uses: stats.value, at };
-    if (!visit.pods) return this.#show(visit, { pods: null });
-    const now = visit.pods.uses;
+  async #readPods(entry: NodeGaugeState): Promise<void> {
+    const stats = await this.#createNodeReader(entry)('podStats');
+    const [before, at] = [entry.pods, Date.now()];
+    entry.pods = typeof stats === 'string' ? null : { uses: stats.value, at };
+    if (!entry.pods) return this.#show(entry, { pods: null });
+    const now = entry.pods.uses;
     const shares = getContainerCpuPercents({ now, at, before: before?.uses ?? [], beforeAt: before?.at ?? 0 });
-    this.#show(visit, { pods: [...getPodUsages(now, shares).values()].sort(compareByLoad) });
-    if (!before) this.#scheduleSecondSample(visit, 'pods');
+    this.#show(entry, { pods: [...getPodUsages(now, shares).values()].sort(compareByLoad) });
+    if (!before) this.#scheduleSecondSample(entry, 'pods');
   }
 
   /** A rate needs two samples. */
-  #scheduleSecondSample({ dueAt }: Visit, gauge: Gauge): void {
-    dueAt[gauge] = Date.now() + firstRateMs;
-    setTimeout(() => this.#scheduleRead(), firstRateMs).unref();
+  #scheduleSecondSample({ dueAt }: NodeGaugeState, gauge: GaugeName): void {
+    dueAt[gauge] = Date.now() + secondSampleDelayMs;
+    setTimeout(() => this.#scheduleRead(), secondSampleDelayMs).unref();
   }
 
-  async #readTemperature(visit: Visit): Promise<void> {
-    const read = this.#createNodeReader(visit);
-    const sensor = visit.sensor ?? (await findSensor(read));
-    if (sensor === 'failed') return this.#retry(visit, 'temperature');
-    visit.sensor = sensor;
-    if (sensor !== 'none') this.#show(visit, { temperature: await readSensor(read, sensor) });
+  async #readTemperature(entry: NodeGaugeState): Promise<void> {
+    const read = this.#createNodeReader(entry);
+    const sensor = entry.sensor ?? (await findCpuSensor(read));
+    if (sensor === 'failed') return this.#retry(entry, 'temperature');
+    entry.sensor = sensor;
+    if (sensor !== 'none') this.#show(entry, { temperature: await readCpuTemperature(read, sensor) });
   }
 
   /** A node that has just booted may not have mounted /var yet. */
-  #retry({ dueAt }: Visit, gauge: Gauge): void {
-    dueAt[gauge] = Date.now() + intervals[gauge] / 5;
+  #retry({ dueAt }: NodeGaugeState, gauge: GaugeName): void {
+    dueAt[gauge] = Date.now() + intervalMsByGauge[gauge] / 5;
   }
 }

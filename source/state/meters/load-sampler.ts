@@ -7,23 +7,23 @@ import type { CpuSample, NodeRecord } from '../../domain/node.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { getMemoryPercent } from '../../domain/steady.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
-import { type ClusterStore, update } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import { isReadyForGauges, maxNodesReadIndividually } from './gauge-reader.ts';
 import { selectMeters } from './select-meters.ts';
 
 /** `talosctl read` takes one node, so the nodes on the screen take turns. */
-const intervalMs = 3000;
+const sampleIntervalMs = 3000;
 /** A node that has just appeared is read this often until it has a value. */
-const firstIntervalMs = 1000;
+const firstSampleIntervalMs = 1000;
 /** Older counters would give an average, not the current load. */
 const maxCounterAgeMs = 15_000;
 
 interface LoadSamplerOptions {
   readonly store: ClusterStore;
   readonly client: Pick<TalosClient, 'readPart'>;
-  readonly channel: Pick<Channel, 'readFromNodes'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   readonly isWatched: () => boolean;
 }
 
@@ -40,7 +40,7 @@ const getCpuSampleVersion = (node: NodeRecord | undefined): number | undefined =
   node && getLastValue(node.facts.cpu)?.version;
 
 /** The first CPU figure spans the time from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
-function withFirstCpu(state: ClusterState, address: string, now: CpuSample): ClusterState {
+function withFirstCpuPercent(state: ClusterState, address: string, now: CpuSample): ClusterState {
   const node = state.nodes.byId[address];
   const percent = node?.cpuPercent === null ? getCpuPercent(getLastValue(node.facts.cpu), now) : null;
   if (!node || percent === null) return state;
@@ -48,7 +48,7 @@ function withFirstCpu(state: ClusterState, address: string, now: CpuSample): Clu
   return { ...state, nodes: { ...state.nodes, byId: { ...state.nodes.byId, [address]: next } } };
 }
 
-function withLoad(state: ClusterState, address: string, cpu: number): ClusterState {
+function applyLoadSample(state: ClusterState, address: string, cpu: number): ClusterState {
   const node = state.nodes.byId[address];
   const memory = node && getLastValue(node.facts.memory);
   if (!memory || node.contact.state !== 'answering') return state;
@@ -89,8 +89,8 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     const percent = now && wasCurrent ? getCpuPercent(counters.get(address)?.sample ?? null, now) : null;
     counters.set(address, { sample: now, at: performance.now() });
     if (now === null || abort.signal.aborted) return false;
-    update(store, (state) => withFirstCpu(state, address, now));
-    if (percent !== null) update(store, (state) => withLoad(state, address, percent));
+    updateStore(store, (state) => withFirstCpuPercent(state, address, now));
+    if (percent !== null) updateStore(store, (state) => applyLoadSample(state, address, percent));
     return !wasCurrent;
   }
 
@@ -111,10 +111,10 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     const due = fresh.length > 0 ? fresh : idle.toSorted((a, b) => getCounterAgeMs(b) - getCounterAgeMs(a)).slice(0, 1);
     for (const address of due) {
       void sample(address).then((isFirst) => {
-        if (isFirst) setTimeout(() => abort.signal.aborted || sample(address), firstIntervalMs).unref();
+        if (isFirst) setTimeout(() => abort.signal.aborted || sample(address), firstSampleIntervalMs).unref();
       });
     }
-    schedule(ready.length > 0 ? intervalMs : firstIntervalMs / 2);
+    schedule(ready.length > 0 ? sampleIntervalMs : firstSampleIntervalMs / 2);
   }
 
   function schedule(ms: number): void {
@@ -128,11 +128,12 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
       if (getCpuSampleVersion(node) === getCpuSampleVersion(old) || isSampled) continue;
       const percent = node?.cpuPercent ?? null;
       // The update is deferred so that other subscribers receive the current change first.
-      if (percent !== null) queueMicrotask(() => update(store, (state) => withLoad(state, address, percent)));
+      if (percent !== null)
+        queueMicrotask(() => updateStore(store, (state) => applyLoadSample(state, address, percent)));
     }
   });
 
-  const wake = (): void => schedule(firstIntervalMs / 2);
+  const wake = (): void => schedule(firstSampleIntervalMs / 2);
   wake();
   return {
     show(addresses) {

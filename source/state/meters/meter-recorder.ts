@@ -1,7 +1,7 @@
 import type { ClusterMeters } from '../../domain/meters/meters.ts';
 import { recordMeters, withMovedMeters, withPastMeters } from '../../domain/meters/record.ts';
 import type { ClusterState } from '../cluster.ts';
-import { type ClusterStore, update } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import { selectMeters } from './select-meters.ts';
 
 /** Stores the meter history across sessions. Neither method ever rejects. */
@@ -11,7 +11,7 @@ export interface MeterStorage {
 }
 
 /** A `kill -9` loses at most this much history. */
-const saveEveryMinutes = 5;
+const saveIntervalMinutes = 5;
 
 /**
  * Records every node's CPU and memory at each tick of the store's clock, without reading from the cluster.
@@ -25,7 +25,7 @@ export function startMeterRecorder(
   // The margin allows for a read that has to wait for its turn in the schedule.
   const freshMs = pollMs + 45_000;
   const change = (next: (meters: ClusterMeters, state: ClusterState) => ClusterMeters): void =>
-    update(store, (state) => {
+    updateStore(store, (state) => {
       const meters = next(selectMeters(state), state);
       return meters === state.meters ? state : { ...state, meters };
     });
@@ -55,7 +55,7 @@ export function startMeterRecorder(
         change((meters) => withMovedMeters(meters, Object.fromEntries(latest)));
       }
       record();
-      if (Math.abs(selectMeters(store.getState()).minute - savedMinute) >= saveEveryMinutes) void save();
+      if (Math.abs(selectMeters(store.getState()).minute - savedMinute) >= saveIntervalMinutes) void save();
     });
   });
   return {

@@ -8,37 +8,40 @@ import type { TemperatureMeter } from '../../domain/meters/meters.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 
 /** 'refused' means that the node responded with an error, and 'failed' that a retry may help. */
-export type ReadOfNode = <K extends PartName>(
+export type NodePartReader = <K extends PartName>(
   part: K,
   ...args: readonly string[]
 ) => Promise<{ readonly value: PartValue<K> } | 'refused' | 'failed'>;
 
 /** The sensor stays the same until the next boot. */
-export interface Sensor {
+export interface CpuTemperatureSensor {
   readonly file: string;
   /** The critical temperature in °C, or null if the chip reports none. */
   readonly critical: number | null;
 }
 
-const hwmon = '/sys/class/hwmon';
+const hwmonPath = '/sys/class/hwmon';
 
 /** Returns 'none' if the machine has no such sensor, like most virtual ones. This usually takes three calls. */
-export async function findSensor(read: ReadOfNode): Promise<Sensor | 'none' | 'failed'> {
-  const folder = await read('list', hwmon);
+export async function findCpuSensor(read: NodePartReader): Promise<CpuTemperatureSensor | 'none' | 'failed'> {
+  const folder = await read('list', hwmonPath);
   if (typeof folder === 'string') return folder === 'refused' ? 'none' : folder;
   for (const chip of listLikelyCpuChips(folder.value.entries)) {
-    const name = await read('sensorFile', `${hwmon}/${chip}/name`);
+    const name = await read('sensorFile', `${hwmonPath}/${chip}/name`);
     if (name === 'failed') return name;
     if (name === 'refused' || !isCpuSensorChip(name.value)) continue;
-    const limit = await read('sensorFile', `${hwmon}/${chip}/temp1_crit`);
+    const limit = await read('sensorFile', `${hwmonPath}/${chip}/temp1_crit`);
     if (limit === 'failed') return limit;
     const critical = limit === 'refused' ? null : parseSensorCelsius(limit.value);
-    return { file: `${hwmon}/${chip}/temp1_input`, critical };
+    return { file: `${hwmonPath}/${chip}/temp1_input`, critical };
   }
   return 'none';
 }
 
-export async function readSensor(read: ReadOfNode, sensor: Sensor): Promise<TemperatureMeter | null> {
+export async function readCpuTemperature(
+  read: NodePartReader,
+  sensor: CpuTemperatureSensor,
+): Promise<TemperatureMeter | null> {
   const text = await read('sensorFile', sensor.file);
   const celsius = typeof text === 'string' ? null : parseSensorCelsius(text.value);
   return celsius === null ? null : toTemperatureMeter(celsius, sensor.critical);

@@ -1,15 +1,15 @@
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 
-export const defaultApiPort = 6443;
+export const defaultApiServerPort = 6443;
 
 /** Returns each control plane's local API server port by address. Nodes with an unreadable configuration are omitted. */
-export async function readApiPorts(
+export async function readApiServerPorts(
   addresses: readonly string[],
   {
     client,
     readFromNodes,
-  }: { readonly client: Pick<TalosClient, 'readSurvey'>; readonly readFromNodes: Channel['readFromNodes'] },
+  }: { readonly client: Pick<TalosClient, 'readSurvey'>; readonly readFromNodes: FailoverChannel['readFromNodes'] },
   limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<ReadonlyMap<string, number>> {
   const { values } = await readFromNodes(
@@ -17,5 +17,5 @@ export async function readApiPorts(
     (nodes, via) => client.readSurvey('configuration', nodes, via),
     limits,
   );
-  return new Map([...values].map(([address, { apiServerPort }]) => [address, apiServerPort ?? defaultApiPort]));
+  return new Map([...values].map(([address, { apiServerPort }]) => [address, apiServerPort ?? defaultApiServerPort]));
 }

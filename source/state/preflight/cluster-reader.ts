@@ -2,38 +2,44 @@ import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap } fr
 import type { Failure } from '../../domain/failure.ts';
 import { getNodeRole } from '../../domain/node.ts';
 import type { ApiServerStatus } from '../../domain/preflight/survey.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import {
-  type ClusterSourcesOptions,
-  createClusterSources,
+  type ClusterFactSourcesOptions,
+  createClusterFactSources,
+  describeUnresponsiveNodes,
   explainNoControlPlane,
   selectControlPlanesToTry,
-  silentNodes,
 } from './cluster-sources.ts';
-import { attemptHealth } from './health-attempts.ts';
-import { healthCommand } from './health-run.ts';
-import { type ClusterFact, type ClusterValue, type Result, updateSurvey, withClusterFact } from './survey-store.ts';
+import { runHealthWithFallback } from './health-attempts.ts';
+import { buildHealthCommand } from './health-run.ts';
+import {
+  type ClusterFactName,
+  type ClusterFactValue,
+  type ReadResult,
+  updateSurvey,
+  withClusterFact,
+} from './survey-store.ts';
 
 /** A task that never runs concurrently with itself. A request during a run causes one more run afterwards. */
-interface Job {
+interface CoalescingJob {
   /** Requests a run, and resolves when the job is idle again. */
   begin(): Promise<void>;
   isBusy(): boolean;
   whenIdle(): Promise<void>;
 }
 
-function createJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => void): Job {
+function createCoalescingJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => void): CoalescingJob {
   let isBusy = false;
-  let isWanted = false;
+  let isRequested = false;
   let working = Promise.resolve();
 
   async function work(): Promise<void> {
     isBusy = true;
-    while (isWanted && !signal.aborted) {
-      isWanted = false;
+    while (isRequested && !signal.aborted) {
+      isRequested = false;
       await run();
     }
     isBusy = false;
@@ -42,7 +48,7 @@ function createJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => 
 
   return {
     begin() {
-      isWanted = true;
+      isRequested = true;
       if (!isBusy) working = work();
       return working;
     },
@@ -51,30 +57,30 @@ function createJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => 
   };
 }
 
-export type ReadApiServers = (signal: AbortSignal) => Promise<readonly ApiServerStatus[]>;
+export type ApiServerReader = (signal: AbortSignal) => Promise<readonly ApiServerStatus[]>;
 
-interface ClusterReaderOptions extends ClusterSourcesOptions {
+interface ClusterReaderOptions extends ClusterFactSourcesOptions {
   readonly cluster: ClusterStore;
-  readonly channel: Pick<Channel, 'readFromNodes' | 'follow'>;
-  readonly readApiServers: ReadApiServers;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes' | 'follow'>;
+  readonly readApiServers: ApiServerReader;
   readonly onIdle: () => void;
 }
 
 /** Reads the survey facts that concern the whole cluster. */
-interface ClusterReader {
+interface ClusterSurveyReader {
   /** Starts the reads that were waiting for a responding control plane. */
   scan(): void;
   /** Reads everything again, after the current read. */
   again(): void;
   /** Reads only these facts again, and resolves when that has finished. */
-  readAgain(facts: readonly ClusterFact[]): Promise<void>;
+  readAgain(facts: readonly ClusterFactName[]): Promise<void>;
   isComplete(): boolean;
 }
 
-const beingRead: Failure = { kind: 'unavailable', message: 'still reading the services', hint: null };
+const servicesLoadingFailure: Failure = { kind: 'unavailable', message: 'still reading the services', hint: null };
 
 /** Returns true while a responding control plane has not reported its services, as etcd may await a bootstrap. */
-function isOpen(state: ClusterState): boolean {
+function areServicesLoading(state: ClusterState): boolean {
   return selectNodes(state.nodes).some(
     (node) =>
       getNodeRole(node) === 'controlplane' &&
@@ -88,71 +94,74 @@ function findHealthCheckBlocker(state: ClusterState): Failure | null {
   if (isAwaitingBootstrap(selectNodes(state.nodes))) {
     return { kind: 'unavailable', message: `not run: ${awaitingBootstrapMessage}`, hint: formatBootstrapHint() };
   }
-  if (isOpen(state)) return beingRead;
-  const silent = silentNodes(state);
+  if (areServicesLoading(state)) return servicesLoadingFailure;
+  const silent = describeUnresponsiveNodes(state);
   if (silent === null) return null;
   return { kind: 'unavailable', message: `not run, because it would wait for ${silent}`, hint: null };
 }
 
-export function createClusterReader(options: ClusterReaderOptions): ClusterReader {
+export function createClusterSurveyReader(options: ClusterReaderOptions): ClusterSurveyReader {
   const { survey, cluster, channel, signal, onIdle } = options;
-  const sources = createClusterSources(options);
+  const sources = createClusterFactSources(options);
   /** These facts could not be read yet. */
-  const waiting = new Set<ClusterFact>();
-  let putOff: Failure | null = null;
+  const waiting = new Set<ClusterFactName>();
+  let healthBlocker: Failure | null = null;
 
-  function set<K extends ClusterFact>(fact: K, result: Result<ClusterValue<K>>): void {
+  function set<K extends ClusterFactName>(fact: K, result: ReadResult<ClusterFactValue<K>>): void {
     if (!signal.aborted) updateSurvey(survey, (state) => withClusterFact(state, fact, result, Date.now()));
   }
 
   async function readHealth(controlPlanes: readonly string[]): Promise<void> {
-    putOff = findHealthCheckBlocker(cluster.getState());
-    if (putOff === beingRead) return;
-    if (putOff !== null) return set('health', { problem: putOff });
+    healthBlocker = findHealthCheckBlocker(cluster.getState());
+    if (healthBlocker === servicesLoadingFailure) return;
+    if (healthBlocker !== null) return set('health', { problem: healthBlocker });
     const { health } = survey.getState().cluster;
     const isKnown = health.status !== 'loading' && !(health.status === 'ok' && !health.value.isOver);
     // The command is aborted if a node stops responding, because it would wait for that node.
-    const lostOne = new AbortController();
-    const unsubscribe = cluster.subscribe((state) => silentNodes(state) !== null && lostOne.abort());
-    const result = await attemptHealth({
+    const nodeLost = new AbortController();
+    const unsubscribe = cluster.subscribe((state) => describeUnresponsiveNodes(state) !== null && nodeLost.abort());
+    const result = await runHealthWithFallback({
       follow: channel.follow,
       controlPlanes,
-      command: () => healthCommand(cluster.getState()),
-      signal: AbortSignal.any([signal, lostOne.signal]),
+      command: () => buildHealthCommand(cluster.getState()),
+      signal: AbortSignal.any([signal, nodeLost.signal]),
       onProgress(report) {
         // An earlier result, even a failure, stays until the new one is complete, so that a ready plan stays ready.
         if (!isKnown) set('health', { value: report });
       },
     });
     unsubscribe();
-    if (lostOne.signal.aborted && !signal.aborted) return readHealth(controlPlanes);
+    if (nodeLost.signal.aborted && !signal.aborted) return readHealth(controlPlanes);
     if (result) set('health', result);
   }
 
   /** The job runs with the responding control planes. If there are none, it waits for one. */
-  function clusterJob(fact: ClusterFact, read: (controlPlanes: readonly string[]) => Promise<void>): Job {
+  function createFactJob(
+    fact: ClusterFactName,
+    read: (controlPlanes: readonly string[]) => Promise<void>,
+  ): CoalescingJob {
     const run = async (): Promise<void> => {
       const controlPlanes = selectControlPlanesToTry(cluster.getState());
       if (controlPlanes && controlPlanes.length > 0) return read(controlPlanes);
       waiting.add(fact);
       if (controlPlanes) set(fact, { problem: explainNoControlPlane(cluster.getState()) });
     };
-    return createJob(run, signal, onIdle);
+    return createCoalescingJob(run, signal, onIdle);
   }
 
-  const jobs: Readonly<Record<ClusterFact, Job>> = {
-    clusterId: clusterJob('clusterId', async (controlPlanes) =>
+  const jobs: Readonly<Record<ClusterFactName, CoalescingJob>> = {
+    clusterId: createFactJob('clusterId', async (controlPlanes) =>
       set('clusterId', await sources.clusterId(controlPlanes)),
     ),
-    health: clusterJob('health', readHealth),
-    kubernetes: clusterJob('kubernetes', async (controlPlanes) =>
+    health: createFactJob('health', readHealth),
+    kubernetes: createFactJob('kubernetes', async (controlPlanes) =>
       set('kubernetes', await sources.kubernetes(controlPlanes)),
     ),
-    apiServers: clusterJob('apiServers', async () =>
+    apiServers: createFactJob('apiServers', async () =>
       set('apiServers', { value: await options.readApiServers(signal) }),
     ),
   };
-  const programs = createJob(
+  const programs = createCoalescingJob(
     async () => {
       await sources.readPrograms();
       void jobs.kubernetes.begin();
@@ -164,12 +173,12 @@ export function createClusterReader(options: ClusterReaderOptions): ClusterReade
 
   return {
     scan() {
-      if (putOff !== null && findHealthCheckBlocker(cluster.getState())?.message !== putOff.message)
+      if (healthBlocker !== null && findHealthCheckBlocker(cluster.getState())?.message !== healthBlocker.message)
         void jobs.health.begin();
       if (waiting.size === 0) return;
       const controlPlanes = selectControlPlanesToTry(cluster.getState());
       if (controlPlanes === null) return;
-      const isKnown = (fact: ClusterFact): boolean => survey.getState().cluster[fact].status !== 'loading';
+      const isKnown = (fact: ClusterFactName): boolean => survey.getState().cluster[fact].status !== 'loading';
       for (const fact of [...waiting]) {
         if (controlPlanes.length === 0 && isKnown(fact)) continue;
         waiting.delete(fact);

@@ -9,18 +9,18 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { KubeconfigOutput } from '../../talosctl/survey-client.ts';
 import { AppError } from '../../text/errors.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
-import { type Result, type SurveyStore, updateSurvey, withProgramVersion } from './survey-store.ts';
+import { type ReadResult, type SurveyStore, updateSurvey, withTalosctlVersion } from './survey-store.ts';
 
 /** Any control plane can provide this data, so they are tried in turn until one does. */
 const maxControlPlanesToTry = 3;
 
-const nobody: ReadonlySet<string> = new Set();
+const noAddresses: ReadonlySet<string> = new Set();
 
 /** A node that is going down may respond but refuse requests. */
-function isRunning({ facts }: NodeRecord): boolean {
+function isInRunningStage({ facts }: NodeRecord): boolean {
   return (getLastValue(facts.machineStatus)?.stage ?? 'running') === 'running';
 }
 
@@ -30,72 +30,75 @@ function isRunning({ facts }: NodeRecord): boolean {
  */
 export function selectControlPlanesToTry(
   state: ClusterState,
-  tried: ReadonlySet<string> = nobody,
+  tried: ReadonlySet<string> = noAddresses,
 ): readonly string[] | null {
   const nodes = selectNodes(state.nodes).filter(({ address }) => !tried.has(address));
   const answering = nodes.filter(({ contact }) => contact.state === 'answering');
   const controlPlanes = answering.filter((node) => getNodeRole(node) === 'controlplane');
   if (controlPlanes.length > 0) {
-    const ordered = [...controlPlanes.filter(isRunning), ...controlPlanes.filter((one) => !isRunning(one))];
+    const ordered = [
+      ...controlPlanes.filter(isInRunningStage),
+      ...controlPlanes.filter((one) => !isInRunningStage(one)),
+    ];
     return ordered.slice(0, maxControlPlanesToTry).map(({ address }) => address);
   }
   // One unreachable node says nothing about the others, but an expired certificate affects all.
   if (state.trouble !== null && isClientSideFailure(state.trouble)) return [];
-  const isOpen = nodes.some(({ contact, facts }) =>
+  const isUndecided = nodes.some(({ contact, facts }) =>
     contact.state === 'answering' ? facts.machineType.status === 'loading' : contact.failures < failureThreshold,
   );
-  return isOpen ? null : [];
+  return isUndecided ? null : [];
 }
 
 export function explainNoControlPlane({ trouble }: ClusterState): Failure {
-  return trouble ?? nobodyAnswers;
+  return trouble ?? noControlPlaneFailure;
 }
 
 /** Returns text such as "m1mac" or "m1mac and 2 more", or null if every node responds or still might. */
-export function silentNodes(state: ClusterState): string | null {
+export function describeUnresponsiveNodes(state: ClusterState): string | null {
   const silent = selectNodes(state.nodes).filter(({ contact }) => contact.failures >= failureThreshold);
   return silent.length === 0 ? null : joinFirst(silent.map(nodeName), 1);
 }
 
 /** Reads from the Kubernetes API. @throws AppError on failure. The error never contains a secret. */
-export type ReadKubernetes = (
+export type KubernetesReportReader = (
   kubeconfig: string,
   options: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ) => Promise<KubernetesReport>;
 
 /** Reads the version of the talosctl at the configured path. */
-export type ReadProgramVersion = (path: string, signal: AbortSignal) => Promise<Result<string>>;
+export type TalosctlVersionReader = (path: string, signal: AbortSignal) => Promise<ReadResult<string>>;
 
 /** From this version on, talosctl accepts `-` as the kubeconfig path. The recordings of 1.6.4 and 1.9.5 do not. */
-const firstWithDash = '1.13';
+const minVersionForStdoutConfig = '1.13';
 const kubernetesTimeoutMs = 20_000;
 
-export const nobodyAnswers: Failure = {
+export const noControlPlaneFailure: Failure = {
   kind: 'unavailable',
   message: 'no control plane is responding',
   hint: null,
 };
 
-export interface ClusterSourcesOptions {
+export interface ClusterFactSourcesOptions {
   readonly survey: SurveyStore;
   readonly client: TalosClient;
-  readonly channel: Pick<Channel, 'readFromNodes'>;
-  readonly readProgramVersion: ReadProgramVersion;
-  readonly readKubernetes: ReadKubernetes;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
+  readonly readProgramVersion: TalosctlVersionReader;
+  readonly readKubernetes: KubernetesReportReader;
   readonly signal: AbortSignal;
 }
 
 /** Reads the cluster-wide facts. The given control planes are tried one after another. */
-interface ClusterSources {
+interface ClusterFactSources {
   readPrograms(): Promise<void>;
-  clusterId(controlPlanes: readonly string[]): Promise<Result<string>>;
+  clusterId(controlPlanes: readonly string[]): Promise<ReadResult<string>>;
   /** Returns the admin kubeconfig, which contains secrets. The configured talosctl's version must be known. */
-  kubeconfig(controlPlanes: readonly string[]): Promise<Result<string>>;
+  kubeconfig(controlPlanes: readonly string[]): Promise<ReadResult<string>>;
   /** This also requires the version of talosctl to be known. */
-  kubernetes(controlPlanes: readonly string[]): Promise<Result<KubernetesReport>>;
+  kubernetes(controlPlanes: readonly string[]): Promise<ReadResult<KubernetesReport>>;
 }
 
-export function createClusterSources(options: ClusterSourcesOptions): ClusterSources {
+export function createClusterFactSources(options: ClusterFactSourcesOptions): ClusterFactSources {
   const { survey, client, channel, readProgramVersion, readKubernetes, signal } = options;
 
   async function readPrograms(): Promise<void> {
@@ -104,7 +107,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
       [...paths].map(async (path) => {
         const result = await readProgramVersion(path, signal);
         if (signal.aborted) return;
-        updateSurvey(survey, (state) => withProgramVersion(state, path, result, Date.now()));
+        updateSurvey(survey, (state) => withTalosctlVersion(state, path, result, Date.now()));
       }),
     );
   }
@@ -113,7 +116,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
   async function readFromFirst<T>(
     controlPlanes: readonly string[],
     read: (node: string, via: RequestOptions) => Promise<Reading<T>>,
-  ): Promise<Result<T>> {
+  ): Promise<ReadResult<T>> {
     let failure: Failure | undefined;
     for (const node of controlPlanes) {
       if (signal.aborted) break;
@@ -122,7 +125,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
       if (value !== undefined) return { value };
       failure ??= errors.get(node);
     }
-    return { problem: failure ?? nobodyAnswers };
+    return { problem: failure ?? noControlPlaneFailure };
   }
 
   /** Returns null if talosctl's version is unknown, because it might then write the kubeconfig to a file. */
@@ -130,10 +133,10 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
     const [program] = survey.getState().cluster.programs;
     const minor = getMinorVersion((program && getLastValue(program.version)) ?? '');
     if (minor === null) return null;
-    return compareMinors(minor, firstWithDash) < 0 ? 'file' : 'standard output';
+    return compareMinors(minor, minVersionForStdoutConfig) < 0 ? 'file' : 'standard output';
   }
 
-  async function readKubeconfig(controlPlanes: readonly string[]): Promise<Result<string>> {
+  async function readKubeconfig(controlPlanes: readonly string[]): Promise<ReadResult<string>> {
     const output = getKubeconfigOutput();
     if (output === null) {
       return { problem: { kind: 'other', message: 'talosctl version unknown', hint: null } };
@@ -141,7 +144,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
     return readFromFirst(controlPlanes, (node, via) => client.readKubeconfig(node, output, via));
   }
 
-  async function kubernetes(controlPlanes: readonly string[]): Promise<Result<KubernetesReport>> {
+  async function kubernetes(controlPlanes: readonly string[]): Promise<ReadResult<KubernetesReport>> {
     const kubeconfig = await readKubeconfig(controlPlanes);
     if ('problem' in kubeconfig) return kubeconfig;
     try {
@@ -149,7 +152,7 @@ export function createClusterSources(options: ClusterSourcesOptions): ClusterSou
     } catch (error) {
       if (error instanceof AppError) return { problem: error.toFailure() };
       // The error was caused by cancelling the read.
-      if (signal.aborted) return { problem: nobodyAnswers };
+      if (signal.aborted) return { problem: noControlPlaneFailure };
       throw error;
     }
   }

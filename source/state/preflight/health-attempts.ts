@@ -1,10 +1,10 @@
 import type { HealthReport } from '../../domain/health/types.ts';
-import type { Channel } from '../channel.ts';
-import { runHealth } from './health-run.ts';
-import type { Result } from './survey-store.ts';
+import type { FailoverChannel } from '../channel.ts';
+import { runTalosctlHealth } from './health-run.ts';
+import type { ReadResult } from './survey-store.ts';
 
-export interface HealthAttempts {
-  readonly follow: Channel['follow'];
+export interface HealthAttemptOptions {
+  readonly follow: FailoverChannel['follow'];
   /** The control planes to try, in order. There must be at least one. */
   readonly controlPlanes: readonly string[];
   /** The command is rebuilt for each attempt, so that it reflects the current state. */
@@ -15,12 +15,12 @@ export interface HealthAttempts {
 }
 
 /** Runs `talosctl health` on the first control plane that can check anything. Returns null if it is aborted. */
-export async function attemptHealth(options: HealthAttempts): Promise<Result<HealthReport> | null> {
+export async function runHealthWithFallback(options: HealthAttemptOptions): Promise<ReadResult<HealthReport> | null> {
   const { follow, controlPlanes, command, signal, onAttempt, onProgress } = options;
-  let last: Result<HealthReport> | null = null;
+  let last: ReadResult<HealthReport> | null = null;
   for (const node of controlPlanes) {
     onAttempt?.(node);
-    last = await runHealth({ follow, node, command: command(), signal, onProgress });
+    last = await runTalosctlHealth({ follow, node, command: command(), signal, onProgress });
     if (signal.aborted) return null;
     // An error means that nothing was checked, so the next control plane is tried, except after a timeout.
     if (!('problem' in last) || last.problem.kind === 'timeout') return last;

@@ -9,18 +9,18 @@ import { classifyFailure, stripErrorPrefixes } from '../../talosctl/failures.ts'
 import { createHealthProgressParser } from '../../talosctl/parse/health.ts';
 import { quoteOutput } from '../../talosctl/parse/not-understood.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
-import type { Result } from './survey-store.ts';
+import type { ReadResult } from './survey-store.ts';
 
-interface Machine {
+interface HealthTarget {
   readonly role: NodeRole | null;
   readonly address: string | undefined;
 }
 
 /** Uses the discovery members, which talosctl compares etcd and Kubernetes with, or else the known nodes. */
-function listHealthTargets(state: ClusterState): readonly Machine[] {
+function listHealthTargets(state: ClusterState): readonly HealthTarget[] {
   const members = getLastValue(state.members) ?? [];
   if (members.length > 0) {
     // etcd and Kubernetes do not know a machine by its virtual IP.
@@ -37,13 +37,13 @@ function listHealthTargets(state: ClusterState): readonly Machine[] {
 }
 
 /** If any machine is unknown, none are passed. talosctl then uses discovery, and it rejects non-addresses anyway. */
-function machineFlags(state: ClusterState): readonly string[] {
+function buildNodeFlags(state: ClusterState): readonly string[] {
   const machines = listHealthTargets(state);
   const isKnown = machines.every(({ role, address }) => role !== null && address && isIpAddress(address));
   if (!isKnown || machines.length === 0) return [];
-  const ofRole = (wanted: NodeRole): string =>
-    machines.flatMap(({ role, address }) => (role === wanted && address ? [address] : [])).join();
-  const [controlPlanes, workers] = [ofRole('controlplane'), ofRole('worker')];
+  const joinAddresses = (requiredRole: NodeRole): string =>
+    machines.flatMap(({ role, address }) => (role === requiredRole && address ? [address] : [])).join();
+  const [controlPlanes, workers] = [joinAddresses('controlplane'), joinAddresses('worker')];
   return [
     ...(controlPlanes ? ['--control-plane-nodes', controlPlanes] : []),
     ...(workers ? ['--worker-nodes', workers] : []),
@@ -51,18 +51,18 @@ function machineFlags(state: ClusterState): readonly string[] {
 }
 
 /** The command checks the whole cluster through one control plane. */
-export function healthCommand(state: ClusterState): readonly string[] {
-  return ['health', '--wait-timeout', '60s', ...machineFlags(state)];
+export function buildHealthCommand(state: ClusterState): readonly string[] {
+  return ['health', '--wait-timeout', '60s', ...buildNodeFlags(state)];
 }
 
 /** talosctl itself stops after 60 s, so this only applies if it hangs. */
-const timeLimitMs = 75_000;
+const healthTimeoutMs = 75_000;
 
 /**
  * While a node is cordoned, the last step never passes and talosctl waits until its timeout. Cordons are detected in
  * another way (docs/dev/talos.md, "Health").
  */
-function waitsForSchedulable(steps: readonly HealthStep[]): boolean {
+function isWaitingForSchedulable(steps: readonly HealthStep[]): boolean {
   const last = steps.at(-1);
   const isLast = last?.state === 'waiting' && last.message !== null && last.name.includes('schedulable');
   return isLast && steps.slice(0, -1).every(({ state }) => state === 'passed');
@@ -75,7 +75,7 @@ function getLastErrorLine(stderr: string): string | null {
 }
 
 /** Builds the result of a run that ended by itself. */
-function concludeHealth(steps: readonly HealthStep[], end: StreamResult): Result<HealthReport> {
+function toHealthResult(steps: readonly HealthStep[], end: StreamResult): ReadResult<HealthReport> {
   const lastLine = getLastErrorLine(end.stderr);
   if (steps.length === 0 && end.exitCode !== 0) {
     return { problem: end.failure ?? (classifyFailure(lastLine ?? '') satisfies Failure) };
@@ -95,7 +95,7 @@ function concludeHealth(steps: readonly HealthStep[], end: StreamResult): Result
 }
 
 interface HealthRunOptions {
-  readonly follow: Channel['follow'];
+  readonly follow: FailoverChannel['follow'];
   readonly node: string;
   readonly command: readonly string[];
   readonly signal: AbortSignal;
@@ -104,28 +104,28 @@ interface HealthRunOptions {
 }
 
 /** Runs `talosctl health`. Any output after the signal aborts is ignored. */
-export async function runHealth(options: HealthRunOptions): Promise<Result<HealthReport>> {
+export async function runTalosctlHealth(options: HealthRunOptions): Promise<ReadResult<HealthReport>> {
   const { follow, node, command, signal, onProgress } = options;
   const progress = createHealthProgressParser();
-  const enough = new AbortController();
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), timeLimitMs);
+  const finishedEarly = new AbortController();
+  const timedOut = new AbortController();
+  const timer = setTimeout(() => timedOut.abort(), healthTimeoutMs);
   const end = await follow([node], {
     command,
-    signal: AbortSignal.any([signal, enough.signal, late.signal]),
+    signal: AbortSignal.any([signal, finishedEarly.signal, timedOut.signal]),
     onBytes: () => {},
     onErrors(text) {
       progress.push(text);
       const steps = progress.steps();
-      if (waitsForSchedulable(steps)) enough.abort();
+      if (isWaitingForSchedulable(steps)) finishedEarly.abort();
       else onProgress({ steps, isOver: false, problem: null });
     },
   });
   clearTimeout(timer);
   const steps = progress.steps();
-  if (enough.signal.aborted) return { value: { steps, isOver: true, problem: null } };
-  if (!late.signal.aborted) return concludeHealth(steps, end);
-  const problem = `no response within ${timeLimitMs / 1000} s`;
+  if (finishedEarly.signal.aborted) return { value: { steps, isOver: true, problem: null } };
+  if (!timedOut.signal.aborted) return toHealthResult(steps, end);
+  const problem = `no response within ${healthTimeoutMs / 1000} s`;
   if (steps.length === 0) return { problem: { kind: 'timeout', message: problem, hint: null } };
   return { value: { steps, isOver: true, problem } };
 }

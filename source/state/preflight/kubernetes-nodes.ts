@@ -4,15 +4,15 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { failureThreshold } from '../../domain/node.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterState } from '../cluster.ts';
-import type { Feed } from '../feed.ts';
+import type { ClusterFeed } from '../feed.ts';
 import { selectNodes } from '../selectors.ts';
-import { whenSettled } from '../settled.ts';
+import { waitUntilFullyRead } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
 import { explainNoControlPlane } from './cluster-sources.ts';
-import type { Result } from './survey-store.ts';
+import type { ReadResult } from './survey-store.ts';
 
 /** Adds the nodes that Kubernetes knows but Talos discovery does not list. */
-export interface KubernetesNodes {
+export interface KubernetesNodePoller {
   /** Reads the Node objects once and stores any error. `canWait` gives a snapshot the normal, longer timeout. */
   read(canWait?: boolean): Promise<void>;
   /** Reads the Node objects after the first complete refresh, then occasionally, and when the members change. */
@@ -20,10 +20,10 @@ export interface KubernetesNodes {
   stop(): void;
 }
 
-export interface KubernetesNodesOptions {
+export interface NodePollerOptions {
   readonly cluster: ClusterStore;
-  readonly feed: Pick<Feed, 'saveKubernetesNodes'>;
-  readonly readKubeconfig: (signal: AbortSignal) => Promise<Result<string>>;
+  readonly feed: Pick<ClusterFeed, 'saveKubernetesNodes'>;
+  readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
   /** @throws AppError if the API cannot be reached. The error never contains a secret. */
   readonly listMachines: (
     kubeconfig: string,
@@ -36,21 +36,21 @@ export interface KubernetesNodesOptions {
 }
 
 /** This is long enough for the first full read of hundreds of nodes, even if some do not respond. */
-const firstReadingMs = 60_000;
-const intervalMs = 600_000;
+const firstReadTimeoutMs = 60_000;
+const pollIntervalMs = 600_000;
 /** Polling is faster for a while if a machine from Kubernetes is offline, because it may return at another address. */
-const lostIntervalMs = 30_000;
+const fastPollIntervalMs = 30_000;
 const maxFastPollDurationMs = 900_000;
 /** Each timeout covers the kubeconfig and the list together. A snapshot's is shorter because the user waits. */
-const limits = { usual: 10_000, snapshot: 4000 };
+const readTimeoutsMs = { usual: 10_000, snapshot: 4000 };
 
-const notAllowed: Failure = {
+const adminRequiredFailure: Failure = {
   kind: 'permission',
   message: 'only os:admin may get a kubeconfig',
   hint: null,
 };
 
-function hasLost({ nodes }: ClusterState): boolean {
+function hasRecentlyLostNode({ nodes }: ClusterState): boolean {
   const at = Date.now();
   return selectNodes(nodes).some(
     ({ sources, contact: { failures, since } }) =>
@@ -58,7 +58,7 @@ function hasLost({ nodes }: ClusterState): boolean {
   );
 }
 
-export function createKubernetesNodes(options: KubernetesNodesOptions): KubernetesNodes {
+export function createKubernetesNodePoller(options: NodePollerOptions): KubernetesNodePoller {
   const { cluster, feed, readKubeconfig, listMachines, fixedNodes, isSnapshot = false } = options;
   const stopped = new AbortController();
   let timer: NodeJS.Timeout | undefined;
@@ -66,7 +66,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
   let currentRead: Promise<void> | null = null;
   let isLost = false;
 
-  async function machines(signal: AbortSignal, limitMs: number): Promise<readonly KubernetesMachine[]> {
+  async function fetchMachines(signal: AbortSignal, limitMs: number): Promise<readonly KubernetesMachine[]> {
     const kubeconfig = await readKubeconfig(signal);
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     return listMachines(kubeconfig.value, { signal, timeoutMs: limitMs });
@@ -75,7 +75,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
   async function readOnce(limitMs: number): Promise<void> {
     const state = cluster.getState();
     if (state.roles !== null && !state.roles.includes('os:admin')) {
-      feed.saveKubernetesNodes({ problem: notAllowed });
+      feed.saveKubernetesNodes({ problem: adminRequiredFailure });
       return;
     }
     if (state.trouble !== null) {
@@ -84,7 +84,7 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
     }
     const signal = AbortSignal.any([stopped.signal, AbortSignal.timeout(limitMs)]);
     try {
-      const value = await machines(signal, limitMs);
+      const value = await fetchMachines(signal, limitMs);
       if (!stopped.signal.aborted) feed.saveKubernetesNodes({ value });
     } catch (error) {
       if (stopped.signal.aborted) return;
@@ -95,40 +95,41 @@ export function createKubernetesNodes(options: KubernetesNodesOptions): Kubernet
 
   async function read(canWait = false): Promise<void> {
     if (fixedNodes || stopped.signal.aborted) return;
-    currentRead ??= readOnce(isSnapshot && !canWait ? limits.snapshot : limits.usual).finally(() => {
+    currentRead ??= readOnce(isSnapshot && !canWait ? readTimeoutsMs.snapshot : readTimeoutsMs.usual).finally(() => {
       currentRead = null;
     });
     await currentRead;
   }
 
-  async function again(): Promise<void> {
+  async function refresh(): Promise<void> {
     clearTimeout(timer);
     await read();
     clearTimeout(timer);
-    if (!stopped.signal.aborted) plan();
+    if (!stopped.signal.aborted) scheduleRefresh();
   }
 
-  function plan(): void {
+  function scheduleRefresh(): void {
     clearTimeout(timer);
-    isLost = hasLost(cluster.getState());
+    isLost = hasRecentlyLostNode(cluster.getState());
     // The header shows these problems, so it must also learn quickly that they have cleared.
     const hasProblem = getLastValue(cluster.getState().kubernetesNodes)?.some(
       ({ problems = [] }) => problems.length > 0,
     );
-    timer = setTimeout(() => void again(), isLost || hasProblem ? lostIntervalMs : intervalMs);
+    timer = setTimeout(() => void refresh(), isLost || hasProblem ? fastPollIntervalMs : pollIntervalMs);
   }
 
   return {
     read,
     keepUpdated() {
       if (fixedNodes) return;
-      void whenSettled(cluster, firstReadingMs).then(() => {
+      void waitUntilFullyRead(cluster, firstReadTimeoutMs).then(() => {
         if (stopped.signal.aborted) return;
-        void again();
+        void refresh();
         unsubscribe = cluster.subscribe((now, before) => {
-          const isOther = now.members !== before.members && now.members.status === 'ok';
-          if (isOther || now.refreshed !== before.refreshed) void again();
-          else if (now.nodes !== before.nodes && !isLost && currentRead === null && hasLost(now)) plan();
+          const haveMembersChanged = now.members !== before.members && now.members.status === 'ok';
+          if (haveMembersChanged || now.refreshed !== before.refreshed) void refresh();
+          else if (now.nodes !== before.nodes && !isLost && currentRead === null && hasRecentlyLostNode(now))
+            scheduleRefresh();
         });
       });
     },

@@ -7,29 +7,29 @@ import { emptyNodeSurvey, type NodeSurveyKey, type RecordedHistory } from '../..
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { SurveyValues } from '../../talosctl/survey-client.ts';
-import { inGroups } from '../batches.ts';
-import type { Channel } from '../channel.ts';
+import { splitIntoChunks } from '../batches.ts';
+import type { FailoverChannel } from '../channel.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import { type Result, type SurveyStore, updateSurvey, withFact, withoutOthers } from './survey-store.ts';
+import { type ReadResult, retainSurveyNodes, type SurveyStore, updateSurvey, withNodeFact } from './survey-store.ts';
 
 /** During a read, its nodes are checked this often to see whether one has been given up on. */
 const lostNodeCheckIntervalMs = 500;
 /** The number is limited because each call needs a process. */
-const callsAtOnce = 8;
+const maxConcurrentCalls = 8;
 /** A call that failed to connect to an otherwise responding node is retried after this delay. */
-const againMs = 15_000;
+const retryDelayMs = 15_000;
 /** A hanging call is repeatedly split into this many parts until the hanging node is found. */
-const partsOfHung = 4;
+const hungBatchSplitCount = 4;
 
 /** Reading the default boot entry takes one call per node, so larger clusters read it only once per boot. */
 const maxNodesToReread = 30;
 
-const facts = Object.keys(emptyNodeSurvey) as readonly NodeSurveyKey[];
-const cheapFacts = facts.filter((fact) => fact !== 'defaultVersion');
+const allSurveyFacts = Object.keys(emptyNodeSurvey) as readonly NodeSurveyKey[];
+const cheapSurveyFacts = allSurveyFacts.filter((fact) => fact !== 'defaultVersion');
 
 /** Machine configurations get small batches, because they are long and parsing them delays key presses. */
-const nodesPerCall: Readonly<Record<NodeSurveyKey, number>> = {
+const batchSizeByFact: Readonly<Record<NodeSurveyKey, number>> = {
   security: 25,
   configuration: 10,
   kernelArguments: 25,
@@ -41,7 +41,7 @@ const nodesPerCall: Readonly<Record<NodeSurveyKey, number>> = {
 };
 
 /** Reads the survey facts of the responding nodes, once per boot. */
-export interface NodeReader {
+export interface NodeSurveyReader {
   /** Reads the nodes that are new, back online or rebooted, and have not been read since. */
   scan(): void;
   /** Reads everything again, after the current read. */
@@ -54,7 +54,7 @@ export interface NodeReaderOptions {
   readonly survey: SurveyStore;
   readonly cluster: ClusterStore;
   readonly client: TalosClient;
-  readonly channel: Pick<Channel, 'readFromNodes'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   readonly signal: AbortSignal;
   readonly readPast?: () => RecordedHistory;
   /** This is called when all reads have finished. */
@@ -62,32 +62,32 @@ export interface NodeReaderOptions {
 }
 
 /** A node is only read once its Talos version and boot time are known. */
-function isReady({ contact, facts: { version, machineStatus } }: NodeRecord): boolean {
+function isReadyForSurvey({ contact, facts: { version, machineStatus } }: NodeRecord): boolean {
   return contact.state === 'answering' && version.status !== 'loading' && machineStatus.status !== 'loading';
 }
 
 /** Each Talos minor gets its own call, because a `get` reads nothing if its first node lacks the resource type. */
-function byMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
+function groupByTalosMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
   const groups = Map.groupBy(nodes, (node) => getMinorVersion(getLastValue(node.facts.version)?.talosVersion ?? ''));
   return [...groups.values()].map((group) => group.map(({ address }) => address));
 }
 
-function isTimeLimit(error: NodeFailure): boolean {
+function isConnectionTimeout(error: NodeFailure): boolean {
   return error.kind === 'timeout' && error.connection;
 }
 
 function toResultsByAddress<T>(
   { values, errors }: Reading<T>,
   hung: readonly string[],
-): ReadonlyMap<string, Result<T>> {
+): ReadonlyMap<string, ReadResult<T>> {
   const failed = [...errors].filter(([address, error]) => error.kind !== 'cancelled' && !hung.includes(address));
-  return new Map<string, Result<T>>([
+  return new Map<string, ReadResult<T>>([
     ...[...values].map(([address, value]) => [address, { value }] as const),
     ...failed.map(([address, error]) => [address, { problem: error }] as const),
   ]);
 }
 
-const isAway = (node: NodeRecord | undefined): boolean => !node || hasContactTimedOut(node, Date.now());
+const isMissingOrGivenUp = (node: NodeRecord | undefined): boolean => !node || hasContactTimedOut(node, Date.now());
 
 /** One hanging machine delays the whole call, so it is aborted as soon as a node is given up on, even briefly. */
 async function readUnlessNodeLost<K extends NodeSurveyKey>(
@@ -96,40 +96,40 @@ async function readUnlessNodeLost<K extends NodeSurveyKey>(
   batch: readonly string[],
   isGone: (address: string) => boolean,
 ): Promise<Reading<SurveyValues[K]> | 'ended'> {
-  const lostOne = new AbortController();
-  const checkTimer = setInterval(() => batch.some(isGone) && lostOne.abort(), lostNodeCheckIntervalMs);
-  const ends = AbortSignal.any([signal, lostOne.signal]);
+  const nodeLost = new AbortController();
+  const checkTimer = setInterval(() => batch.some(isGone) && nodeLost.abort(), lostNodeCheckIntervalMs);
+  const ends = AbortSignal.any([signal, nodeLost.signal]);
   const read = (nodes: readonly string[], via: RequestOptions) => client.readSurvey(fact, nodes, via);
   const reading = await channel.readFromNodes(batch, read, { signal: ends }).finally(() => clearInterval(checkTimer));
   const isCancelled = [...reading.errors.values()].some(({ kind }) => kind === 'cancelled');
-  return lostOne.signal.aborted && isCancelled ? 'ended' : reading;
+  return nodeLost.signal.aborted && isCancelled ? 'ended' : reading;
 }
 
-export function createNodeReader(options: NodeReaderOptions): NodeReader {
+export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyReader {
   const { survey, cluster, signal, onIdle } = options;
-  const limit = pLimit(callsAtOnce);
+  const limit = pLimit(maxConcurrentCalls);
   // For older Talos versions the client already makes parallel calls per node, so these batches run one at a time.
   const oneBatch = pLimit(1);
   /** This holds the boot marker of each node that has been read or is being read. */
-  const begun = new Map<string, string>();
+  const bootByAddress = new Map<string, string>();
   const lost = new Set<string>();
   let timer: NodeJS.Timeout | null = null;
   let activeReads = 0;
-  let isWanted = false;
+  let isRereadRequested = false;
   signal.addEventListener('abort', () => clearTimeout(timer ?? undefined));
 
-  function later(addresses: readonly string[]): void {
+  function scheduleRetry(addresses: readonly string[]): void {
     for (const address of addresses) lost.add(address);
     if (lost.size === 0 || timer !== null) return;
     timer = setTimeout(() => {
       timer = null;
-      for (const address of lost) begun.delete(address);
+      for (const address of lost) bootByAddress.delete(address);
       lost.clear();
       scan();
-    }, againMs);
+    }, retryDelayMs);
   }
 
-  const isGone = (address: string): boolean => isAway(cluster.getState().nodes.byId[address]);
+  const isGone = (address: string): boolean => isMissingOrGivenUp(cluster.getState().nodes.byId[address]);
 
   /** Runs the read when a slot is free. Resolves to null if it was cancelled. */
   function enqueueRead<K extends NodeSurveyKey>(
@@ -144,20 +144,20 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
   const isAnswering = (address: string): boolean =>
     cluster.getState().nodes.byId[address]?.contact.state === 'answering';
 
-  async function readBatch<K extends NodeSurveyKey>(fact: K, whole: readonly string[]): Promise<void> {
-    const batch = whole.filter((address) => !isGone(address));
+  async function readBatch<K extends NodeSurveyKey>(fact: K, addressesToRead: readonly string[]): Promise<void> {
+    const batch = addressesToRead.filter((address) => !isGone(address));
     // The skipped nodes are read once they are back.
-    for (const address of whole) if (!batch.includes(address)) begun.delete(address);
+    for (const address of addressesToRead) if (!batch.includes(address)) bootByAddress.delete(address);
     if (batch.length === 0) return;
     const reading = await enqueueRead(fact, batch);
     if (reading === null || signal.aborted) return;
     if (reading === 'ended') return readBatch(fact, batch);
-    const late = [...reading.errors].filter(([, error]) => isTimeLimit(error)).map(([address]) => address);
+    const late = [...reading.errors].filter(([, error]) => isConnectionTimeout(error)).map(([address]) => address);
     const hung = batch.length > 1 ? late.filter(isAnswering) : [];
-    updateSurvey(survey, (state) => withFact(state, fact, toResultsByAddress(reading, hung), Date.now()));
+    updateSurvey(survey, (state) => withNodeFact(state, fact, toResultsByAddress(reading, hung), Date.now()));
     const failed = [...reading.errors].filter(([, error]) => error.connection);
-    later(failed.flatMap(([address]) => (hung.includes(address) ? [] : [address])));
-    const parts = inGroups(hung, Math.max(1, Math.ceil(hung.length / partsOfHung)));
+    scheduleRetry(failed.flatMap(([address]) => (hung.includes(address) ? [] : [address])));
+    const parts = splitIntoChunks(hung, Math.max(1, Math.ceil(hung.length / hungBatchSplitCount)));
     await Promise.all(parts.map((part) => readBatch(fact, part)));
   }
 
@@ -165,39 +165,39 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
     activeReads++;
     const past = options.readPast?.();
     if (past) updateSurvey(survey, (state) => ({ ...state, past }));
-    const wanted = isAgain && nodes.length > maxNodesToReread ? cheapFacts : facts;
-    const batches = byMinor(nodes).flatMap((group) =>
-      wanted.flatMap((fact) => inGroups(group, nodesPerCall[fact]).map((batch) => ({ fact, batch }))),
+    const factsToRead = isAgain && nodes.length > maxNodesToReread ? cheapSurveyFacts : allSurveyFacts;
+    const batches = groupByTalosMinor(nodes).flatMap((group) =>
+      factsToRead.flatMap((fact) => splitIntoChunks(group, batchSizeByFact[fact]).map((batch) => ({ fact, batch }))),
     );
     await Promise.all(batches.map(({ fact, batch }) => readBatch(fact, batch)));
     activeReads--;
     if (activeReads > 0 || signal.aborted) return;
-    if (isWanted) again();
+    if (isRereadRequested) again();
     else onIdle();
   }
 
   /** Returns false if the node has been read since it booted. Otherwise a ready node is marked as started. */
   function isDue(node: NodeRecord): boolean {
-    if (node.contact.state === 'failing') begun.delete(node.address);
-    if (!isReady(node)) return false;
+    if (node.contact.state === 'failing') bootByAddress.delete(node.address);
+    if (!isReadyForSurvey(node)) return false;
     const boot = String(getBootMarker(node));
-    if (begun.get(node.address) === boot) return false;
-    begun.set(node.address, boot);
+    if (bootByAddress.get(node.address) === boot) return false;
+    bootByAddress.set(node.address, boot);
     return true;
   }
 
   function scan(isAgain = false): void {
     const { nodes } = cluster.getState();
-    updateSurvey(survey, (state) => withoutOthers(state, nodes.ids));
+    updateSurvey(survey, (state) => retainSurveyNodes(state, nodes.ids));
     const due = selectNodes(nodes).filter(isDue);
     if (due.length > 0) void read(due, isAgain);
   }
 
   function again(): void {
-    isWanted = activeReads > 0;
-    if (isWanted) return;
-    const isAgain = begun.size > 0;
-    begun.clear();
+    isRereadRequested = activeReads > 0;
+    if (isRereadRequested) return;
+    const isAgain = bootByAddress.size > 0;
+    bootByAddress.clear();
     scan(isAgain);
   }
 
@@ -207,7 +207,7 @@ export function createNodeReader(options: NodeReaderOptions): NodeReader {
     isComplete: () =>
       activeReads === 0 &&
       selectNodes(cluster.getState().nodes).every(
-        ({ contact, address }) => contact.state !== 'answering' || begun.has(address),
+        ({ contact, address }) => contact.state !== 'answering' || bootByAddress.has(address),
       ),
   };
 }

@@ -11,7 +11,7 @@ import { selectEtcd, selectNodes } from '../selectors.ts';
 import { applyContacts } from '../updates.ts';
 
 /** A hanging machine counts as unresponsive long before its requests time out. */
-function withoutHanging(cluster: ClusterState, now: number): ClusterState {
+function markHangingAsFailed(cluster: ClusterState, now: number): ClusterState {
   const hanging = selectNodes(cluster.nodes).filter((node) => hasContactTimedOut(node, now));
   const contacts = hanging.map(({ address, contact }) => {
     const failures = Math.max(failureThreshold, contact.failures);
@@ -29,14 +29,14 @@ function withoutHanging(cluster: ClusterState, now: number): ClusterState {
 }
 
 /** Collects everything that a plan is derived from. `now` is in ms since the epoch. */
-export function planInput(
+export function buildPlanInput(
   state: ClusterState,
   survey: PlanSurvey,
   choices: UpgradeChoices,
   releases: ReleaseTable,
   now: number,
 ): PlanInput {
-  const cluster = withoutHanging(state, now);
+  const cluster = markHangingAsFailed(state, now);
   return withoutOwnCordons({
     now,
     clusterName: getLastValue(cluster.clusterName) ?? cluster.context,

@@ -1,23 +1,23 @@
 import { nodeName } from '../../domain/node.ts';
 import { formatShortList } from '../../domain/words.ts';
-import type { Feed } from '../feed.ts';
-import { within } from '../pause.ts';
+import type { ClusterFeed } from '../feed.ts';
+import { runWithTimeout } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
-const liveMs = 60_000;
+const liveReadTimeoutMs = 60_000;
 
-export const done = {};
+export const completedSentinel = {};
 
 /** Reads all nodes and etcd again. Returns null on success, or else the reason for the failure. */
-export async function readLive(
-  { feed, cluster }: { readonly feed: Pick<Feed, 'readNow'>; readonly cluster?: ClusterStore },
+export async function refreshLiveData(
+  { feed, cluster }: { readonly feed: Pick<ClusterFeed, 'readNow'>; readonly cluster?: ClusterStore },
   signal: AbortSignal,
 ): Promise<string | null> {
   const startedAt = Date.now();
-  const isRead = await within(liveMs, signal, async (until) => {
+  const isRead = await runWithTimeout(liveReadTimeoutMs, signal, async (until) => {
     await feed.readNow(until);
-    return done;
+    return completedSentinel;
   });
   if (isRead !== null) return null;
   const { nodes, answeredAt = {} } = cluster?.getState() ?? {};
@@ -25,7 +25,7 @@ export async function readLive(
     .filter(({ address, contact }) => contact.state !== 'answering' || (answeredAt[address] ?? 0) < startedAt)
     .map(nodeName);
   const waiting = late.length === 0 ? '' : `, waiting for ${formatShortList(late, 3)}`;
-  return `reading all nodes again timed out (${liveMs / 1000} s)${waiting}`;
+  return `reading all nodes again timed out (${liveReadTimeoutMs / 1000} s)${waiting}`;
 }
 
 /** The live view tolerates a stale member list, but a change cannot, as a new member's vote would go uncounted. */

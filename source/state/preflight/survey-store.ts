@@ -30,25 +30,25 @@ export function updateSurvey(store: SurveyStore, change: (survey: PlanSurvey) =>
 
 /** The functions below are pure. Each returns the next survey, or the same object if nothing changed. */
 
-export type Result<T> = { readonly value: T } | { readonly problem: Failure };
+export type ReadResult<T> = { readonly value: T } | { readonly problem: Failure };
 
-function next<T>(previous: Loaded<T>, result: Result<T>, at: number): Loaded<T> {
+function applyResult<T>(previous: Loaded<T>, result: ReadResult<T>, at: number): Loaded<T> {
   if ('value' in result) return withValue(previous, result.value, at, isDeepStrictEqual);
   // A failure may carry extra fields that are not needed here.
   const { kind, message, hint } = result.problem;
   return withError(previous, { kind, message, hint }, at);
 }
 
-export function withFact<K extends NodeSurveyKey>(
+export function withNodeFact<K extends NodeSurveyKey>(
   survey: PlanSurvey,
   fact: K,
-  results: ReadonlyMap<string, Result<SurveyValues[K]>>,
+  results: ReadonlyMap<string, ReadResult<SurveyValues[K]>>,
   at: number,
 ): PlanSurvey {
   const changed: Record<string, NodeSurvey> = {};
   for (const [address, result] of results) {
     const node = survey.nodes[address] ?? emptyNodeSurvey;
-    const loaded = next(node[fact] as Loaded<SurveyValues[K]>, result, at);
+    const loaded = applyResult(node[fact] as Loaded<SurveyValues[K]>, result, at);
     if (loaded !== node[fact]) changed[address] = { ...node, [fact]: loaded };
   }
   if (Object.keys(changed).length === 0) return survey;
@@ -56,37 +56,42 @@ export function withFact<K extends NodeSurveyKey>(
 }
 
 /** Drops the nodes that are no longer in the cluster. */
-export function withoutOthers(survey: PlanSurvey, addresses: readonly string[]): PlanSurvey {
+export function retainSurveyNodes(survey: PlanSurvey, addresses: readonly string[]): PlanSurvey {
   const known = new Set(addresses);
-  const left = Object.entries(survey.nodes).filter(([address]) => known.has(address));
-  if (left.length === Object.keys(survey.nodes).length) return survey;
-  return { ...survey, nodes: Object.fromEntries(left) };
+  const remaining = Object.entries(survey.nodes).filter(([address]) => known.has(address));
+  if (remaining.length === Object.keys(survey.nodes).length) return survey;
+  return { ...survey, nodes: Object.fromEntries(remaining) };
 }
 
-export type ClusterFact = Exclude<keyof ClusterSurvey, 'programs'>;
-export type ClusterValue<K extends ClusterFact> = ClusterSurvey[K] extends Loaded<infer T> ? T : never;
+export type ClusterFactName = Exclude<keyof ClusterSurvey, 'programs'>;
+export type ClusterFactValue<K extends ClusterFactName> = ClusterSurvey[K] extends Loaded<infer T> ? T : never;
 
-export function withClusterFact<K extends ClusterFact>(
+export function withClusterFact<K extends ClusterFactName>(
   survey: PlanSurvey,
   fact: K,
-  result: Result<ClusterValue<K>>,
+  result: ReadResult<ClusterFactValue<K>>,
   at: number,
 ): PlanSurvey {
-  const previous = survey.cluster[fact] as Loaded<ClusterValue<K>>;
-  const loaded = next(previous, result, at);
+  const previous = survey.cluster[fact] as Loaded<ClusterFactValue<K>>;
+  const loaded = applyResult(previous, result, at);
   return loaded === previous ? survey : { ...survey, cluster: { ...survey.cluster, [fact]: loaded } };
 }
 
-export function withProgramVersion(survey: PlanSurvey, path: string, result: Result<string>, at: number): PlanSurvey {
+export function withTalosctlVersion(
+  survey: PlanSurvey,
+  path: string,
+  result: ReadResult<string>,
+  at: number,
+): PlanSurvey {
   const programs = survey.cluster.programs.map((program) => {
     if (program.path !== path) return program;
-    const version = next(program.version, result, at);
+    const version = applyResult(program.version, result, at);
     return version === program.version ? program : { ...program, version };
   });
   const isSame = programs.every((program, index) => program === survey.cluster.programs[index]);
   return isSame ? survey : { ...survey, cluster: { ...survey.cluster, programs } };
 }
 
-export function withPull(survey: PlanSurvey, address: string, image: string, pull: ImagePullState): PlanSurvey {
+export function withImagePull(survey: PlanSurvey, address: string, image: string, pull: ImagePullState): PlanSurvey {
   return { ...survey, pulls: { ...survey.pulls, [address]: { image, pull } } };
 }

@@ -3,26 +3,32 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isImageName } from '../../talosctl/survey-client.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { ClusterStore } from '../store.ts';
-import { createClusterReader, type ReadApiServers } from './cluster-reader.ts';
+import { type ApiServerReader, createClusterSurveyReader } from './cluster-reader.ts';
 import {
-  createClusterSources,
-  type ReadKubernetes,
-  type ReadProgramVersion,
+  createClusterFactSources,
+  type KubernetesReportReader,
   selectControlPlanesToTry,
+  type TalosctlVersionReader,
 } from './cluster-sources.ts';
-import { createNodeReader } from './node-reader.ts';
-import { type ClusterFact, type Result, type SurveyStore, updateSurvey, withPull } from './survey-store.ts';
+import { createNodeSurveyReader } from './node-reader.ts';
+import {
+  type ClusterFactName,
+  type ReadResult,
+  type SurveyStore,
+  updateSurvey,
+  withImagePull,
+} from './survey-store.ts';
 
 /** The number is limited because the nodes share the connection to the registry. */
-const pullsAtOnce = 8;
-const timeLimitMs = 15 * 60_000;
+const maxConcurrentPulls = 8;
+const pullTimeoutMs = 15 * 60_000;
 
 /** `images` maps each node's address to the image that it should pull. */
-type PullImages = (
+type ImagePuller = (
   images: Readonly<Record<string, string>>,
-  how?: {
+  pullOptions?: {
     /** If true, images that were pulled before are pulled again, because Talos removes unused ones. */
     readonly isAgain?: boolean;
     /** Stops these pulls, which then count as failed. */
@@ -30,10 +36,10 @@ type PullImages = (
   },
 ) => void;
 
-interface PullOptions {
+interface ImagePullerOptions {
   readonly survey: SurveyStore;
   readonly client: TalosClient;
-  readonly channel: Pick<Channel, 'readFromNodes'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   readonly isReadOnly: () => boolean;
   readonly signal: AbortSignal;
 }
@@ -42,12 +48,12 @@ interface PullOptions {
  * Pulls images ahead of time, to reveal wrong names or registry problems before any node goes down. Images that are
  * already pulled or being pulled are skipped.
  */
-function createPuller(options: PullOptions): PullImages {
+function createImagePuller(options: ImagePullerOptions): ImagePuller {
   const { survey, client, channel, isReadOnly, signal } = options;
-  const limit = pLimit(pullsAtOnce);
+  const limit = pLimit(maxConcurrentPulls);
 
   function fail(address: string, image: string, message: string): void {
-    updateSurvey(survey, (state) => withPull(state, address, image, { state: 'failed', message }));
+    updateSurvey(survey, (state) => withImagePull(state, address, image, { state: 'failed', message }));
   }
 
   function isDone(address: string, image: string, isAgain: boolean): boolean {
@@ -57,40 +63,40 @@ function createPuller(options: PullOptions): PullImages {
   }
 
   /** If another image has been requested in the meantime, this result is ignored. */
-  const isWanted = (address: string, image: string): boolean => survey.getState().pulls[address]?.image === image;
+  const isRequested = (address: string, image: string): boolean => survey.getState().pulls[address]?.image === image;
 
-  async function pull(address: string, image: string, wanted: AbortSignal): Promise<void> {
-    if (!isWanted(address, image)) return;
+  async function pull(address: string, image: string, pullSignal: AbortSignal): Promise<void> {
+    if (!isRequested(address, image)) return;
     const { values, errors } = await channel.readFromNodes(
       [address],
       (_, via) => client.pullImage(address, image, via),
       {
-        signal: wanted,
-        timeoutMs: timeLimitMs,
+        signal: pullSignal,
+        timeoutMs: pullTimeoutMs,
       },
     );
-    if (!isWanted(address, image)) return;
+    if (!isRequested(address, image)) return;
     if (values.has(address)) {
-      updateSurvey(survey, (state) => withPull(state, address, image, { state: 'pulled' }));
+      updateSurvey(survey, (state) => withImagePull(state, address, image, { state: 'pulled' }));
     } else fail(address, image, errors.get(address)?.message ?? 'talosctl reported nothing');
   }
 
   return (images, { isAgain = false, signal: until } = {}) => {
-    const wanted = until ? AbortSignal.any([signal, until]) : signal;
+    const pullSignal = until ? AbortSignal.any([signal, until]) : signal;
     for (const [address, image] of Object.entries(images)) {
       if (isDone(address, image, isAgain)) continue;
       if (isReadOnly()) fail(address, image, 'refused: read only');
       else if (!isImageName(image)) fail(address, image, 'refused: not a valid image name');
       else {
-        updateSurvey(survey, (state) => withPull(state, address, image, { state: 'pulling' }));
-        void limit(() => pull(address, image, wanted));
+        updateSurvey(survey, (state) => withImagePull(state, address, image, { state: 'pulling' }));
+        void limit(() => pull(address, image, pullSignal));
       }
     }
   };
 }
 
 /** Nodes that appear within this time are read together. */
-const gatherMs = 100;
+const scanDebounceMs = 100;
 
 /** Reads the data that an upgrade plan needs in addition to the live view's, for as long as it is needed. */
 export interface SurveyReader {
@@ -101,11 +107,11 @@ export interface SurveyReader {
   /** Starts or refreshes the survey, and resolves when all data is fresh. It never resolves if it is stopped first. */
   readFresh(): Promise<void>;
   /** Reads only these facts again, and resolves when that has finished. */
-  readAgain(facts: readonly ClusterFact[]): Promise<void>;
+  readAgain(facts: readonly ClusterFactName[]): Promise<void>;
   /** Pulls the images on their nodes. This is refused if the cluster is read-only. */
-  readonly pull: PullImages;
+  readonly pull: ImagePuller;
   /** Reads the admin kubeconfig from one of these control planes. It must never be shown, logged or saved. */
-  readKubeconfig(controlPlanes: readonly string[], signal: AbortSignal): Promise<Result<string>>;
+  readKubeconfig(controlPlanes: readonly string[], signal: AbortSignal): Promise<ReadResult<string>>;
   /** Returns the configured talosctl's version, reading it if necessary, or null if talosctl does not report it. */
   programVersion(signal: AbortSignal): Promise<string | null>;
   /** Ends all child processes. The data is retained, and `start` resumes reading. */
@@ -116,20 +122,20 @@ export interface SurveyReader {
   whenComplete(): Promise<void>;
 }
 
-export interface SurveyOptions {
+export interface SurveyReaderOptions {
   readonly survey: SurveyStore;
   readonly cluster: ClusterStore;
   readonly client: TalosClient;
-  readonly channel: Pick<Channel, 'readFromNodes' | 'follow'>;
-  readonly readProgramVersion: ReadProgramVersion;
-  readonly readKubernetes: ReadKubernetes;
-  readonly readApiServers: ReadApiServers;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes' | 'follow'>;
+  readonly readProgramVersion: TalosctlVersionReader;
+  readonly readKubernetes: KubernetesReportReader;
+  readonly readApiServers: ApiServerReader;
   /** Reads past events from the audit log and the timeline. */
   readonly readPast?: () => RecordedHistory;
 }
 
 /** A session lasts from one `start` to the next `stop`. */
-interface Session {
+interface SurveySession {
   readonly again: () => void;
   readonly readAgain: SurveyReader['readAgain'];
   readonly pull: SurveyReader['pull'];
@@ -137,40 +143,40 @@ interface Session {
   readonly isComplete: () => boolean;
 }
 
-function begin(options: SurveyOptions, onChange: () => void): Session {
+function startSurveySession(options: SurveyReaderOptions, onChange: () => void): SurveySession {
   const { survey, cluster } = options;
   const abort = new AbortController();
   const parts = { ...options, signal: abort.signal, onIdle: onChange };
-  const nodes = createNodeReader(parts);
-  const whole = createClusterReader(parts);
+  const nodes = createNodeSurveyReader(parts);
+  const clusterReader = createClusterSurveyReader(parts);
   let timer: NodeJS.Timeout | null = null;
   const scan = (): void => {
     timer = null;
     nodes.scan();
-    whole.scan();
+    clusterReader.scan();
     onChange();
   };
   const unsubscribe = cluster.subscribe(() => {
-    timer ??= setTimeout(scan, gatherMs);
+    timer ??= setTimeout(scan, scanDebounceMs);
   });
   return {
     again() {
       nodes.again();
-      whole.again();
+      clusterReader.again();
     },
-    readAgain: whole.readAgain,
-    pull: createPuller({ ...parts, survey, isReadOnly: () => cluster.getState().readOnly }),
+    readAgain: clusterReader.readAgain,
+    pull: createImagePuller({ ...parts, survey, isReadOnly: () => cluster.getState().readOnly }),
     stop() {
       clearTimeout(timer ?? undefined);
       unsubscribe();
       abort.abort();
     },
-    isComplete: () => nodes.isComplete() && whole.isComplete(),
+    isComplete: () => nodes.isComplete() && clusterReader.isComplete(),
   };
 }
 
-export function createSurvey(options: SurveyOptions): SurveyReader {
-  let session: Session | null = null;
+export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
+  let session: SurveySession | null = null;
   const listeners = new Set<() => void>();
 
   const isComplete = (): boolean => session?.isComplete() ?? false;
@@ -183,7 +189,7 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
 
   function start(): void {
     if (session) return;
-    session = begin(options, notifyIfComplete);
+    session = startSurveySession(options, notifyIfComplete);
     session.again();
   }
 
@@ -206,14 +212,15 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
       start();
       await session?.readAgain(facts);
     },
-    pull: (images, how) => session?.pull(images, how),
-    readKubeconfig: (controlPlanes, signal) => createClusterSources({ ...options, signal }).kubeconfig(controlPlanes),
+    pull: (images, pullOptions) => session?.pull(images, pullOptions),
+    readKubeconfig: (controlPlanes, signal) =>
+      createClusterFactSources({ ...options, signal }).kubeconfig(controlPlanes),
     async programVersion(signal) {
       const known = (): string | null => {
         const [program] = options.survey.getState().cluster.programs;
         return program ? getLastValue(program.version) : null;
       };
-      if (known() === null) await createClusterSources({ ...options, signal }).readPrograms();
+      if (known() === null) await createClusterFactSources({ ...options, signal }).readPrograms();
       return known();
     },
     stop() {
@@ -226,7 +233,7 @@ export function createSurvey(options: SurveyOptions): SurveyReader {
 }
 
 /** Returns false if the survey is not complete within `deadlineMs`. The store then holds partial data. */
-export async function whenSurveyed(reader: SurveyReader, deadlineMs: number): Promise<boolean> {
+export async function waitForCompleteSurvey(reader: SurveyReader, deadlineMs: number): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const timer = setTimeout(() => resolve(false), deadlineMs);
   void reader.whenComplete().then(() => resolve(true));
@@ -236,11 +243,11 @@ export async function whenSurveyed(reader: SurveyReader, deadlineMs: number): Pr
 }
 
 /** Reads the admin kubeconfig from a control plane that is currently running. */
-export async function kubeconfigNow(
+export async function fetchAdminKubeconfig(
   survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>,
   cluster: ClusterStore,
   signal: AbortSignal,
-): Promise<Result<string>> {
+): Promise<ReadResult<string>> {
   // The command for getting the kubeconfig depends on the version of talosctl.
   await survey.programVersion(signal);
   return survey.readKubeconfig(selectControlPlanesToTry(cluster.getState()) ?? [], signal);

@@ -16,12 +16,12 @@ import { makePrivateFolderSync, pathExistsSync, tryReadJsonFile, writeTextAtomic
 import { explainError } from '../../text/file-words.ts';
 import { readSnapshotRevision } from '../etcd-database.ts';
 import {
-  alreadyThere,
-  cannotBeKept,
-  keepSnapshot as giveName,
-  type NotTaken,
+  describeExistingFile,
+  describeSnapshotSaveError,
+  moveSnapshotIntoPlace,
+  type SnapshotFailure,
   type SnapshotJob,
-  takeSnapshot,
+  takeEtcdSnapshot,
   type VerifiedSnapshot,
 } from '../snapshot-file.ts';
 
@@ -42,7 +42,7 @@ export interface BackupJob extends Omit<SnapshotJob, 'path'> {
   readonly now: number;
 }
 
-export interface TakenBackup extends VerifiedSnapshot {
+export interface CompletedBackup extends VerifiedSnapshot {
   /** The size and hash after decryption, or null if the snapshot is not encrypted. */
   readonly decrypted: Pick<RunSnapshot, 'bytes' | 'sha256'> | null;
   /** The older snapshots that were deleted because of `keep`. */
@@ -58,7 +58,7 @@ export interface TakenBackup extends VerifiedSnapshot {
 const getTargetFolder = ({ target }: BackupJob): string =>
   'folder' in target ? target.folder : path.dirname(target.file);
 
-async function removeAll(folder: string, files: readonly string[]): Promise<readonly string[]> {
+async function removeFiles(folder: string, files: readonly string[]): Promise<readonly string[]> {
   const problems: string[] = [];
   for (const file of files) {
     await rm(path.join(folder, file)).catch((error: Error) => problems.push(`${file}: ${explainError(error)}`));
@@ -67,10 +67,10 @@ async function removeAll(folder: string, files: readonly string[]): Promise<read
 }
 
 /** Older snapshots are only deleted once the new one has been verified and given its final name. */
-async function tidy(
+async function pruneOldBackups(
   job: BackupJob,
   newest: DatedSnapshot,
-): Promise<Pick<TakenBackup, 'deleted' | 'earlier' | 'unproven' | 'notDeleted'>> {
+): Promise<Pick<CompletedBackup, 'deleted' | 'earlier' | 'unproven' | 'notDeleted'>> {
   const { cluster, keep } = job;
   if (keep === null) return { deleted: [], earlier: [], unproven: [], notDeleted: [] };
   const folder = getTargetFolder(job);
@@ -83,12 +83,12 @@ async function tidy(
     keep,
   );
   const unproven = others.filter(({ isProven }) => !isProven).map(({ file }) => file);
-  const notDeleted = await removeAll(folder, expired);
+  const notDeleted = await removeFiles(folder, expired);
   const deleted = expired.filter((file) => !pathExistsSync(path.join(folder, file)));
   return { deleted, earlier, unproven, notDeleted };
 }
 
-async function finished(job: BackupJob, plain: VerifiedSnapshot): Promise<TakenBackup | NotTaken> {
+async function finalizeBackup(job: BackupJob, plain: VerifiedSnapshot): Promise<CompletedBackup | SnapshotFailure> {
   const { target, cluster, encrypt, now, signal } = job;
   const { info, snapshot } = plain;
   const encrypted = path.join(getTargetFolder(job), `${buildUnfinishedFileName(cluster, now)}.age`);
@@ -99,21 +99,21 @@ async function finished(job: BackupJob, plain: VerifiedSnapshot): Promise<TakenB
       ? buildPreChangeFileName(cluster, dated, job.before)
       : buildBackupFileName(cluster, dated, encrypt !== null);
     const file = 'file' in target ? target.file : path.join(target.folder, name);
-    const problem = await giveName(file, written.path);
+    const problem = await moveSnapshotIntoPlace(file, written.path);
     if (problem) return problem;
     const named = { ...written, path: file };
     const decrypted = encrypt && { bytes: snapshot.bytes, sha256: snapshot.sha256 };
-    return { snapshot: named, info, decrypted, ...(await tidy(job, { ...dated, file: name })) };
+    return { snapshot: named, info, decrypted, ...(await pruneOldBackups(job, { ...dated, file: name })) };
   } finally {
     await Promise.all([snapshot.path, encrypted].map((file) => rm(file, { force: true })));
   }
 }
 
 /** Node.js and talosctl both pass on the operating system's message. */
-const isFull = (error: unknown): boolean => /no space left|quota exceeded|EDQUOT/i.test(String(error));
+const isDiskFullError = (error: unknown): boolean => /no space left|quota exceeded|EDQUOT/i.test(String(error));
 
 /** Describes how much space the snapshot needs, or returns '' if that is unknown. */
-async function missingSpace({ expectedBytes, encrypt, privateFolder }: BackupJob, folder: string) {
+async function describeMissingSpace({ expectedBytes, encrypt, privateFolder }: BackupJob, folder: string) {
   if (expectedBytes === null) return '';
   // The plain and the encrypted file briefly exist at the same time.
   const isTwice = encrypt !== null && (await stat(folder)).dev === (await stat(privateFolder)).dev;
@@ -126,37 +126,38 @@ async function missingSpace({ expectedBytes, encrypt, privateFolder }: BackupJob
 }
 
 /** The folder is at fault, so trying another control plane would not help. */
-async function notHere(job: BackupJob, folder: string, error: unknown): Promise<NotTaken> {
+async function toStorageRefusal(job: BackupJob, folder: string, error: unknown): Promise<SnapshotFailure> {
   const { target } = job;
-  if (isFull(error)) {
+  if (isDiskFullError(error)) {
     return {
-      problem: `the disk of ${folder} is full${await missingSpace(job, folder).catch(() => '')}`,
+      problem: `the disk of ${folder} is full${await describeMissingSpace(job, folder).catch(() => '')}`,
       isRefused: true,
     };
   }
-  const place = (error as NodeJS.ErrnoException).path ?? ('file' in target ? target.file : folder);
-  return { problem: cannotBeKept(place, error), isRefused: true };
+  const failedPath = (error as NodeJS.ErrnoException).path ?? ('file' in target ? target.file : folder);
+  return { problem: describeSnapshotSaveError(failedPath, error), isRefused: true };
 }
 
 /**
  * Takes an etcd snapshot for a scheduled job, verifies it, encrypts it if requested, and only then deletes the job's
  * older ones. A failure leaves no file and deletes none.
  */
-export async function takeBackup(job: BackupJob): Promise<TakenBackup | NotTaken> {
+export async function takeBackup(job: BackupJob): Promise<CompletedBackup | SnapshotFailure> {
   const { target, cluster, encrypt, privateFolder, now } = job;
   const folder = getTargetFolder(job);
   const at = encrypt ? privateFolder : folder;
   try {
-    if ('file' in target && pathExistsSync(target.file)) return { problem: alreadyThere(target.file), isRefused: true };
+    if ('file' in target && pathExistsSync(target.file))
+      return { problem: describeExistingFile(target.file), isRefused: true };
     for (const one of new Set([folder, at])) {
       makePrivateFolderSync(one);
-      await removeAll(one, listAbandonedSnapshots(await readdir(one), cluster, now));
+      await removeFiles(one, listAbandonedSnapshots(await readdir(one), cluster, now));
     }
-    const taken = await takeSnapshot({ ...job, path: path.join(at, buildUnfinishedFileName(cluster, now)) });
-    if ('snapshot' in taken) return await finished(job, taken);
-    return 'writeError' in taken ? await notHere(job, at, taken.writeError) : taken;
+    const taken = await takeEtcdSnapshot({ ...job, path: path.join(at, buildUnfinishedFileName(cluster, now)) });
+    if ('snapshot' in taken) return await finalizeBackup(job, taken);
+    return 'writeError' in taken ? await toStorageRefusal(job, at, taken.writeError) : taken;
   } catch (error) {
-    return notHere(job, folder, error);
+    return toStorageRefusal(job, folder, error);
   }
 }
 
@@ -167,21 +168,21 @@ export interface NewestBackup {
   readonly at: number;
 }
 
-type NotePlace = Pick<BackupJob, 'privateFolder' | 'cluster'>;
+type BackupNoteLocation = Pick<BackupJob, 'privateFolder' | 'cluster'>;
 
 /** `name` can be overridden because earlier versions named the note after the cluster. */
 const getNotePath = (
-  { privateFolder, cluster }: NotePlace,
+  { privateFolder, cluster }: BackupNoteLocation,
   name = getClusterFingerprint(cluster) ?? cluster.name,
 ): string => path.join(privateFolder, `newest-${name}.json`);
 
 /** The live view reads this note, as it does not know where jobs save snapshots. @throws a file system error. */
-export function noteNewest(job: NotePlace, newest: NewestBackup): void {
+export function saveNewestBackupNote(job: BackupNoteLocation, newest: NewestBackup): void {
   makePrivateFolderSync(job.privateFolder);
   writeTextAtomically(getNotePath(job), JSON.stringify(newest));
 }
 
-function readNote(job: NotePlace): NewestBackup | null {
+function readNewestBackupNote(job: BackupNoteLocation): NewestBackup | null {
   const note = tryReadJsonFile(getNotePath(job)) ?? tryReadJsonFile(getNotePath(job, job.cluster.name)) ?? {};
   const { path: noted, at } = note as Partial<NewestBackup>;
   return typeof noted === 'string' && typeof at === 'number' ? { path: noted, at } : null;
@@ -191,8 +192,8 @@ function readNote(job: NotePlace): NewestBackup | null {
  * Returns the newest snapshot that still exists, or null. Runs save theirs in the private folder, and a job on another
  * machine may write to the noted snapshot's folder, so both are searched.
  */
-export async function findNewest(job: NotePlace, now: number): Promise<NewestBackup | null> {
-  const noted = readNote(job);
+export async function findNewestBackup(job: BackupNoteLocation, now: number): Promise<NewestBackup | null> {
+  const noted = readNewestBackupNote(job);
   const candidates: NewestBackup[] = [];
   for (const folder of new Set([job.privateFolder, ...(noted ? [path.dirname(noted.path)] : [])])) {
     const files = await readdir(folder).catch(() => []);

@@ -11,12 +11,12 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { readSnapshotRevision } from '../etcd-database.ts';
 
 /** The time in the name is preferred, because copying a file may change its modification time. */
-async function savedAt(folder: string, file: string): Promise<number> {
+async function getSnapshotTime(folder: string, file: string): Promise<number> {
   return parseSnapshotName(file)?.at ?? (await stat(path.join(folder, file)).catch(() => null))?.mtimeMs ?? 0;
 }
 
 /** Picks one of this cluster's snapshots in the folder. @throws a file system error. */
-export async function chooseSnapshot(
+export async function chooseSnapshotToRestore(
   folder: string,
   owner: SnapshotOwner,
   now: number,
@@ -29,7 +29,7 @@ export async function chooseSnapshot(
   const unknown = await Promise.all(
     files
       .filter((file) => isUnattributedSnapshot(file, owner))
-      .map(async (file) => ({ file: sanitizeLine(file), at: await savedAt(folder, file) })),
+      .map(async (file) => ({ file: sanitizeLine(file), at: await getSnapshotTime(folder, file) })),
   );
   const chosen = chooseBackup(own, unknown, now);
   if (chosen) return { ...chosen, why: sanitizeLine(chosen.why) };

@@ -6,10 +6,10 @@ import type { ReadableStream } from 'node:stream/web';
 import { Decrypter, Encrypter } from 'age-encryption';
 import type { RunSnapshot } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
-import { detectAgeFormat, withoutArmor } from './age-format.ts';
+import { decodeArmoredFile, detectAgeFormat } from './age-format.ts';
 
 /** Returns a description of the problem, or null if the recipient is usable. */
-export function recipientProblem(recipient: string): string | null {
+export function validateAgeRecipient(recipient: string): string | null {
   try {
     new Encrypter().addRecipient(recipient);
     return null;
@@ -21,14 +21,16 @@ export function recipientProblem(recipient: string): string | null {
   }
 }
 
-type Bytes = globalThis.ReadableStream<Uint8Array>;
+type ByteStream = globalThis.ReadableStream<Uint8Array>;
 
-const toByteStream = (stream: Readable): Bytes => Readable.toWeb(stream) as ReadableStream<Uint8Array> as Bytes;
+const toByteStream = (stream: Readable): ByteStream =>
+  Readable.toWeb(stream) as ReadableStream<Uint8Array> as ByteStream;
 
-const openFileStream = (file: string, signal: AbortSignal): Bytes => toByteStream(createReadStream(file, { signal }));
+const openFileStream = (file: string, signal: AbortSignal): ByteStream =>
+  toByteStream(createReadStream(file, { signal }));
 
 /** The file is written in chunks, because a database can be gigabytes in size. */
-async function write(to: string, chunks: Bytes, expected: number | null): Promise<RunSnapshot> {
+async function writePrivateFile(to: string, chunks: ByteStream, expected: number | null): Promise<RunSnapshot> {
   const hash = createHash('sha256');
   const file = await open(to, 'wx', 0o600);
   try {
@@ -59,7 +61,7 @@ export async function encryptFile(
   for (const recipient of recipients) encrypter.addRecipient(recipient);
   const { size } = await stat(from);
   const encrypted = await encrypter.encrypt(openFileStream(from, signal));
-  return write(to, encrypted, encrypted.size(size));
+  return writePrivateFile(to, encrypted, encrypted.size(size));
 }
 
 /**
@@ -80,13 +82,15 @@ export async function decryptFile(
     }
     for (const key of keys) decrypter.addIdentity(key);
   } catch (error) {
-    const isOfFile = (error as NodeJS.ErrnoException).code !== undefined;
-    return isOfFile ? `${keyFile} cannot be read: ${explainError(error)}` : `an age key in ${keyFile} is incomplete`;
+    const isFileError = (error as NodeJS.ErrnoException).code !== undefined;
+    return isFileError ? `${keyFile} cannot be read: ${explainError(error)}` : `an age key in ${keyFile} is incomplete`;
   }
   try {
     const isArmored = (await detectAgeFormat(from)) === 'armored';
-    const chunks = isArmored ? toByteStream(Readable.from(withoutArmor(from, signal))) : openFileStream(from, signal);
-    await write(to, await decrypter.decrypt(chunks), null);
+    const chunks = isArmored
+      ? toByteStream(Readable.from(decodeArmoredFile(from, signal)))
+      : openFileStream(from, signal);
+    await writePrivateFile(to, await decrypter.decrypt(chunks), null);
     return null;
   } catch (error) {
     await rm(to, { force: true });

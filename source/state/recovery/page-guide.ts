@@ -20,11 +20,11 @@ export interface PageGuide extends RecoveryUi {
   answer(ticket: number, typed: string): void;
 }
 
-const sanitized = (line: MessageLine): MessageLine =>
+const sanitizeGuideLine = (line: MessageLine): MessageLine =>
   typeof line === 'string' ? sanitizeLine(line) : { command: sanitizeLine(line.command) };
 
 /** Creates a guide that shows its messages and questions by updating the session on the page. */
-export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): PageGuide {
+export function createPageGuide({ change, nextTicket, signal }: PageGuideOptions): PageGuide {
   let open: { readonly question: RecoveryQuestion; readonly resolve: (typed: string) => void } | null = null;
 
   function show(next: (session: RecoverySession) => RecoverySession): Promise<void> {
@@ -51,7 +51,7 @@ export function pageGuide({ change, nextTicket, signal }: PageGuideOptions): Pag
     progress: (words) => void announce(words),
     notify: (kind, ...lines) =>
       show((session) => ({
-        ...withRecoveryNote(session, { kind, lines: lines.map(sanitized) }),
+        ...withRecoveryNote(session, { kind, lines: lines.map(sanitizeGuideLine) }),
         running: null,
         words: kind === 'done' ? 'checking what comes next' : session.words,
       })),

@@ -7,19 +7,19 @@ import {
   type RecoverySession,
   recoveryNounByTask,
 } from '../../domain/recovery/session.ts';
-import { type PageGuide, pageGuide } from './page-guide.ts';
+import { createPageGuide, type PageGuide } from './page-guide.ts';
 
-export interface RecoveriesState {
+export interface RecoveryManagerState {
   /** The draft holds the settings entered before the start. It is null until the page is first opened. */
   readonly draft: Exclude<RecoveryRequest, { readonly task: 'replace' }> | null;
   readonly session: RecoverySession | null;
 }
 
 /** Runs one backup, restore or replacement at a time for the UI. */
-export interface Recoveries {
-  getState(): RecoveriesState;
+export interface RecoveryManager {
+  getState(): RecoveryManagerState;
   subscribe(listener: () => void): () => void;
-  setDraft(draft: RecoveriesState['draft']): void;
+  setDraft(draft: RecoveryManagerState['draft']): void;
   /** Returns the reason it cannot start, or null if it started. Nothing changes until the user confirms. */
   begin(request: RecoveryRequest): string | null;
   answer(ticket: number, typed: string): void;
@@ -29,14 +29,14 @@ export interface Recoveries {
   dismiss(): void;
 }
 
-interface RecoveriesOptions {
+interface RecoveryManagerOptions {
   readonly blocker: (request: RecoveryRequest) => string | null;
   /** Performs the task. The signal is aborted when the session ends, for whatever reason. */
   readonly work: (request: RecoveryRequest, guide: RecoveryUi, signal: AbortSignal) => Promise<RecoveryResult>;
 }
 
-export function createRecoveries({ blocker, work }: RecoveriesOptions): Recoveries {
-  const store = createStore<RecoveriesState>()(() => ({ draft: null, session: null }));
+export function createRecoveryManager({ blocker, work }: RecoveryManagerOptions): RecoveryManager {
+  const store = createStore<RecoveryManagerState>()(() => ({ draft: null, session: null }));
   const change = (next: (session: RecoverySession) => RecoverySession): void =>
     store.setState(({ session }) => ({ session: session && next(session) }));
   let current: { readonly guide: PageGuide; readonly end: (result: RecoveryResult) => void } | null = null;
@@ -51,16 +51,16 @@ export function createRecoveries({ blocker, work }: RecoveriesOptions): Recoveri
       if (session?.result === null) return `the ${recoveryNounByTask[session.request.task]} is still in progress`;
       const refusal = blocker(request);
       if (refusal !== null) return refusal;
-      const ending = new AbortController();
-      const guide = pageGuide({ change, nextTicket: () => ++tickets, signal: ending.signal });
+      const controller = new AbortController();
+      const guide = createPageGuide({ change, nextTicket: () => ++tickets, signal: controller.signal });
       const end = (result: RecoveryResult): void => {
-        if (ending.signal.aborted) return;
-        ending.abort();
+        if (controller.signal.aborted) return;
+        controller.abort();
         change((last) => endRecoverySession(last, result, Date.now()));
       };
       current = { guide, end };
       store.setState({ session: createRecoverySession(request, Date.now()) });
-      work(request, guide, ending.signal).then(end, async (error: unknown) => {
+      work(request, guide, controller.signal).then(end, async (error: unknown) => {
         await guide.notify('failed', error instanceof Error ? error.message : String(error));
         end({ kind: 'stopped', lines: [] });
       });

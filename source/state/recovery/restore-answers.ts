@@ -10,7 +10,7 @@ import {
 } from '../../domain/recovery/restore-state.ts';
 import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable.ts';
 
-const schema = z.object({
+const answersFileSchema = z.object({
   version: z.literal(1),
   /** This is the time of the first answer, in ms since the epoch. */
   at: z.number(),
@@ -22,7 +22,7 @@ const schema = z.object({
 });
 
 /** Stores the answers of an unfinished restore. If reading or writing fails, the user is asked again. */
-export interface StoredAnswers {
+export interface RestoreAnswerStore {
   /**
    * Saved answers count only if a wipe or a restore order followed them, because a user who stopped before that may
    * have changed their mind.
@@ -33,17 +33,17 @@ export interface StoredAnswers {
 }
 
 /** `cluster` must be safe as a file name, and `snapshot` must be unique to each snapshot. */
-export function openAnswers(stateFolder: string, cluster: string, snapshot: string): StoredAnswers {
+export function openRestoreAnswerStore(stateFolder: string, cluster: string, snapshot: string): RestoreAnswerStore {
   const file = path.join(stateFolder, 'restores', `${cluster}.json`);
   let firstAt: number | null = null;
-  const tried = (work: () => void): void => {
+  const ignoreErrors = (work: () => void): void => {
     try {
       work();
     } catch {}
   };
   return {
     read({ wipes, restore }, now) {
-      const { data } = schema.safeParse(tryReadJsonFile(file));
+      const { data } = answersFileSchema.safeParse(tryReadJsonFile(file));
       const changedAt = Math.max(restore?.at ?? 0, ...wipes.values());
       if (!data || changedAt < data.at || now - data.at > restoreTimeoutsMs.resume) return emptyRestoreAnswers;
       const { at, lost, accepted, choice } = data;
@@ -57,11 +57,11 @@ export function openAnswers(stateFolder: string, cluster: string, snapshot: stri
     },
     write({ lost, accepted, choice }, now) {
       firstAt ??= now;
-      tried(() => {
+      ignoreErrors(() => {
         makePrivateFolderSync(path.dirname(file));
         writeJsonAtomically(file, { version: 1, at: firstAt, snapshot, lost, accepted, choice });
       });
     },
-    forget: () => tried(() => rmSync(file, { force: true })),
+    forget: () => ignoreErrors(() => rmSync(file, { force: true })),
   };
 }

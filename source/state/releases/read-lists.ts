@@ -7,7 +7,7 @@ import {
   parseWithdrawnVersions,
 } from '../../domain/releases/listed.ts';
 
-interface Problem {
+interface RequestFailure {
   readonly problem: string;
 }
 
@@ -15,25 +15,32 @@ interface Problem {
  * Makes one HTTP request, following at most `redirects` redirects, and never throws. With a `body`, the request is a
  * POST and follows no redirect.
  */
-export type Download = (url: string, redirects: number, body?: string) => Promise<{ readonly text: string } | Problem>;
+export type Downloader = (
+  url: string,
+  redirects: number,
+  body?: string,
+) => Promise<{ readonly text: string } | RequestFailure>;
 
-const at = (base: string, path: string): string => `${base.replace(/\/+$/, '')}/${path}`;
+const joinUrl = (base: string, path: string): string => `${base.replace(/\/+$/, '')}/${path}`;
 
-export interface ImageFactory {
+export interface ImageFactoryClient {
   /** This is the base URL, such as "https://factory.talos.dev". */
   readonly url: string;
-  readonly download: Download;
+  readonly download: Downloader;
 }
 
 /** Redirects are not followed, because only the configured factory may be contacted. */
-export const fetchFactoryText = ({ url, download }: ImageFactory, path: string, body?: string): ReturnType<Download> =>
-  download(at(url, path), 0, body);
-
-export async function fetchFactoryJson(
-  factory: ImageFactory,
+export const fetchFactoryText = (
+  { url, download }: ImageFactoryClient,
   path: string,
   body?: string,
-): Promise<{ readonly value: unknown } | Problem> {
+): ReturnType<Downloader> => download(joinUrl(url, path), 0, body);
+
+export async function fetchFactoryJson(
+  factory: ImageFactoryClient,
+  path: string,
+  body?: string,
+): Promise<{ readonly value: unknown } | RequestFailure> {
   const response = await fetchFactoryText(factory, path, body);
   if ('problem' in response) return response;
   try {
@@ -43,7 +50,7 @@ export async function fetchFactoryJson(
   }
 }
 
-interface TalosList {
+interface TalosReleaseList {
   /** This holds the latest patch of each minor version, and is never empty. */
   readonly latest: readonly string[];
   /** This is null if the factory did not report its withdrawn versions. */
@@ -51,7 +58,10 @@ interface TalosList {
 }
 
 /** `url` is the address of an Image Factory. */
-export async function readTalosList(download: Download, url: string): Promise<TalosList | Problem> {
+export async function fetchTalosReleases(
+  download: Downloader,
+  url: string,
+): Promise<TalosReleaseList | RequestFailure> {
   const [good, broken] = await Promise.all([
     fetchFactoryJson({ url, download }, 'versions'),
     fetchFactoryJson({ url, download }, 'versions?broken=true'),
@@ -63,30 +73,32 @@ export async function readTalosList(download: Download, url: string): Promise<Ta
   return { latest: listLatestPatches(offered), withdrawn };
 }
 
-const notAVersion = { problem: 'the response is not the expected Kubernetes version' };
+const unexpectedVersionFailure = { problem: 'the response is not the expected Kubernetes version' };
 
 /**
  * Returns the latest patch of each supported minor version. It fails as a whole, because a partial list would look
  * complete. `address` is the base URL of the release files, such as "https://dl.k8s.io/release".
  */
-export async function readKubernetesList(
-  download: Download,
+export async function fetchKubernetesReleases(
+  download: Downloader,
   address: string,
   known: KubernetesReleaseList,
-): Promise<{ readonly latest: readonly string[] } | Problem> {
-  async function versionIn(file: string): Promise<string | Problem> {
-    const response = await download(at(address, file), 3);
-    return 'problem' in response ? response : (extractStableVersions([response.text.trim()])[0] ?? notAVersion);
+): Promise<{ readonly latest: readonly string[] } | RequestFailure> {
+  async function fetchVersion(file: string): Promise<string | RequestFailure> {
+    const response = await download(joinUrl(address, file), 3);
+    return 'problem' in response
+      ? response
+      : (extractStableVersions([response.text.trim()])[0] ?? unexpectedVersionFailure);
   }
-  const newest = await versionIn('stable.txt');
+  const newest = await fetchVersion('stable.txt');
   if (typeof newest !== 'string') return newest;
   const minors = listMinorsToFetch(known, newest);
-  if (minors === null) return notAVersion;
-  const answers = await Promise.all(minors.map((minor) => versionIn(`stable-${minor}.txt`)));
+  if (minors === null) return unexpectedVersionFailure;
+  const responses = await Promise.all(minors.map((minor) => fetchVersion(`stable-${minor}.txt`)));
   const latest: string[] = [];
-  for (const [index, response] of answers.entries()) {
+  for (const [index, response] of responses.entries()) {
     if (typeof response !== 'string') return response;
-    if (getMinorVersion(response) !== minors[index]) return notAVersion;
+    if (getMinorVersion(response) !== minors[index]) return unexpectedVersionFailure;
     latest.push(response);
   }
   return { latest };

@@ -9,28 +9,28 @@ import {
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
-import { type Download, readKubernetesList, readTalosList } from './read-lists.ts';
+import { type Downloader, fetchKubernetesReleases, fetchTalosReleases } from './read-lists.ts';
 
 const day = z.iso.date();
-const versions = z.array(z.string()).max(1000).transform(extractStableVersions);
+const versionListSchema = z.array(z.string()).max(1000).transform(extractStableVersions);
 /** An invalid field is dropped, so that it does not invalidate the rest of the file. */
-const part = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
+const optionalField = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
 
 /** The fields `date`, `latest` and `withdrawn` refer to Talos releases. */
-const keptSchema = z.object({
+const releaseCacheSchema = z.object({
   version: z.literal(1),
   factory: z.string(),
-  date: part(day),
-  latest: part(versions),
-  withdrawn: part(versions),
-  kubernetes: part(z.object({ address: z.string(), date: day, latest: versions })),
+  date: optionalField(day),
+  latest: optionalField(versionListSchema),
+  withdrawn: optionalField(versionListSchema),
+  kubernetes: optionalField(z.object({ address: z.string(), date: day, latest: versionListSchema })),
   /** The user has asked for the lists once, so they may be refreshed in the background. */
-  agreed: part(z.boolean()),
+  agreed: optionalField(z.boolean()),
   /** This is when the last request started, whether or not it succeeded, in ms since the epoch. */
-  askedAt: part(z.number()),
+  askedAt: optionalField(z.number()),
 });
 
-type Kept = z.infer<typeof keptSchema>;
+type ReleaseCache = z.infer<typeof releaseCacheSchema>;
 
 export interface ReleaseSourceOptions {
   /** These releases are built into the program or listed in config.json. */
@@ -43,7 +43,7 @@ export interface ReleaseSourceOptions {
   readonly isAllowed: boolean;
   /** The lists are cached in this file. */
   readonly file: string;
-  readonly download: Download;
+  readonly download: Downloader;
   readonly now: () => number;
 }
 
@@ -57,7 +57,7 @@ export interface ReleaseSource {
   refresh(): Promise<string | null>;
 }
 
-const refreshEveryMs = 6 * 3_600_000;
+const refreshIntervalMs = 6 * 3_600_000;
 const toIsoDate = (now: number): string => new Date(now).toISOString().slice(0, 10);
 const getUrlHost = (address: string): string => URL.parse(address)?.host ?? 'an invalid address';
 
@@ -65,69 +65,69 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   const { known, factory, kubernetes: address, file, download, now } = options;
 
   /** A cache from another factory is ignored: its versions differ, and the user's consent does not carry over. */
-  function read(): Kept {
-    const { data } = keptSchema.safeParse(tryReadJsonFile(file));
+  function readCache(): ReleaseCache {
+    const { data } = releaseCacheSchema.safeParse(tryReadJsonFile(file));
     return data?.factory === factory ? data : { version: 1, factory };
   }
 
-  function buildTable({ date, latest, withdrawn = [], kubernetes }: Kept): ReleaseTable {
+  function buildTable({ date, latest, withdrawn = [], kubernetes }: ReleaseCache): ReleaseTable {
     // A future date is rejected, or a list saved with a wrong clock would look recent for a long time.
-    const listed = (from: string, date?: string, latest?: readonly string[]) =>
+    const toListing = (from: string, date?: string, latest?: readonly string[]) =>
       date && latest?.length && date <= toIsoDate(now()) ? { source: getUrlHost(from), date, latest } : null;
-    const ofKubernetes =
-      kubernetes?.address === address ? listed(kubernetes.address, kubernetes.date, kubernetes.latest) : null;
+    const kubernetesListing =
+      kubernetes?.address === address ? toListing(kubernetes.address, kubernetes.date, kubernetes.latest) : null;
     return {
-      ...withFetchedTalosReleases(known, listed(factory, date, latest)),
+      ...withFetchedTalosReleases(known, toListing(factory, date, latest)),
       withdrawn: [...known.withdrawn, ...withdrawn],
-      kubernetes: withFetchedKubeReleases(known.kubernetes, ofKubernetes),
+      kubernetes: withFetchedKubeReleases(known.kubernetes, kubernetesListing),
     };
   }
 
-  let kept = read();
+  let cache = readCache();
   /** This is the reason the cache could not be saved, or null if the file is up to date. */
-  let notSaved: string | null = null;
-  let asking: Promise<string> | null = null;
-  const store = createStore(() => buildTable(kept));
+  let saveError: string | null = null;
+  let pendingUpdate: Promise<string> | null = null;
+  const store = createStore(() => buildTable(cache));
 
-  function take(next: Kept): void {
-    kept = next;
-    const table = buildTable(kept);
+  function setCache(next: ReleaseCache): void {
+    cache = next;
+    const table = buildTable(cache);
     if (JSON.stringify(table) !== JSON.stringify(store.getState())) store.setState(table, true);
   }
 
-  function keep(change: Partial<Kept>): void {
-    take({ ...kept, ...change });
+  function saveCache(change: Partial<ReleaseCache>): void {
+    setCache({ ...cache, ...change });
     try {
       makePrivateFolderSync(path.dirname(file));
-      writeTextAtomically(file, `${JSON.stringify(kept)}\n`);
-      notSaved = null;
+      writeTextAtomically(file, `${JSON.stringify(cache)}\n`);
+      saveError = null;
     } catch (error) {
-      notSaved = explainError(error);
+      saveError = explainError(error);
     }
   }
 
   /** Returns an error message, or null on success. */
   async function fetchTalos(): Promise<string | null> {
-    const list = await readTalosList(download, factory);
+    const list = await fetchTalosReleases(download, factory);
     if ('problem' in list) return list.problem;
-    keep({ date: toIsoDate(now()), latest: list.latest, withdrawn: list.withdrawn ?? kept.withdrawn });
+    saveCache({ date: toIsoDate(now()), latest: list.latest, withdrawn: list.withdrawn ?? cache.withdrawn });
     return null;
   }
 
   async function fetchKubernetes(address: string): Promise<string | null> {
-    const list = await readKubernetesList(download, address, known.kubernetes);
+    const list = await fetchKubernetesReleases(download, address, known.kubernetes);
     if ('problem' in list) return list.problem;
-    keep({ kubernetes: { address, date: toIsoDate(now()), latest: list.latest } });
+    saveCache({ kubernetes: { address, date: toIsoDate(now()), latest: list.latest } });
     return null;
   }
 
   async function fetchAll(): Promise<string> {
     // The time is saved first, so that a request that hangs or is interrupted also counts.
-    keep({ askedAt: now() });
+    saveCache({ askedAt: now() });
     const hosts = [factory, ...(address === null ? [] : [address])].map(getUrlHost);
     const problems = await Promise.all([fetchTalos(), ...(address === null ? [] : [fetchKubernetes(address)])]);
     const updated = hosts.filter((_, index) => problems[index] === null).join(' and ');
-    const saved = notSaved === null ? '' : `, but not saved for the next start (${notSaved})`;
+    const saved = saveError === null ? '' : `, but not saved for the next start (${saveError})`;
     // Problems come first, because a narrow screen truncates the line.
     return [
       ...problems.flatMap((problem, index) =>
@@ -138,26 +138,26 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   }
 
   function startUpdate(): Promise<string> {
-    asking ??= fetchAll().finally(() => {
-      asking = null;
+    pendingUpdate ??= fetchAll().finally(() => {
+      pendingUpdate = null;
     });
-    return asking;
+    return pendingUpdate;
   }
 
   return {
     getState: store.getState,
     subscribe: store.subscribe,
     update() {
-      keep({ agreed: true });
+      saveCache({ agreed: true });
       return startUpdate();
     },
     async refresh() {
-      if (asking) return asking;
+      if (pendingUpdate) return pendingUpdate;
       // Another talos-tui may have refreshed the file in the meantime, or the user may have deleted it.
-      if (notSaved === null) take(read());
-      const { agreed, askedAt = Number.NEGATIVE_INFINITY } = kept;
+      if (saveError === null) setCache(readCache());
+      const { agreed, askedAt = Number.NEGATIVE_INFINITY } = cache;
       // A time far in the future comes from a wrong clock, so it also makes a refresh due.
-      const isDue = Math.abs(now() - askedAt) >= refreshEveryMs;
+      const isDue = Math.abs(now() - askedAt) >= refreshIntervalMs;
       return (agreed || options.isAllowed) && isDue ? startUpdate() : null;
     },
   };

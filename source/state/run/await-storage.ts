@@ -7,12 +7,12 @@ import {
   summarizeStorageBlockers,
 } from '../../domain/storage/obstacles.ts';
 import { explainError } from '../../text/file-words.ts';
-import { pause } from '../pause.ts';
+import { abortableDelay } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
 
-export const betweenReadsMs = 5000;
+export const storagePollIntervalMs = 5000;
 /** Longhorn starts to rebuild a lost replica after 10 minutes, and Ceph after 30 at most. */
-const stallMinutes = 30;
+const stallTimeoutMinutes = 30;
 
 /** Reads the storage status. Each read also ends the overrides whose blocker has gone. */
 export async function readRunStorage(
@@ -33,14 +33,14 @@ const serializeBlockers = (blockers: readonly StorageBlocker[]): string =>
   JSON.stringify(blockers.map(({ key, extent }) => [key, extent]).toSorted());
 
 /** Returns the event that ends the wait. The event is meaningless once the signal is aborted. */
-async function waitUntilWhole(context: EffectContext, ticket: number, signal: AbortSignal): Promise<RunEvent> {
+async function waitForHealthyStorage(context: EffectContext, ticket: number, signal: AbortSignal): Promise<RunEvent> {
   const { notify } = context.reporter(signal);
   let marks: FirstStatusTimes = new Map();
   let last: readonly StorageBlocker[] = [];
   // This adds up the pauses instead of using the clock, so that a suspended computer does not time out.
   let stalledMs = 0;
   notify('checking the storage');
-  while (stalledMs < stallMinutes * 60_000 && !signal.aborted) {
+  while (stalledMs < stallTimeoutMinutes * 60_000 && !signal.aborted) {
     const storage = await readRunStorage(context, signal);
     if (signal.aborted) break;
     const { awaited, marks: next } = evaluateStorageWait(context.state(), storage, marks);
@@ -48,22 +48,22 @@ async function waitUntilWhole(context: EffectContext, ticket: number, signal: Ab
     notify(summarizeStorageBlockers(awaited));
     if (serializeBlockers(awaited) !== serializeBlockers(last))
       context.answer({ type: 'storage awaited', ticket, awaited });
-    stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + betweenReadsMs : 0;
+    stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + storagePollIntervalMs : 0;
     [marks, last] = [next, awaited];
-    await pause(betweenReadsMs, signal);
+    await abortableDelay(storagePollIntervalMs, signal);
   }
   return {
     type: 'gate failed',
     ticket,
-    reason: `no progress for ${stallMinutes} min: ${summarizeStorageBlockers(last)}`,
+    reason: `no progress for ${stallTimeoutMinutes} min: ${summarizeStorageBlockers(last)}`,
   };
 }
 
 /** Polls the storage until nothing blocks the current node. Pauses the run if progress stalls. */
-export function awaitStorage(context: EffectContext, { ticket }: EffectOfType<'await storage'>): void {
-  const isWanted = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
-  context.tasks.begin('question', isWanted, async (signal) => {
-    const event = await waitUntilWhole(context, ticket, signal);
+export function startStorageWait(context: EffectContext, { ticket }: EffectOfType<'await storage'>): void {
+  const isNeeded = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
+  context.tasks.begin('question', isNeeded, async (signal) => {
+    const event = await waitForHealthyStorage(context, ticket, signal);
     if (!signal.aborted) context.answer(event);
   });
 }

@@ -4,80 +4,80 @@ import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunPlan } from '../../domain/run/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatErrorWithHint } from './dispatcher.ts';
-import { endedRuns, type FindRunResult, findRun } from './find-run.ts';
-import { stepFolder } from './followed-step.ts';
+import { type FindRunResult, findRun, listEndedRuns } from './find-run.ts';
+import { getStepFolder } from './followed-step.ts';
 import { createJournal, type Journal, type RunRecord, reopenJournal } from './journal.ts';
 import { type ClusterLock, lockCluster } from './lock.ts';
-import type { RunTools, Steps } from './run-tools.ts';
-import type { Publisher, RunView } from './run-view.ts';
-import { beginSession, resumeSession, type Session, type SessionOptions } from './session.ts';
-import { createViewer, type Viewer } from './viewer.ts';
+import type { RunDependencies, StepSupervisorApi } from './run-tools.ts';
+import type { RunView, RunViewPublisher } from './run-view.ts';
+import { type RunSession, type RunSessionOptions, resumeRunSession, startRunSession } from './session.ts';
+import { createRunViewer, type RunViewer } from './viewer.ts';
 
 /**
  * Returns a message if a talosctl from an earlier, aborted run is still running, or null. Such a process could take its
  * node down at the same time as the new run's node. The caller must hold the cluster's lock.
  */
-function leftStep(stateFolder: string, clusterId: string, steps: Steps): string | null {
-  for (const { file, state } of endedRuns(stateFolder, clusterId)) {
+function describeLeftoverStep(stateFolder: string, clusterId: string, steps: StepSupervisorApi): string | null {
+  for (const { file, state } of listEndedRuns(stateFolder, clusterId)) {
     const { step } = state;
     if (!step || step.end !== null) continue;
-    const folder = stepFolder(file, step.ticket);
-    const stand = steps.settleStep(folder);
-    if (stand.kind !== 'running') continue;
-    const { child } = stand;
-    const which = child === null ? '' : ` (pid ${child.pid} on ${child.host})`;
+    const folder = getStepFolder(file, step.ticket);
+    const stepState = steps.settleStep(folder);
+    if (stepState.kind !== 'running') continue;
+    const { child } = stepState;
+    const processText = child === null ? '' : ` (pid ${child.pid} on ${child.host})`;
     const name = getCurrentStep(state)?.node.name ?? step.command.node;
     return sanitizeLine(
-      `talosctl ${step.action} of ${name}${which}, from the previous run, is still running: wait until it exits, or kill it; if you are sure that it is gone, remove ${folder}`,
+      `talosctl ${step.action} of ${name}${processText}, from the previous run, is still running: wait until it exits, or kill it; if you are sure that it is gone, remove ${folder}`,
     );
   }
   return null;
 }
 
-type OurLock = Extract<ClusterLock, { kind: 'ours' }>;
+type OwnedLock = Extract<ClusterLock, { kind: 'ours' }>;
 
-export type Held =
+export type CurrentRun =
   | { readonly kind: 'looking' | 'none' }
   | { readonly kind: 'broken'; readonly words: string }
-  | { readonly kind: 'ours'; readonly session: Session }
-  | { readonly kind: 'theirs'; readonly words: string; readonly viewer: Viewer };
+  | { readonly kind: 'ours'; readonly session: RunSession }
+  | { readonly kind: 'theirs'; readonly words: string; readonly viewer: RunViewer };
 
-export function toRunView(held: Held): RunView {
-  switch (held.kind) {
+export function toRunView(current: CurrentRun): RunView {
+  switch (current.kind) {
     case 'ours':
-      return { kind: 'ours', run: held.session.progress() };
+      return { kind: 'ours', run: current.session.progress() };
     case 'theirs':
-      return { kind: 'theirs', words: held.words, run: held.viewer.progress() };
+      return { kind: 'theirs', words: current.words, run: current.viewer.progress() };
     case 'broken':
-      return { kind: 'broken', words: held.words };
+      return { kind: 'broken', words: current.words };
     default:
-      return { kind: held.kind };
+      return { kind: current.kind };
   }
 }
 
-export interface RunPlace {
-  readonly tools: RunTools;
+export interface CurrentRunContext {
+  readonly tools: RunDependencies;
   readonly stateFolder: string;
-  readonly publisher: Publisher;
-  readonly hold: (held: Held) => void;
+  readonly publisher: RunViewPublisher;
+  readonly hold: (current: CurrentRun) => void;
   /** In read-only mode, a run is only shown and never resumed. */
   readonly isReadOnly: boolean;
 }
 
-export function findNewRunBlocker(held: Held): string | null {
-  if (held.kind === 'ours' && !held.session.isFinished()) {
-    const { phase, plan } = held.session.state();
+export function findNewRunBlocker(current: CurrentRun): string | null {
+  if (current.kind === 'ours' && !current.session.isFinished()) {
+    const { phase, plan } = current.session.state();
     return phase === 'ended'
       ? 'the report of the previous run is still being written'
       : `${describeRunTask(plan)} is already in progress`;
   }
-  if (held.kind !== 'theirs') return null;
-  return held.viewer.progress()?.state.phase === 'ended' ? null : held.words;
+  if (current.kind !== 'theirs') return null;
+  return current.viewer.progress()?.state.phase === 'ended' ? null : current.words;
 }
 
 /** Resumes the run of this cluster, or only shows it if another talos-tui holds the lock. */
-export function resumeOrWatchRun(place: RunPlace, clusterId: string): void {
-  const { stateFolder, tools, hold, isReadOnly } = place;
+export function resumeOrWatchRun(context: CurrentRunContext, clusterId: string): void {
+  const { stateFolder, tools, hold, isReadOnly } = context;
   try {
     const found = findRun(stateFolder, clusterId);
     if (found.kind !== 'run') {
@@ -85,20 +85,26 @@ export function resumeOrWatchRun(place: RunPlace, clusterId: string): void {
       return;
     }
     if (isReadOnly) {
-      view(place, clusterId, found.file, 'this session is read-only, so you can only watch the run');
+      watchRun(context, clusterId, found.file, 'this session is read-only, so you can only watch the run');
       return;
     }
     const lock = lockCluster(stateFolder, clusterId, tools.now());
-    if (lock.kind === 'ours') takeUp(place, clusterId, lock);
-    else view(place, clusterId, found.file, `${lock.words}; you can watch it here, and continue it if that one exits`);
+    if (lock.kind === 'ours') resumeLockedRun(context, clusterId, lock);
+    else
+      watchRun(
+        context,
+        clusterId,
+        found.file,
+        `${lock.words}; you can watch it here, and continue it if that one exits`,
+      );
   } catch (error) {
     hold({ kind: 'broken', words: formatErrorWithHint(error) });
   }
 }
 
 /** The run is read again, because it may have changed before the lock was taken. Throws file system errors. */
-function takeUp(place: RunPlace, clusterId: string, lock: OurLock): void {
-  const { stateFolder, hold } = place;
+function resumeLockedRun(context: CurrentRunContext, clusterId: string, lock: OwnedLock): void {
+  const { stateFolder, hold } = context;
   let found: FindRunResult;
   let opened: ReturnType<typeof reopenJournal> = null;
   try {
@@ -116,45 +122,45 @@ function takeUp(place: RunPlace, clusterId: string, lock: OurLock): void {
   const { journal, record } = opened;
   hold({
     kind: 'ours',
-    session: resumeSession(sessionOptions(place, journal, record, lock), record.entries),
+    session: resumeRunSession(buildSessionOptions(context, journal, record, lock), record.entries),
   });
 }
 
-function view(place: RunPlace, clusterId: string, file: string, words: string): void {
-  const { stateFolder, tools, publisher, hold, isReadOnly } = place;
+function watchRun(context: CurrentRunContext, clusterId: string, file: string, words: string): void {
+  const { stateFolder, tools, publisher, hold, isReadOnly } = context;
   const takeOver = (): boolean => {
     if (isReadOnly) return false;
     try {
       const lock = lockCluster(stateFolder, clusterId, tools.now());
       if (lock.kind === 'taken') return false;
-      takeUp(place, clusterId, lock);
+      resumeLockedRun(context, clusterId, lock);
     } catch (error) {
       hold({ kind: 'broken', words: formatErrorWithHint(error) });
     }
     return true;
   };
-  const viewer = createViewer({ tools, journal: file, onChange: publisher.soon, takeOver });
+  const viewer = createRunViewer({ tools, journal: file, onChange: publisher.soon, takeOver });
   hold({ kind: 'theirs', words, viewer });
 }
 
 /** Takes the cluster's lock and creates the journal, or returns the reason the run cannot start. */
-function newJournal(
-  { stateFolder, tools }: RunPlace,
+function createLockedJournal(
+  { stateFolder, tools }: CurrentRunContext,
   plan: RunPlan,
   begunAt: number,
-): { readonly journal: Journal; readonly lock: OurLock } | string {
-  let lock: OurLock | null = null;
+): { readonly journal: Journal; readonly lock: OwnedLock } | string {
+  let lock: OwnedLock | null = null;
   try {
     // This throws for a plan that cannot start, so that such a plan is never recorded.
     initRunState(plan);
-    const taken = lockCluster(stateFolder, plan.clusterId, begunAt);
-    if (taken.kind === 'taken') return taken.words;
-    lock = taken;
+    const attempt = lockCluster(stateFolder, plan.clusterId, begunAt);
+    if (attempt.kind === 'taken') return attempt.words;
+    lock = attempt;
     const found = findRun(stateFolder, plan.clusterId);
     const isOpen = found.kind === 'run' && found.state.phase !== 'ended';
     const unfinished = isOpen ? `${describeRunTask(found.state.plan)} is unfinished; finish it first` : null;
     const problem = found.kind === 'broken' ? found.words : unfinished;
-    const refusal = problem ?? leftStep(stateFolder, plan.clusterId, tools.steps);
+    const refusal = problem ?? describeLeftoverStep(stateFolder, plan.clusterId, tools.steps);
     if (refusal === null) return { journal: createJournal(stateFolder, plan, begunAt), lock };
     lock.release();
     return refusal;
@@ -165,20 +171,20 @@ function newJournal(
 }
 
 /** Returns the reason the run cannot start, or null if it started. */
-export function beginRun(place: RunPlace, plan: RunPlan): string | null {
-  const begunAt = place.tools.now();
-  const made = newJournal(place, plan, begunAt);
-  if (typeof made === 'string') return made;
-  const session = beginSession(sessionOptions(place, made.journal, { plan, begunAt }, made.lock));
-  place.hold({ kind: 'ours', session });
+export function startNewRun(context: CurrentRunContext, plan: RunPlan): string | null {
+  const begunAt = context.tools.now();
+  const created = createLockedJournal(context, plan, begunAt);
+  if (typeof created === 'string') return created;
+  const session = startRunSession(buildSessionOptions(context, created.journal, { plan, begunAt }, created.lock));
+  context.hold({ kind: 'ours', session });
   return null;
 }
 
-function sessionOptions(
-  { tools, publisher }: RunPlace,
+function buildSessionOptions(
+  { tools, publisher }: CurrentRunContext,
   journal: Journal,
   { plan, begunAt }: Pick<RunRecord, 'plan' | 'begunAt'>,
-  { release }: OurLock,
-): SessionOptions {
+  { release }: OwnedLock,
+): RunSessionOptions {
   return { tools, journal, plan, begunAt, release, onAdvance: publisher.now, onChange: publisher.soon };
 }

@@ -31,14 +31,14 @@ export interface DispatcherOptions {
   readonly retryMs: number;
 }
 
-interface Waiting {
+interface QueuedEvent {
   readonly entry: JournalEntry;
   /** This is called once the event is recorded. It is null for events that are not the user's choice. */
   readonly onTaken: (() => void) | null;
 }
 
 /** A `resumed` event is always recorded, even if it changes nothing. */
-function isIdle(state: RunState, event: RunEvent, next: RunTransition): boolean {
+function isNoOpEvent(state: RunState, event: RunEvent, next: RunTransition): boolean {
   return event.type !== 'resumed' && next.state === state && next.effects.length === 0;
 }
 
@@ -46,7 +46,7 @@ export const formatErrorWithHint = (error: unknown): string =>
   error instanceof AppError ? [error.message, error.hint].filter(Boolean).join('. ') : explainError(error);
 
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
-  let waiting: readonly Waiting[] = [];
+  let queue: readonly QueuedEvent[] = [];
   let trouble: string | null = null;
   let isAnswerDropped = false;
   let isBusy = false;
@@ -54,27 +54,27 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   let timer: NodeJS.Timeout | undefined;
 
   function fail(error: unknown): void {
-    const rest = waiting.filter(({ onTaken }) => onTaken === null);
+    const rest = queue.filter(({ onTaken }) => onTaken === null);
     trouble = formatErrorWithHint(error);
-    isAnswerDropped = rest.length < waiting.length;
-    waiting = rest;
-    if (waiting.length > 0) timer = setTimeout(drain, options.retryMs);
+    isAnswerDropped = rest.length < queue.length;
+    queue = rest;
+    if (queue.length > 0) timer = setTimeout(drain, options.retryMs);
     options.onFailure();
   }
 
   /** Returns false if the event cannot be written to the journal. */
-  function take({ entry, onTaken }: Waiting): boolean {
+  function recordEvent({ entry, onTaken }: QueuedEvent): boolean {
     const state = options.state();
     const next = advanceRun(state, entry.event);
-    const isNews = !isIdle(state, entry.event, next);
+    const hasEffect = !isNoOpEvent(state, entry.event, next);
     try {
-      if (isNews) options.append(entry);
+      if (hasEffect) options.append(entry);
     } catch (error) {
       fail(error);
       return false;
     }
-    waiting = waiting.slice(1);
-    if (!isNews) return true;
+    queue = queue.slice(1);
+    if (!hasEffect) return true;
     trouble = null;
     onTaken?.();
     options.onAdvance(entry, next);
@@ -87,43 +87,43 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     isBusy = true;
     clearTimeout(timer);
     try {
-      while (waiting[0] && !isStopped && take(waiting[0]));
+      while (queue[0] && !isStopped && recordEvent(queue[0]));
     } finally {
       isBusy = false;
     }
   }
 
-  const isStuck = (): boolean => waiting.length > 0 && !isBusy;
+  const isStuck = (): boolean => queue.length > 0 && !isBusy;
 
   return {
     answer(event) {
       if (isStopped) return;
-      waiting = [...waiting, { entry: { at: options.now(), event }, onTaken: null }];
+      queue = [...queue, { entry: { at: options.now(), event }, onTaken: null }];
       // If earlier events are stuck in the queue, the retry timer drains it.
-      if (waiting.length === 1) drain();
+      if (queue.length === 1) drain();
     },
     say(event) {
       const state = options.state();
-      if (isStopped || isIdle(state, event, advanceRun(state, event))) return false;
+      if (isStopped || isNoOpEvent(state, event, advanceRun(state, event))) return false;
       if (isStuck()) {
         isAnswerDropped = true;
         options.onFailure();
         return false;
       }
-      let isTaken = false;
+      let isRecorded = false;
       const onTaken = (): void => {
-        isTaken = true;
+        isRecorded = true;
       };
-      waiting = [...waiting, { entry: { at: options.now(), event }, onTaken }];
+      queue = [...queue, { entry: { at: options.now(), event }, onTaken }];
       drain();
-      return isTaken || isBusy;
+      return isRecorded || isBusy;
     },
     isStuck,
     trouble: () => (trouble !== null && isAnswerDropped ? `your answer was not accepted: ${trouble}` : trouble),
     stop() {
       isStopped = true;
       clearTimeout(timer);
-      waiting = [];
+      queue = [];
     },
   };
 }

@@ -1,11 +1,11 @@
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunEffect, RunEvent, RunNodeObservation, RunPlanNode, RunState } from '../../domain/run/types.ts';
 import type { StatusReporter } from './hands.ts';
-import type { RunTools } from './run-tools.ts';
+import type { RunDependencies } from './run-tools.ts';
 import type { StepHandler } from './step-hand.ts';
 
 /** Manages the background tasks of a run. Each task has a unique name and an abort signal. */
-export interface RunTasks {
+export interface BackgroundTasks {
   /** Starts a task and aborts an older one of that name. It must not reject, and must settle soon if aborted. */
   readonly begin: (
     name: string,
@@ -18,13 +18,13 @@ export interface RunTasks {
   readonly stop: () => Promise<void>;
 }
 
-interface Task {
+interface BackgroundTask {
   readonly isWanted: (state: RunState) => boolean;
   readonly abort: () => void;
 }
 
-export function createRunTasks(): RunTasks {
-  const tasks = new Map<string, Task>();
+export function createBackgroundTasks(): BackgroundTasks {
+  const tasks = new Map<string, BackgroundTask>();
   let isStopped = false;
   const unsettled = new Set<Promise<void>>();
   const abort = (name: string): void => {
@@ -59,8 +59,8 @@ export type EffectOfType<Type extends RunEffect['type']> = Extract<RunEffect, { 
 
 /** Gives the effects access to their run. */
 export interface EffectContext {
-  readonly tools: RunTools;
-  readonly tasks: RunTasks;
+  readonly tools: RunDependencies;
+  readonly tasks: BackgroundTasks;
   readonly stepHandler: StepHandler;
   readonly state: () => RunState;
   readonly answer: (event: RunEvent) => void;
@@ -78,7 +78,7 @@ export interface EffectContext {
   readonly report: (signal: AbortSignal) => Promise<void>;
 }
 
-export const isAtWork = ({ phase, step }: RunState, ticket: number): boolean =>
+export const isStepActive = ({ phase, step }: RunState, ticket: number): boolean =>
   (phase === 'working' || phase === 'failed') && step?.ticket === ticket;
 
 /** An effect always applies to the current node. @throws RangeError if `address` is another node's */

@@ -2,20 +2,23 @@ import { isRunDrainingNode } from '../../domain/run/left-running.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
-import { pause } from '../pause.ts';
-import { awaitStorage } from './await-storage.ts';
-import { type EffectContext, type EffectOfType, getCurrentRunNode, isAtWork } from './effect-context.ts';
+import { abortableDelay } from '../pause.ts';
+import { startStorageWait } from './await-storage.ts';
+import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 import { runFinalCheck } from './final-check.ts';
-import { createOutageGuard, createQuestionAge, type OutageGuard } from './guards.ts';
-import type { CheckResult, StatusReporter } from './hands.ts';
-import { createOwnDrain, hasOwnDrain, type OwnDrain } from './own-drain.ts';
-import { createWatching } from './watching.ts';
+import { createOutageGuard, createQuestionExpiry, type OutageGuard } from './guards.ts';
+import type { StatusReporter, StepCheckResult } from './hands.ts';
+import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
+import { createRunNodeWatcher } from './watching.ts';
 
 /**
  * Watches a trial configuration while the user decides whether to keep it, because somebody else may change the node,
  * or the new configuration may cut it off.
  */
-function watchTrial({ tools, tasks, state, answer }: EffectContext, { address, ticket }: EffectOfType<'ask'>): void {
+function watchTrialConfig(
+  { tools, tasks, state, answer }: EffectContext,
+  { address, ticket }: EffectOfType<'ask'>,
+): void {
   const { handlers, limits } = tools;
   const node = getCurrentRunNode(state(), address);
   const isOpen = ({ phase, ticket: currentTicket }: RunState): boolean =>
@@ -24,17 +27,17 @@ function watchTrial({ tools, tasks, state, answer }: EffectContext, { address, t
   if (getCurrentStep(state())?.own.condition !== 'on trial') return;
   tasks.begin('trial watch', isOpen, async (signal) => {
     // One failed read may be chance. Two in a row mean that the new configuration has cut the node off.
-    for (let unread = 0; unread < 2; ) {
-      await pause(limits.members, signal);
+    for (let failedReads = 0; failedReads < 2; ) {
+      await abortableDelay(limits.members, signal);
       const isChanged = signal.aborted || (await handlers.isTrialChanged(state(), node, signal));
       if (isChanged) break;
-      unread = isChanged === null ? unread + 1 : 0;
+      failedReads = isChanged === null ? failedReads + 1 : 0;
     }
     if (!signal.aborted) answer({ type: 'trial changed', address, ticket: state().step?.ticket ?? ticket });
   });
 }
 
-export interface Effects {
+export interface EffectRunner {
   /** `before` is the state of the run before the event that caused the effect. */
   readonly begin: (effect: RunEffect, before: RunState) => void;
   /** Observes the node at once if it is the current node. */
@@ -43,12 +46,12 @@ export interface Effects {
   readonly endOldQuestion: () => boolean;
 }
 
-export function createEffects(context: EffectContext): Effects {
+export function createEffectRunner(context: EffectContext): EffectRunner {
   const { tasks, state } = context;
-  const watching = createWatching(context);
+  const watching = createRunNodeWatcher(context);
   const guard = createOutageGuard(context);
-  const drain = createOwnDrain(context, guard);
-  const age = createQuestionAge(context);
+  const drain = createDrainController(context, guard);
+  const age = createQuestionExpiry(context);
   return {
     begin(effect, before) {
       switch (effect.type) {
@@ -59,12 +62,12 @@ export function createEffects(context: EffectContext): Effects {
         case 'gate':
           return startCheckEffect(context, effect, 'between');
         case 'await storage':
-          return awaitStorage(context, effect);
+          return startStorageWait(context, effect);
         case 'final check':
           return runFinalCheck(context, effect);
         case 'ask':
           // The question itself is already part of the state, so only the timers are started here.
-          if (effect.action === 'keep') watchTrial(context, effect);
+          if (effect.action === 'keep') watchTrialConfig(context, effect);
           return age.begin(effect.ticket);
         case 'start':
         case 'attach':
@@ -72,7 +75,7 @@ export function createEffects(context: EffectContext): Effects {
         case 'watch':
           return watching.begin(effect, before);
         case 'grace':
-          return grace(context, effect);
+          return startGracePeriod(context, effect);
         case 'end step':
           return guard.cancel() || drain.cancel() ? undefined : endStep(context, effect);
         case 'cordon':
@@ -115,8 +118,12 @@ async function runCheckEffect(
     return reason === null ? { type: 'gate passed', ticket } : { type: 'gate failed', ticket, reason };
   }
   const { address, action } = effect;
-  const fault = (error: unknown): CheckResult => ({ blocked: [explainError(error)], found: null, checks: [] });
-  const result = await handlers.check(run, getCurrentRunNode(run, address), action, tell, signal).catch(fault);
+  const toFailedCheck = (error: unknown): StepCheckResult => ({
+    blocked: [explainError(error)],
+    found: null,
+    checks: [],
+  });
+  const result = await handlers.check(run, getCurrentRunNode(run, address), action, tell, signal).catch(toFailedCheck);
   if (!signal.aborted) onChecks(result.checks);
   const { blocked, found, endedOverrides } = result;
   const isStorageFound = run.storage === undefined && handlers.hasStorage();
@@ -136,8 +143,8 @@ function startCheckEffect(
   effect: EffectOfType<'prepare' | 'check' | 'gate'>,
   phase: RunState['phase'],
 ): void {
-  const isWanted = (now: RunState): boolean => now.phase === phase && now.ticket === effect.ticket;
-  context.tasks.begin('question', isWanted, async (signal) => {
+  const isNeeded = (now: RunState): boolean => now.phase === phase && now.ticket === effect.ticket;
+  context.tasks.begin('question', isNeeded, async (signal) => {
     const { notify, done } = context.reporter(signal);
     const answer = await runCheckEffect(context, effect, notify, signal);
     done();
@@ -148,7 +155,7 @@ function startCheckEffect(
 function runStep(
   context: EffectContext,
   guard: OutageGuard,
-  drain: OwnDrain,
+  drain: DrainController,
   effect: EffectOfType<'start' | 'attach'>,
 ): void {
   const { tools, tasks, stepHandler, state, stepAt } = context;
@@ -156,7 +163,7 @@ function runStep(
   if (step?.ticket !== effect.ticket) return;
   const { address, ticket } = effect;
   const node = getCurrentRunNode(state(), address);
-  const of = { step, node, startedAt: effect.type === 'start' ? null : stepAt() };
+  const target = { step, node, startedAt: effect.type === 'start' ? null : stepAt() };
   const start = async (signal: AbortSignal): Promise<void> => {
     const findTargetMismatch = async (): Promise<string | null> =>
       // The user confirmed one machine, but its address may belong to another one by now.
@@ -167,11 +174,11 @@ function runStep(
       (await tools.handlers.findRegressions(state(), signal).catch((error: unknown) => [explainError(error)]))[0] ??
       null;
     const reason =
-      (await findRegression()) ?? (await findTargetMismatch()) ?? (await guard.mayStart(of, false, signal));
+      (await findRegression()) ?? (await findTargetMismatch()) ?? (await guard.mayStart(target, false, signal));
     // After an abort here, a resumed run finds a step that was never started.
     if (signal.aborted) return;
-    if (reason === null && hasOwnDrain(state())) return drain.start(of, findTargetMismatch, signal);
-    await (reason === null ? stepHandler.start(of, signal) : stepHandler.refuse(of, reason));
+    if (reason === null && shouldDrainBeforeStep(state())) return drain.start(target, findTargetMismatch, signal);
+    await (reason === null ? stepHandler.start(target, signal) : stepHandler.refuse(target, reason));
   };
   // A step continues whatever else happens, so it is followed until the program ends.
   tasks.begin(
@@ -179,9 +186,9 @@ function runStep(
     () => true,
     async (signal) => {
       // The previous talos-tui may have been killed during its drain.
-      const resumed = isRunDrainingNode(state()) ? drain.withUndo(of, signal) : of;
+      const resumed = isRunDrainingNode(state()) ? drain.withUndo(target, signal) : target;
       await (effect.type === 'start' ? start(signal) : stepHandler.attach(resumed, signal));
-      await guard.watch(of, hasOwnDrain(state()), signal);
+      await guard.watch(target, shouldDrainBeforeStep(state()), signal);
     },
   );
 }
@@ -211,7 +218,7 @@ function setCordon(
   const node = getCurrentRunNode(state(), address);
   tasks.begin(
     'cordon',
-    (now) => isAtWork(now, ticket),
+    (now) => isStepActive(now, ticket),
     async (signal) => {
       const reason = await tools.handlers.setCordon(node, type === 'cordon', signal).catch(explainError);
       if (signal.aborted) return;
@@ -222,7 +229,7 @@ function setCordon(
 }
 
 /** Returns true if talosctl is no longer followed, but may still be running on the jump host. */
-function isLostElsewhere({ tools }: EffectContext, { step }: RunState): boolean {
+function isLostOnJumpHost({ tools }: EffectContext, { step }: RunState): boolean {
   return step?.end?.kind === 'unknown' && tools.stepCommandOf(step.command).isElsewhere === true;
 }
 
@@ -230,20 +237,20 @@ function isLostElsewhere({ tools }: EffectContext, { step }: RunState): boolean 
  * The grace period is cancelled if the node's condition changes or talosctl exits, because the next observation then
  * reports what is still missing.
  */
-function grace(context: EffectContext, { address, ticket }: EffectOfType<'grace'>): void {
+function startGracePeriod(context: EffectContext, { address, ticket }: EffectOfType<'grace'>): void {
   const { tools, tasks, state, answer, isStuck } = context;
-  const begun = state();
+  const initial = state();
   const getCondition = (run: RunState) => getCurrentStep(run)?.own.condition;
   // The drain takes minutes and may still be running, whereas the final uncordon takes only seconds.
-  if (isLostElsewhere(context, begun) && getCondition(begun) !== 'left cordoned') return;
-  const isWanted = (now: RunState): boolean =>
+  if (isLostOnJumpHost(context, initial) && getCondition(initial) !== 'left cordoned') return;
+  const isNeeded = (now: RunState): boolean =>
     now.phase === 'working' &&
     now.step?.ticket === ticket &&
-    now.step.end === begun.step?.end &&
-    getCondition(now) === getCondition(begun);
-  tasks.begin('grace', isWanted, async (signal) => {
-    await pause(tools.limits.grace, signal);
-    while (isStuck() && !signal.aborted) await pause(tools.limits.retry, signal);
+    now.step.end === initial.step?.end &&
+    getCondition(now) === getCondition(initial);
+  tasks.begin('grace', isNeeded, async (signal) => {
+    await abortableDelay(tools.limits.grace, signal);
+    while (isStuck() && !signal.aborted) await abortableDelay(tools.limits.retry, signal);
     if (!signal.aborted) answer({ type: 'time is up', address, ticket });
   });
 }

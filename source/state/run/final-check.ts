@@ -2,11 +2,11 @@ import { type FinalCheckRound, nextFinalCheckRound } from '../../domain/run/fina
 import type { RunState } from '../../domain/run/types.ts';
 import { summarizeProblems } from '../../domain/storage/obstacles.ts';
 import { explainError } from '../../text/file-words.ts';
-import { pause } from '../pause.ts';
-import { betweenReadsMs, readRunStorage } from './await-storage.ts';
+import { abortableDelay } from '../pause.ts';
+import { readRunStorage, storagePollIntervalMs } from './await-storage.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
 
-async function readRound(
+async function readFinalCheckRound(
   context: EffectContext,
   last: FinalCheckRound | null,
   signal: AbortSignal,
@@ -16,16 +16,20 @@ async function readRound(
     context.tools.handlers.findNewProblems(run, signal).catch((error: unknown) => [explainError(error)]),
     run.storage?.wasNodeDown ? readRunStorage(context, signal) : null,
   ]);
-  return nextFinalCheckRound(context.state(), { failures, storage, pauseMs: betweenReadsMs }, last);
+  return nextFinalCheckRound(context.state(), { failures, storage, pauseMs: storagePollIntervalMs }, last);
 }
 
 /** Assesses the cluster after the last node, using the same wait and checks as between two nodes. */
 export function runFinalCheck(context: EffectContext, { ticket }: EffectOfType<'final check'>): void {
-  const isWanted = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
-  context.tasks.begin('question', isWanted, async (signal) => {
+  const isNeeded = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
+  context.tasks.begin('question', isNeeded, async (signal) => {
     const { notify, done } = context.reporter(signal);
-    for (let last: FinalCheckRound | null = null; !signal.aborted; await pause(betweenReadsMs, signal)) {
-      const round: FinalCheckRound = await readRound(context, last, signal);
+    for (
+      let last: FinalCheckRound | null = null;
+      !signal.aborted;
+      await abortableDelay(storagePollIntervalMs, signal)
+    ) {
+      const round: FinalCheckRound = await readFinalCheckRound(context, last, signal);
       if (signal.aborted) return;
       const { problems, keys, isFinal } = round;
       if (isFinal) done();

@@ -5,10 +5,10 @@ import type { RunState, RunTask } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { journalFiles, type RunRecord, readJournal } from './journal.ts';
-import { isTaken } from './lock.ts';
-import { isReported } from './report-files.ts';
-import { replayTrack } from './run-progress.ts';
+import { listJournalFiles, type RunRecord, readJournal } from './journal.ts';
+import { isLockedByOtherProcess } from './lock.ts';
+import { hasRunReport } from './report-files.ts';
+import { replayJournal } from './run-progress.ts';
 
 const maxJournalsToRead = 50;
 /** The first line of a journal holds the plan. This limit exceeds the size of any real plan. */
@@ -46,18 +46,18 @@ function describeJournalError(file: string, error: unknown): string {
   return sanitizeLine([text, hint].filter(Boolean).join('. '));
 }
 
-interface Run {
+interface ReplayedRun {
   readonly record: RunRecord;
   readonly state: RunState;
 }
 
 /** `run` is null if the run never started. */
-type Read = { readonly run: Run | null } | { readonly problem: unknown };
+type ReadRunResult = { readonly run: ReplayedRun | null } | { readonly problem: unknown };
 
-function read(file: string): Read {
+function readRun(file: string): ReadRunResult {
   try {
     const record = readJournal(file);
-    return { run: record && { record, state: replayTrack(record.plan, record.entries).state } };
+    return { run: record && { record, state: replayJournal(record.plan, record.entries).state } };
   } catch (error) {
     return { problem: error };
   }
@@ -69,18 +69,18 @@ function read(file: string): Read {
  */
 export function findRun(stateFolder: string, clusterId: string): FindRunResult {
   let isNewest = true;
-  for (const file of journalFiles(stateFolder).slice(0, maxJournalsToRead)) {
-    const result = read(file);
+  for (const file of listJournalFiles(stateFolder).slice(0, maxJournalsToRead)) {
+    const result = readRun(file);
     if ('problem' in result) {
       // A journal whose cluster is unknown may belong to this cluster.
       const isOurs = [clusterId, null].includes(readJournalClusterId(file));
-      if (isOurs && isNewest && !isReported(file))
+      if (isOurs && isNewest && !hasRunReport(file))
         return { kind: 'broken', words: describeJournalError(file, result.problem) };
       continue;
     }
     const { run } = result;
     if (run?.record.plan.clusterId !== clusterId) continue;
-    const isOpen = run.state.phase !== 'ended' || (isNewest && !isReported(file));
+    const isOpen = run.state.phase !== 'ended' || (isNewest && !hasRunReport(file));
     if (isOpen) return { kind: 'run', file, state: run.state };
     isNewest = false;
   }
@@ -88,49 +88,55 @@ export function findRun(stateFolder: string, clusterId: string): FindRunResult {
 }
 
 /** Returns the ended runs of this cluster, newest first. Unreadable journals are skipped. */
-export function endedRuns(
+export function listEndedRuns(
   stateFolder: string,
   clusterId: string,
 ): readonly { readonly file: string; readonly state: RunState }[] {
-  return journalFiles(stateFolder)
+  return listJournalFiles(stateFolder)
     .slice(0, maxJournalsToRead)
     .flatMap((file) => {
-      const result = read(file);
+      const result = readRun(file);
       const run = 'run' in result ? result.run : null;
       const isOurs = run?.record.plan.clusterId === clusterId && run.state.phase === 'ended';
       return isOurs ? [{ file, state: run.state }] : [];
     });
 }
 
-function isTakenSurely(stateFolder: string, clusterId: string): boolean {
+function isKnownToBeLocked(stateFolder: string, clusterId: string): boolean {
   try {
-    return isTaken(stateFolder, clusterId);
+    return isLockedByOtherProcess(stateFolder, clusterId);
   } catch {
     return false;
   }
 }
 
-const doing = (task: RunTask): string =>
+const describeTaskActivity = (task: RunTask): string =>
   getKubeUpgrade(task) ? 'upgrading Kubernetes of' : infoByAction[task.kind].gerund;
 
 /**
  * Returns a sentence about an unfinished run of this cluster, or null if no readable journal has one. If `clusterId` is
  * null, the sentence warns that the run may belong to another cluster of the same name.
  */
-export function unfinishedRun(stateFolder: string, clusterName: string, clusterId: string | null): string | null {
-  const unsure = (of: string): string => (clusterId === null ? ` (or ${of}another cluster with this name)` : '');
-  for (const file of journalFiles(stateFolder).slice(0, maxJournalsToRead)) {
-    const result = read(file);
+export function describeUnfinishedRun(
+  stateFolder: string,
+  clusterName: string,
+  clusterId: string | null,
+): string | null {
+  const caveat = (prefix: string): string =>
+    clusterId === null ? ` (or ${prefix}another cluster with this name)` : '';
+  for (const file of listJournalFiles(stateFolder).slice(0, maxJournalsToRead)) {
+    const result = readRun(file);
     const run = 'run' in result ? result.run : null;
     const { plan } = run?.record ?? {};
-    const isMeant = clusterId === null ? plan?.clusterName === clusterName : plan?.clusterId === clusterId;
-    if (!run || !isMeant) continue;
+    const isMatch = clusterId === null ? plan?.clusterName === clusterName : plan?.clusterId === clusterId;
+    if (!run || !isMatch) continue;
     const { record, state } = run;
-    const begun = `${new Date(record.begunAt).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+    const startedText = `${new Date(record.begunAt).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
     if (state.phase === 'ended') continue;
     const { task, clusterName: name, clusterId: id } = record.plan;
-    if (isTakenSurely(stateFolder, id)) return sanitizeLine(`another talos-tui is ${doing(task)} ${name}${unsure('')}`);
-    return sanitizeLine(`${describeRunTask(record.plan)}, started ${begun}, is unfinished${unsure('of ')}`);
+    if (isKnownToBeLocked(stateFolder, id))
+      return sanitizeLine(`another talos-tui is ${describeTaskActivity(task)} ${name}${caveat('')}`);
+    return sanitizeLine(`${describeRunTask(record.plan)}, started ${startedText}, is unfinished${caveat('of ')}`);
   }
   return null;
 }

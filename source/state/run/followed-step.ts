@@ -4,22 +4,22 @@ import type { StepAttempt } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { createUpgradeProgressParser } from '../../talosctl/parse/upgrade-progress.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
-import type { Steps } from './run-tools.ts';
+import type { StepSupervisorApi } from './run-tools.ts';
 import type { FollowedStep } from './run-view.ts';
 
 const maxOutputLines = 500;
 const maxLineLength = 2000;
 
 /** Holds the last lines of a process's output, sanitised. */
-interface OutputLines {
+interface OutputBuffer {
   readonly push: (stream: 'stdout' | 'stderr', text: string) => void;
   /** Flushes the unfinished last line. */
   readonly end: () => void;
   readonly lines: () => readonly string[];
 }
 
-function createOutputLines(): OutputLines {
-  const open = { stdout: '', stderr: '' };
+function createOutputBuffer(): OutputBuffer {
+  const partial = { stdout: '', stderr: '' };
   let lines: readonly string[] = [];
   const add = (more: readonly string[]): void => {
     const clean = more
@@ -30,66 +30,66 @@ function createOutputLines(): OutputLines {
   return {
     push(stream, text) {
       // A carriage return also ends a line, because progress bars use them.
-      const parts = (open[stream] + text).split(/[\r\n]/);
-      open[stream] = (parts.pop() ?? '').slice(0, maxLineLength);
+      const parts = (partial[stream] + text).split(/[\r\n]/);
+      partial[stream] = (parts.pop() ?? '').slice(0, maxLineLength);
       if (parts.length > 0) add(parts);
     },
     end() {
-      add([open.stderr, open.stdout]);
-      open.stdout = '';
-      open.stderr = '';
+      add([partial.stderr, partial.stdout]);
+      partial.stdout = '';
+      partial.stderr = '';
     },
     lines: () => lines,
   };
 }
 
-export interface FollowedStepOptions {
+export interface FollowStepOptions {
   readonly folder: string;
   readonly step: StepAttempt;
   readonly address: string;
   /** This is the time at which the step started, in ms. */
   readonly startedAt: number;
-  readonly follow: Steps['followStep'];
+  readonly follow: StepSupervisorApi['followStep'];
   readonly now: () => number;
   readonly onChange: () => void;
   /** This is called with `ended` or `not started` once talosctl is gone. The progress is then complete. */
   readonly onExit: (state: StepState, told: ReportedProgress) => void;
 }
 
-export interface Following {
+export interface StepFollower {
   readonly step: () => FollowedStep;
   readonly stop: () => void;
 }
 
 /** A step's folder is next to the journal of its run. */
-export function stepFolder(journal: string, ticket: number): string {
+export function getStepFolder(journal: string, ticket: number): string {
   return `${journal.replace(/\.jsonl$/, '')}.steps/${ticket}`;
 }
 
 /** If output is read later than this, the time of reading does not show when it was printed. */
-const freshMs = 2000;
+const maxLiveOutputAgeMs = 2000;
 
 /** Removes the timestamps that were taken while catching up on old output, because they are meaningless. */
-function withoutTimesUntil(told: ReportedProgress, caughtUpAt: number): ReportedProgress {
-  const known = (at: number | null): number | null => (at !== null && at > caughtUpAt ? at : null);
+function withoutReplayedTimes(told: ReportedProgress, caughtUpAt: number): ReportedProgress {
+  const keepIfLive = (at: number | null): number | null => (at !== null && at > caughtUpAt ? at : null);
   const steps = told.steps.map((step) => ({
     ...step,
-    startedAt: known(step.startedAt),
-    endedAt: known(step.endedAt),
+    startedAt: keepIfLive(step.startedAt),
+    endedAt: keepIfLive(step.endedAt),
   }));
   return { ...told, steps };
 }
 
 /** Reads a step's output from the start, without affecting the step. */
-export function followOutput(options: FollowedStepOptions): Following {
+export function followStepOutput(options: FollowStepOptions): StepFollower {
   const { step, address, startedAt, now, onChange } = options;
   const progress = createUpgradeProgressParser(getCommandTraits(step.action, step.command.command), startedAt);
-  const output = createOutputLines();
-  const beganAt = now();
-  const caughtUpAt = beganAt - startedAt > freshMs ? beganAt + freshMs : null;
+  const output = createOutputBuffer();
+  const followedAt = now();
+  const caughtUpAt = followedAt - startedAt > maxLiveOutputAgeMs ? followedAt + maxLiveOutputAgeMs : null;
   const told = (): ReportedProgress => {
     const all = progress.progress();
-    return caughtUpAt === null ? all : withoutTimesUntil(all, caughtUpAt);
+    return caughtUpAt === null ? all : withoutReplayedTimes(all, caughtUpAt);
   };
   let endedAt: number | null = null;
   let view: FollowedStep | null = null;

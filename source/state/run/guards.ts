@@ -8,21 +8,21 @@ import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
 import { explainError } from '../../text/file-words.ts';
-import { pause } from '../pause.ts';
+import { abortableDelay } from '../pause.ts';
 import { readRunStorage } from './await-storage.ts';
-import { type EffectContext, isAtWork } from './effect-context.ts';
+import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { StatusReporter } from './hands.ts';
 import type { StepTarget } from './step-hand.ts';
 
 /** Tracks the age of the checks behind a question, because old checks must not confirm anything. */
-interface QuestionAge {
+interface QuestionExpiry {
   /** Starts the timer for the question with this ticket. */
   readonly begin: (ticket: number) => void;
   /** Withdraws the open question if it is too old. Returns true if it did. */
   readonly endIfExpired: () => boolean;
 }
 
-export function createQuestionAge({ tools, tasks, state, answer }: EffectContext): QuestionAge {
+export function createQuestionExpiry({ tools, tasks, state, answer }: EffectContext): QuestionExpiry {
   const { now, limits } = tools;
   const limit = limits.question;
   let asked: { readonly ticket: number; readonly at: number } | null = null;
@@ -41,7 +41,7 @@ export function createQuestionAge({ tools, tasks, state, answer }: EffectContext
         'question age',
         (run) => run.phase === 'confirming' && run.ticket === ticket,
         async (signal) => {
-          await pause(limit, signal);
+          await abortableDelay(limit, signal);
           if (!signal.aborted && isAsked(state())) end();
         },
       );
@@ -56,13 +56,13 @@ export function createQuestionAge({ tools, tasks, state, answer }: EffectContext
 }
 
 /** One failure is tolerated: an etcd member may miss a request, or an operator may be in a switchover. */
-const lossesNeeded = 2;
+const failuresBeforeStop = 2;
 /** Once a stop is requested, talosctl's progress is checked this often for a safe moment to stop it. */
-const nearMs = 100;
+const stopPollIntervalMs = 100;
 /** The storage gets this long to settle after a drain. Ceph reports peering for up to a minute. */
-const settleMs = 120_000;
+const storageSettleTimeoutMs = 120_000;
 
-interface Objection {
+interface OutageBlocker {
   readonly reason: string;
   /** `certain` means stop at once, `likely` may pass in a moment, and `blind` may be a local network fault. */
   readonly certainty: 'certain' | 'likely' | 'blind';
@@ -77,34 +77,34 @@ export interface OutageGuard {
    * Returns the reason the step must not start, or null. `isDrained` means that the run has drained the node, which in
    * itself degrades the storage.
    */
-  readonly mayStart: (of: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<string | null>;
+  readonly mayStart: (target: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<string | null>;
   /** Cancels the check because the user stopped the step before it started. Returns false if none is running. */
   readonly cancel: () => boolean;
   /** Resolves with a reason if the drain would evict the last good copy of data, or with null on abort. */
   readonly watchDrain: (signal: AbortSignal) => Promise<string | null>;
   /** Repeats the check until the reboot, and stops talosctl before it if something would be lost. */
-  readonly watch: (of: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<void>;
+  readonly watch: (target: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<void>;
 }
 
-const storageChanged = (blockers: readonly StorageBlocker[]): string =>
+const describeStorageChange = (blockers: readonly StorageBlocker[]): string =>
   `the storage changed after the check: ${summarizeStorageBlockers(blockers)}`;
 
-async function dataObjection(
+async function findStorageBlocker(
   context: EffectContext,
   isDrained: boolean,
   signal: AbortSignal,
-): Promise<Objection | null> {
+): Promise<OutageBlocker | null> {
   if (!shouldAwaitStorage(context.state())) return null;
   const answer = await readRunStorage(context, signal);
   const last = findLastCopyBlockers(context.state(), answer);
-  if (last.length > 0) return { reason: storageChanged(last), certainty: 'certain' };
+  if (last.length > 0) return { reason: describeStorageChange(last), certainty: 'certain' };
   const others = (isDrained ? findBlockersAfterDrain : findNodeStorageBlockers)(context.state(), answer);
   if (others.length === 0) return null;
-  return { reason: storageChanged(others), certainty: 'problem' in answer ? 'blind' : 'likely' };
+  return { reason: describeStorageChange(others), certainty: 'problem' in answer ? 'blind' : 'likely' };
 }
 
 /** Reads everything concurrently, so that no result is older than the slowest read. */
-async function objectionsTo(
+async function findOutageBlockers(
   context: EffectContext,
   { node, step }: StepTarget,
   isDrained: boolean,
@@ -118,16 +118,16 @@ async function objectionsTo(
       hasResponse: false,
     })),
     handlers.findRestartBlocker(run, node, step.action, signal).catch(explainError),
-    dataObjection(context, isDrained, signal),
+    findStorageBlocker(context, isDrained, signal),
   ]);
   const reason = members.blocker ?? server;
-  const cluster: Objection | null =
+  const cluster: OutageBlocker | null =
     reason === null ? null : { reason, certainty: members.hasResponse ? 'likely' : 'blind' };
   return { cluster, data };
 }
 
 /** `blind` blockers never stop a running talosctl, because a failed read says nothing about the cluster. */
-function strongest({ cluster, data }: Awaited<ReturnType<typeof objectionsTo>>): Objection | null {
+function pickReasonToStop({ cluster, data }: Awaited<ReturnType<typeof findOutageBlockers>>): OutageBlocker | null {
   if (data?.certainty === 'certain') return data;
   return [cluster, data].find((one) => one?.certainty === 'likely') ?? null;
 }
@@ -135,10 +135,10 @@ function strongest({ cluster, data }: Awaited<ReturnType<typeof objectionsTo>>):
 export function createOutageGuard(context: EffectContext): OutageGuard {
   const { tools, state, stepHandler, answer, say, reporter } = context;
   const { limits } = tools;
-  let asking: AbortController | null = null;
+  let pendingCheck: AbortController | null = null;
 
   const isOver = ({ step: { ticket } }: StepTarget, signal: AbortSignal): boolean =>
-    signal.aborted || !isAtWork(state(), ticket) || state().step?.end !== null;
+    signal.aborted || !isStepActive(state(), ticket) || state().step?.end !== null;
 
   const getStoppability = ({ step: { ticket } }: StepTarget) => {
     const followed = stepHandler.followed();
@@ -146,63 +146,66 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
     return getStopOpportunity(followed?.ticket === ticket ? followed.told : null, isEmpty);
   };
 
-  async function stop(of: StepTarget, reason: string, signal: AbortSignal): Promise<void> {
-    while (getStoppability(of) === 'later' && !isOver(of, signal)) await pause(nearMs, signal);
-    if (isOver(of, signal) || getStoppability(of) !== 'now') return;
+  async function stop(target: StepTarget, reason: string, signal: AbortSignal): Promise<void> {
+    while (getStoppability(target) === 'later' && !isOver(target, signal))
+      await abortableDelay(stopPollIntervalMs, signal);
+    if (isOver(target, signal) || getStoppability(target) !== 'now') return;
     answer({ type: 'disturbed', reasons: [`talosctl was stopped before the reboot: ${reason}`] });
-    const problem = await stepHandler.end(of);
+    const problem = await stepHandler.end(target);
     if (problem !== null && !signal.aborted) say(problem);
   }
 
-  async function judge(
-    of: StepTarget,
+  async function findStartBlocker(
+    target: StepTarget,
     isDrained: boolean,
     tell: StatusReporter,
     signal: AbortSignal,
   ): Promise<string | null> {
     for (let waitedMs = 0; ; waitedMs += limits.members) {
-      const { cluster, data } = await objectionsTo(context, of, isDrained, signal);
-      const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < settleMs;
-      if (cluster || !maySettle || isOver(of, signal)) return (cluster ?? data)?.reason ?? null;
+      const { cluster, data } = await findOutageBlockers(context, target, isDrained, signal);
+      const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < storageSettleTimeoutMs;
+      if (cluster || !maySettle || isOver(target, signal)) return (cluster ?? data)?.reason ?? null;
       tell(data.reason);
-      await pause(limits.members, signal);
+      await abortableDelay(limits.members, signal);
     }
   }
 
   return {
-    async mayStart(of, isDrained, signal) {
-      const question = new AbortController();
-      asking = question;
+    async mayStart(target, isDrained, signal) {
+      const controller = new AbortController();
+      pendingCheck = controller;
       const { notify, done } = reporter(signal);
       notify('checking the cluster once more before the start');
-      const reason = await judge(of, isDrained, notify, AbortSignal.any([signal, question.signal]));
+      const reason = await findStartBlocker(target, isDrained, notify, AbortSignal.any([signal, controller.signal]));
       done();
-      asking = null;
-      if (question.signal.aborted) return 'you stopped it before talosctl was started';
-      return isAtWork(state(), of.step.ticket) ? reason : 'the run has ended';
+      pendingCheck = null;
+      if (controller.signal.aborted) return 'you stopped it before talosctl was started';
+      return isStepActive(state(), target.step.ticket) ? reason : 'the run has ended';
     },
     cancel() {
-      asking?.abort();
-      return asking !== null;
+      pendingCheck?.abort();
+      return pendingCheck !== null;
     },
     async watchDrain(signal) {
-      for (let losses = 0; shouldAwaitStorage(state()); ) {
-        await pause(limits.members, signal);
-        const blocker = signal.aborted ? null : await dataObjection(context, true, signal);
+      for (let failures = 0; shouldAwaitStorage(state()); ) {
+        await abortableDelay(limits.members, signal);
+        const blocker = signal.aborted ? null : await findStorageBlocker(context, true, signal);
         if (signal.aborted) break;
-        losses = blocker?.certainty === 'certain' ? losses + 1 : 0;
-        if (blocker && losses >= lossesNeeded) return blocker.reason;
+        failures = blocker?.certainty === 'certain' ? failures + 1 : 0;
+        if (blocker && failures >= failuresBeforeStop) return blocker.reason;
       }
       return null;
     },
-    async watch(of, isDrained, signal) {
-      const isStoppable = (): boolean => !isOver(of, signal) && getStoppability(of) !== 'no';
-      for (let losses = 0; isStoppable(); ) {
-        await pause(limits.members, signal);
-        const blocker = isStoppable() ? strongest(await objectionsTo(context, of, isDrained, signal)) : null;
-        losses = blocker ? losses + 1 : 0;
-        if (blocker && (blocker.certainty === 'certain' || losses >= lossesNeeded))
-          return stop(of, blocker.reason, signal);
+    async watch(target, isDrained, signal) {
+      const isStoppable = (): boolean => !isOver(target, signal) && getStoppability(target) !== 'no';
+      for (let failures = 0; isStoppable(); ) {
+        await abortableDelay(limits.members, signal);
+        const blocker = isStoppable()
+          ? pickReasonToStop(await findOutageBlockers(context, target, isDrained, signal))
+          : null;
+        failures = blocker ? failures + 1 : 0;
+        if (blocker && (blocker.certainty === 'certain' || failures >= failuresBeforeStop))
+          return stop(target, blocker.reason, signal);
       }
     },
   };

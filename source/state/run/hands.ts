@@ -18,19 +18,19 @@ import type { ListedWorkloads } from '../../domain/run/workloads.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import type { runGateCommand } from '../../run-step/run-gate.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { ActionOptions, ApiLimits } from '../actions/options.ts';
-import type { NewConfigurations } from '../apply/new-configurations.ts';
+import type { ActionDependencies, ApiCallLimits } from '../actions/options.ts';
+import type { ConfigPreparer } from '../apply/new-configurations.ts';
 import type { AuditEntry } from '../audit.ts';
-import type { Feed } from '../feed.ts';
+import type { ClusterFeed } from '../feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
-import type { ControlPlanesOptions } from '../upgrade-k8s/control-planes.ts';
+import type { ControlPlaneReaderOptions } from '../upgrade-k8s/control-planes.ts';
 
 /** Shows the current activity on one line. `until` is its deadline, in ms since the epoch. */
 export type StatusReporter = (text: string, until?: number) => void;
 
-export interface DrainProgress {
+export interface DrainCallbacks {
   readonly notify: StatusReporter;
   /** Reports a problem that does not stop the step. */
   readonly warn: (problem: string) => void;
@@ -39,7 +39,7 @@ export interface DrainProgress {
 }
 
 /** This becomes the payload of the `checked` event. */
-export interface CheckResult {
+export interface StepCheckResult {
   readonly blocked: readonly string[];
   readonly found: PendingConfirmation | null;
   readonly checks: readonly RunCheck[];
@@ -72,7 +72,7 @@ export interface EffectHandlers {
     action: RunAction,
     report: StatusReporter,
     signal: AbortSignal,
-  ): Promise<CheckResult>;
+  ): Promise<StepCheckResult>;
   /** Checks with the other etcd members, using a short timeout, whether this node may go down. */
   checkQuorum(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<QuorumCheckResult>;
   /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
@@ -113,7 +113,7 @@ export interface EffectHandlers {
    * Cordons the node, evicts its pods and waits for its volumes, if the step requires it. It never removes the cordon.
    * Returns the reason the step must not start, or null.
    */
-  drain(state: RunState, node: RunPlanNode, progress: DrainProgress, signal: AbortSignal): Promise<string | null>;
+  drain(state: RunState, node: RunPlanNode, progress: DrainCallbacks, signal: AbortSignal): Promise<string | null>;
   /** Returns the reason the Kubernetes API refused the change, or null on success. */
   setCordon(node: RunPlanNode, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
   /** Waits for the soak time, then runs the gate command until it exits 0. Returns the failure, or null. */
@@ -141,7 +141,7 @@ export interface EffectHandlers {
 }
 
 /** Cordons or uncordons a node by its Kubernetes name. @throws AppError (free of secrets) on failure */
-type SetCordon = (
+type CordonSetter = (
   kubeconfig: string,
   name: string,
   cordoned: boolean,
@@ -150,7 +150,7 @@ type SetCordon = (
 
 export interface HandlerOptions {
   readonly cluster: ClusterStore;
-  readonly feed: Pick<Feed, 'ask' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
+  readonly feed: Pick<ClusterFeed, 'ask' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
   readonly client: TalosClient;
   /** The survey is started if necessary. Stopping it in the middle of a run blocks the run's checks. */
   readonly survey: SurveyReader;
@@ -160,14 +160,14 @@ export interface HandlerOptions {
   readonly snapshotsFolder: string;
   readonly supportFolder: string;
   /** This is used by runs that apply configurations. */
-  readonly configurations: NewConfigurations;
+  readonly configurations: ConfigPreparer;
   /** This path is passed to the gate command. */
   readonly talosconfig: string;
-  readonly setCordon: SetCordon;
-  readonly requestReadyz: ControlPlanesOptions['requestReadyz'];
-  readonly evictPods: ActionOptions['evictPods'];
+  readonly setCordon: CordonSetter;
+  readonly requestReadyz: ControlPlaneReaderOptions['requestReadyz'];
+  readonly evictPods: ActionDependencies['evictPods'];
   /** Lists the volumes attached to a node that no pod there uses. @throws AppError (free of secrets) */
-  readonly listDetaching: (kubeconfig: string, name: string, limits: ApiLimits) => Promise<readonly string[]>;
+  readonly listDetaching: (kubeconfig: string, name: string, limits: ApiCallLimits) => Promise<readonly string[]>;
   /** @throws AppError (free of secrets) if the Kubernetes API cannot be reached */
   readonly readStorage: (
     kubeconfig: string,
@@ -178,7 +178,7 @@ export interface HandlerOptions {
     kubeconfig: string,
     name: string,
     expectedDaemonSets: readonly string[],
-    limits: ApiLimits,
+    limits: ApiCallLimits,
   ) => Promise<ListedWorkloads>;
   /** The workloads of a rebooted node must stay ready for this long. */
   readonly steadyMs: number;

@@ -7,79 +7,81 @@ import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 /** Increase this if an older talos-tui would resume a run wrongly. It leaves unknown versions untouched. */
 export const journalVersion = 5;
 /** Each version only adds to the previous: 3 adds steps, 4 storage, and 5 workloads and the final check. */
-export const readableVersions = [2, 3, 4, journalVersion];
+export const supportedJournalVersions = [2, 3, 4, journalVersion];
 
-const texts = z.array(z.string());
-const text = z.string();
-const maybe = { text: z.string().nullable(), yes: z.boolean().nullable() };
+const textsSchema = z.array(z.string());
+const textSchema = z.string();
+const nullableSchemas = { text: z.string().nullable(), yes: z.boolean().nullable() };
 /** Times are ISO text in the file, and ms since the epoch in the program. */
-const at = z.iso.datetime().transform((value) => Date.parse(value));
+const timestampSchema = z.iso.datetime().transform((value) => Date.parse(value));
 
-const command = z.object({ program: text, command: texts, endpoint: text, node: text });
+const commandSchema = z.object({ program: textSchema, command: textsSchema, endpoint: textSchema, node: textSchema });
 
-const node = z.object({
-  address: text,
-  name: text,
-  identity: maybe.text.default(null),
+const runNodeSchema = z.object({
+  address: textSchema,
+  name: textSchema,
+  identity: nullableSchemas.text.default(null),
   role: z.enum(['controlplane', 'worker']).nullable(),
-  fromVersion: text,
-  toVersion: text,
-  image: maybe.text,
-  schematic: maybe.text,
-  extensions: texts,
-  command,
+  fromVersion: textSchema,
+  toVersion: textSchema,
+  image: nullableSchemas.text,
+  schematic: nullableSchemas.text,
+  extensions: textsSchema,
+  command: commandSchema,
   confirmation: z.enum(['y', 'name', 'cluster']),
 });
 
-const step = z.object({
+const upgradeStepSchema = z.object({
   kind: z.literal('talos'),
-  from: text,
-  to: text,
+  from: textSchema,
+  to: textSchema,
   why: z.enum(['latest patch', 'next minor', 'target']),
-  etcd: z.object({ from: text, to: text }).nullable(),
+  etcd: z.object({ from: textSchema, to: textSchema }).nullable(),
 });
 
-const schematicChange = z.object({
-  from: maybe.text,
-  to: text,
-  edits: z.array(z.object({ kind: z.enum(['extension', 'argument']), name: text, isAdded: z.boolean() })),
+const schematicChangeSchema = z.object({
+  from: nullableSchemas.text,
+  to: textSchema,
+  edits: z.array(z.object({ kind: z.enum(['extension', 'argument']), name: textSchema, isAdded: z.boolean() })),
 });
 
-const choices = z.object({
+const choicesSchema = z.object({
   target: z.object({
-    version: maybe.text,
-    image: maybe.text,
-    schematics: z.array(schematicChange).optional(),
+    version: nullableSchemas.text,
+    image: nullableSchemas.text,
+    schematics: z.array(schematicChangeSchema).optional(),
   }),
   order: z.enum(['controlplanes-first', 'workers-first']),
-  sequence: texts,
-  leftOut: texts,
-  canary: maybe.text,
-  overrides: z.array(z.object({ check: z.enum(checkIds), address: text, key: text.optional() })),
+  sequence: textsSchema,
+  leftOut: textsSchema,
+  canary: nullableSchemas.text,
+  overrides: z.array(z.object({ check: z.enum(checkIds), address: textSchema, key: textSchema.optional() })),
   drainTimeout: z.number(),
 });
 
-const overrides = z.array(z.object({ check: z.enum(powerCheckIds), address: maybe.text, key: text.optional() }));
+const overridesSchema = z.array(
+  z.object({ check: z.enum(powerCheckIds), address: nullableSchemas.text, key: textSchema.optional() }),
+);
 
-const task = z.discriminatedUnion('kind', [
+const taskSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('upgrade') }),
   z.object({
     kind: z.literal('reboot'),
     mode: z.enum(['default', 'powercycle', 'force']),
     drain: z.boolean(),
-    overrides,
+    overrides: overridesSchema,
   }),
-  z.object({ kind: z.literal('shutdown'), force: z.boolean(), overrides }),
-  z.object({ kind: z.literal('rollback'), overrides }),
+  z.object({ kind: z.literal('shutdown'), force: z.boolean(), overrides: overridesSchema }),
+  z.object({ kind: z.literal('rollback'), overrides: overridesSchema }),
   z.object({
     kind: z.literal('reset'),
     graceful: z.boolean(),
     reboot: z.boolean(),
     wipeMode: z.enum(['all', 'system-disk', 'user-disks']),
-    labels: texts,
-    userDisks: texts,
+    labels: textsSchema,
+    userDisks: textsSchema,
     snapshot: z.boolean(),
-    overrides,
+    overrides: overridesSchema,
   }),
   z.object({
     kind: z.literal('apply'),
@@ -89,119 +91,121 @@ const task = z.discriminatedUnion('kind', [
     removes: z.boolean().optional(),
     upgrade: z
       .object({
-        to: text,
-        from: text.optional(),
+        to: textSchema,
+        from: textSchema.optional(),
         part: z.enum(kubernetesParts).optional(),
         drain: z.boolean().optional(),
         workersInRow: z.boolean().optional(),
-        way: z.object({ to: text, next: texts }).optional(),
+        way: z.object({ to: textSchema, next: textsSchema }).optional(),
       })
       .optional(),
-    overrides,
+    overrides: overridesSchema,
   }),
 ]);
 
 /** A step has its own task if it does something other than the run's task. */
-const steps = z.array(node.extend({ task: task.optional() }));
+const planNodesSchema = z.array(runNodeSchema.extend({ task: taskSchema.optional() }));
 
-const tolerated = z.object({ key: text, extent: z.number() });
-const blockerSchema = tolerated.extend({ message: text, remedy: maybe.text });
+const toleratedBlockerSchema = z.object({ key: textSchema, extent: z.number() });
+const blockerSchema = toleratedBlockerSchema.extend({ message: textSchema, remedy: nullableSchemas.text });
 
-const plan: z.ZodType<RunPlan> = z.object({
-  clusterId: text,
-  clusterName: text,
-  task,
-  step: step.nullable(),
-  choices,
-  nodes: steps,
+const planSchema: z.ZodType<RunPlan> = z.object({
+  clusterId: textSchema,
+  clusterName: textSchema,
+  task: taskSchema,
+  step: upgradeStepSchema.nullable(),
+  choices: choicesSchema,
+  nodes: planNodesSchema,
   soak: z.number(),
-  gateCommand: texts.nullable(),
+  gateCommand: textsSchema.nullable(),
   gateRetries: z.int(),
-  overridden: texts,
+  overridden: textsSchema,
   etcdMinor: z.enum(['same', 'changes', 'not known']),
   controlPlanesStaying: z.number(),
-  afterwards: z.array(z.object({ address: maybe.text, words: text })),
+  afterwards: z.array(z.object({ address: nullableSchemas.text, words: textSchema })),
   storage: z
     .object({
-      systems: z.array(z.object({ id: text, title: text })),
-      accepted: z.array(tolerated),
-      budgets: texts,
+      systems: z.array(z.object({ id: textSchema, title: textSchema })),
+      accepted: z.array(toleratedBlockerSchema),
+      budgets: textsSchema,
     })
     .optional(),
-  baseline: texts.optional(),
+  baseline: textsSchema.optional(),
 });
 
-const workload = z.object({ kind: z.enum(workloadKinds), id: text });
+const workloadSchema = z.object({ kind: z.enum(workloadKinds), id: textSchema });
 
-const before = z.object({
-  version: text,
-  bootId: maybe.text,
-  bootMarker: maybe.text,
-  schematic: maybe.text,
-  cordoned: maybe.yes,
-  memberId: maybe.text,
+const nodeBeforeStepSchema = z.object({
+  version: textSchema,
+  bootId: nullableSchemas.text,
+  bootMarker: nullableSchemas.text,
+  schematic: nullableSchemas.text,
+  cordoned: nullableSchemas.yes,
+  memberId: nullableSchemas.text,
   isDrainedFirst: z.boolean().optional(),
   workloads: z
     .object({
-      kubernetesName: maybe.text,
-      extensions: texts.nullable(),
-      ready: z.array(workload.extend({ restarts: z.number() })),
-      broken: z.array(workload),
-      faults: z.object({ read: texts, found: texts, isLogWrapped: z.boolean().optional() }).optional(),
+      kubernetesName: nullableSchemas.text,
+      extensions: textsSchema.nullable(),
+      ready: z.array(workloadSchema.extend({ restarts: z.number() })),
+      broken: z.array(workloadSchema),
+      faults: z.object({ read: textsSchema, found: textsSchema, isLogWrapped: z.boolean().optional() }).optional(),
     })
     .optional(),
-  onlyCopies: texts.optional(),
-  defaultVersion: text.optional(),
+  onlyCopies: textsSchema.optional(),
+  defaultVersion: textSchema.optional(),
   configuration: z
     .object({
       method: z.enum(['trial', 'staged', 'written']),
-      from: text,
-      to: text,
+      from: textSchema,
+      to: textSchema,
       pods: z.array(z.enum(['control plane', 'own'])).optional(),
     })
     .optional(),
 });
 
 const confirmationSchema = z.object({
-  before,
-  command,
+  before: nodeBeforeStepSchema,
+  command: commandSchema,
   isAimed: z.boolean().optional(),
-  does: texts.default([]),
-  meanwhile: texts,
-  warnings: texts,
+  does: textsSchema.default([]),
+  meanwhile: textsSchema,
+  warnings: textsSchema,
 });
 
-const snapshot = z.object({ path: text, bytes: z.int(), sha256: text });
+const snapshotSchema = z.object({ path: textSchema, bytes: z.int(), sha256: textSchema });
 
-const observation = z.object({
+const observationSchema = z.object({
   answers: z.boolean(),
-  through: text.optional(),
-  version: maybe.text,
-  bootId: maybe.text,
-  bootMarker: maybe.text,
-  schematic: maybe.text,
-  extensions: texts.nullable(),
-  stage: maybe.text,
-  ready: maybe.yes,
-  unmet: texts.optional(),
-  servicesDown: texts.nullable(),
-  kubernetesReady: maybe.yes,
-  cordoned: maybe.yes,
-  configuration: z.object({ active: maybe.text, disk: maybe.text }).optional(),
-  lacks: texts.optional(),
-  causes: texts.optional(),
-  defaultVersion: text.optional(),
+  through: textSchema.optional(),
+  version: nullableSchemas.text,
+  bootId: nullableSchemas.text,
+  bootMarker: nullableSchemas.text,
+  schematic: nullableSchemas.text,
+  extensions: textsSchema.nullable(),
+  stage: nullableSchemas.text,
+  ready: nullableSchemas.yes,
+  unmet: textsSchema.optional(),
+  servicesDown: textsSchema.nullable(),
+  kubernetesReady: nullableSchemas.yes,
+  cordoned: nullableSchemas.yes,
+  configuration: z.object({ active: nullableSchemas.text, disk: nullableSchemas.text }).optional(),
+  lacks: textsSchema.optional(),
+  causes: textsSchema.optional(),
+  defaultVersion: textSchema.optional(),
   servesKubernetes: z.boolean().optional(),
-  workloads: z.object({ state: z.enum(['starting', 'settling', 'steady', 'broken']), problems: texts }).optional(),
+  workloads: z
+    .object({ state: z.enum(['starting', 'settling', 'steady', 'broken']), problems: textsSchema })
+    .optional(),
   member: z.enum(['healthy', 'behind', 'gone', 'not known']).nullable(),
 });
 
-const end = z.discriminatedUnion('kind', [
+const stepEndSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('code'), code: z.int() }),
   z.object({ kind: z.literal('unknown') }),
 ]);
 
-const choice = z.enum([
+const choiceSchema = z.enum([
   'retry',
   'watch',
   'stop waiting',
@@ -216,73 +220,78 @@ const choice = z.enum([
   'abort',
 ]);
 const ticketFields = { ticket: z.int() };
-const ofNode = { ...ticketFields, address: text };
+const nodeEventFields = { ...ticketFields, address: textSchema };
 
-const event: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('prepared'), problems: texts, snapshot: snapshot.nullable(), ...ticketFields }),
+const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
+  z.object({
+    type: z.literal('prepared'),
+    problems: textsSchema,
+    snapshot: snapshotSchema.nullable(),
+    ...ticketFields,
+  }),
   z.object({
     type: z.literal('checked'),
-    blocked: texts,
+    blocked: textsSchema,
     found: confirmationSchema.nullable(),
     isStorageFound: z.boolean().optional(),
     endedOverrides: z
       .array(
         z.object({
           check: z.enum([...checkIds, ...powerCheckIds]),
-          address: maybe.text,
-          key: text.optional(),
+          address: nullableSchemas.text,
+          key: textSchema.optional(),
         }),
       )
       .optional(),
-    ...ofNode,
+    ...nodeEventFields,
   }),
-  z.object({ type: z.literal('confirmed'), typed: text, ...ofNode }),
-  z.object({ type: z.literal('started'), ...ofNode }),
+  z.object({ type: z.literal('confirmed'), typed: textSchema, ...nodeEventFields }),
+  z.object({ type: z.literal('started'), ...nodeEventFields }),
   z.object({
     type: z.literal('not started'),
-    reason: text,
+    reason: textSchema,
     isDrainFailed: z.boolean().optional(),
-    ...ofNode,
+    ...nodeEventFields,
   }),
   z.object({
     type: z.literal('step ended'),
-    end,
+    end: stepEndSchema,
     installed: z.enum(['yes', 'no', 'not known']),
     ago: z.number().optional(),
     isLostInDrain: z.boolean().optional(),
-    errors: z.array(text).optional(),
-    ...ofNode,
+    errors: z.array(textSchema).optional(),
+    ...nodeEventFields,
   }),
-  z.object({ type: z.literal('sequence done'), ...ofNode }),
-  z.object({ type: z.literal('observed'), observation, ...ofNode }),
-  z.object({ type: z.literal('time is up'), ...ofNode }),
-  z.object({ type: z.literal('trial over'), ...ofNode }),
-  z.object({ type: z.literal('trial changed'), ...ofNode }),
-  z.object({ type: z.literal('cordon failed'), reason: text, ...ofNode }),
-  z.object({ type: z.literal('chosen'), address: text, choice }),
+  z.object({ type: z.literal('sequence done'), ...nodeEventFields }),
+  z.object({ type: z.literal('observed'), observation: observationSchema, ...nodeEventFields }),
+  z.object({ type: z.literal('time is up'), ...nodeEventFields }),
+  z.object({ type: z.literal('trial over'), ...nodeEventFields }),
+  z.object({ type: z.literal('trial changed'), ...nodeEventFields }),
+  z.object({ type: z.literal('cordon failed'), reason: textSchema, ...nodeEventFields }),
+  z.object({ type: z.literal('chosen'), address: textSchema, choice: choiceSchema }),
   z.object({ type: z.literal('gate passed'), ...ticketFields }),
-  z.object({ type: z.literal('gate failed'), reason: text, ...ticketFields }),
+  z.object({ type: z.literal('gate failed'), reason: textSchema, ...ticketFields }),
   z.object({ type: z.literal('storage awaited'), awaited: z.array(blockerSchema), ...ticketFields }),
   z.object({ type: z.literal('storage whole'), ...ticketFields }),
   z.object({
     type: z.literal('storage improved'),
-    reduced: z.array(z.object({ key: text, extent: z.number().nullable() })),
+    reduced: z.array(z.object({ key: textSchema, extent: z.number().nullable() })),
   }),
-  z.object({ type: z.literal('cluster checked'), problems: texts, isFinal: z.boolean(), ...ticketFields }),
-  z.object({ type: z.literal('disturbed'), reasons: texts }),
+  z.object({ type: z.literal('cluster checked'), problems: textsSchema, isFinal: z.boolean(), ...ticketFields }),
+  z.object({ type: z.literal('disturbed'), reasons: textsSchema }),
   z.object({ type: z.literal('paused') }),
   z.object({ type: z.literal('continued') }),
   z.object({ type: z.literal('resumed') }),
 ]);
 
 /** The first line of a journal has this shape in every version. */
-export const versionSchema = z.object({ version: z.int() });
+export const journalVersionSchema = z.object({ version: z.int() });
 
 /** The header is the first line of a journal, and every later line is an entry. */
-export const headerSchema = z.object({
-  version: z.literal(readableVersions),
-  at,
-  plan,
+export const journalHeaderSchema = z.object({
+  version: z.literal(supportedJournalVersions),
+  at: timestampSchema,
+  plan: planSchema,
 });
 
-export const entrySchema = z.object({ at, event });
+export const journalEntrySchema = z.object({ at: timestampSchema, event: eventSchema });

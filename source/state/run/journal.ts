@@ -16,7 +16,13 @@ import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { makePrivateFolderSync, syncFolder, writeAll } from '../../run-step/durable.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
-import { entrySchema, headerSchema, journalVersion, readableVersions, versionSchema } from './journal-schema.ts';
+import {
+  journalEntrySchema,
+  journalHeaderSchema,
+  journalVersion,
+  journalVersionSchema,
+  supportedJournalVersions,
+} from './journal-schema.ts';
 
 /** An entry records an event of a run and its time, in ms since the epoch. */
 export interface JournalEntry {
@@ -34,36 +40,37 @@ export interface RunRecord {
   readonly length: number;
 }
 
-const iso = (at: number): string => new Date(at).toISOString();
+const toIsoString = (at: number): string => new Date(at).toISOString();
 
-const toLine = (value: unknown): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
+const encodeLine = (value: unknown): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
 
-const headerLine = (plan: RunPlan, at: number): Buffer => toLine({ version: journalVersion, at: iso(at), plan });
+const encodeHeader = (plan: RunPlan, at: number): Buffer =>
+  encodeLine({ version: journalVersion, at: toIsoString(at), plan });
 
-const entryLine = ({ at, event }: JournalEntry): Buffer => toLine({ at: iso(at), event });
+const encodeEntry = ({ at, event }: JournalEntry): Buffer => encodeLine({ at: toIsoString(at), event });
 
-function unreadable(name: string, line: number, cause: unknown): AppError {
+function invalidLineError(name: string, line: number, cause: unknown): AppError {
   const hint = 'The file was not changed. Check the nodes, then move the file away to start a new run.';
   return new AppError('parse', `${name}, line ${line}: not a line of a journal`, hint, cause);
 }
 
 function checkVersion(name: string, value: unknown): void {
-  const { success, data } = versionSchema.safeParse(value);
-  if (!success || readableVersions.includes(data.version)) return;
+  const { success, data } = journalVersionSchema.safeParse(value);
+  if (!success || supportedJournalVersions.includes(data.version)) return;
   const message = `${name} has journal version ${data.version}, but this talos-tui reads version ${journalVersion}`;
   throw new AppError('parse', message, 'Continue with the talos-tui that started this run, or a newer one.');
 }
 
-function parse<T>(schema: z.ZodType<T>, name: string, line: number, content: string): T {
+function parseLine<T>(schema: z.ZodType<T>, name: string, line: number, content: string): T {
   let value: unknown;
   try {
     value = JSON.parse(content);
   } catch (error) {
-    throw unreadable(name, line, error);
+    throw invalidLineError(name, line, error);
   }
   if (line === 1) checkVersion(name, value);
   const { success, data, error } = schema.safeParse(value);
-  if (!success) throw unreadable(name, line, error);
+  if (!success) throw invalidLineError(name, line, error);
   return data;
 }
 
@@ -72,12 +79,12 @@ function parse<T>(schema: z.ZodType<T>, name: string, line: number, content: str
  * never started. `name` identifies the file in errors.
  * @throws AppError for an unknown version or an invalid complete line
  */
-export function readJournalLines(name: string, content: Buffer): RunRecord | null {
+export function parseJournal(name: string, content: Buffer): RunRecord | null {
   const length = content.lastIndexOf(0x0a) + 1;
   if (length === 0) return null;
   const [first = '', ...rest] = content.toString('utf8', 0, length - 1).split('\n');
-  const { plan, at } = parse(headerSchema, name, 1, first);
-  const entries = rest.map((line, index) => parse(entrySchema, name, index + 2, line));
+  const { plan, at } = parseLine(journalHeaderSchema, name, 1, first);
+  const entries = rest.map((line, index) => parseLine(journalEntrySchema, name, index + 2, line));
   return { plan, begunAt: at, entries, length };
 }
 
@@ -93,7 +100,7 @@ export interface Journal {
 }
 
 /** Rethrows a file system error as an AppError. */
-function writing<T>(file: string, write: () => T): T {
+function withWriteErrorHandling<T>(file: string, write: () => T): T {
   try {
     return write();
   } catch (error) {
@@ -104,15 +111,15 @@ function writing<T>(file: string, write: () => T): T {
   }
 }
 
-const suffix = '.jsonl';
-const appending = constants.O_RDWR | constants.O_APPEND | constants.O_NOFOLLOW;
+const journalExtension = '.jsonl';
+const appendFlags = constants.O_RDWR | constants.O_APPEND | constants.O_NOFOLLOW;
 
-const runsFolder = (stateFolder: string): string => path.join(stateFolder, 'runs');
+const getRunsFolder = (stateFolder: string): string => path.join(stateFolder, 'runs');
 
 export const getJournalStateFolder = (journal: string): string => path.dirname(path.dirname(journal));
 
 /** Removes a partly written line. Returns false if that is not possible now. */
-function cutTo(descriptor: number, length: number): boolean {
+function tryTruncate(descriptor: number, length: number): boolean {
   try {
     if (fstatSync(descriptor).size > length) ftruncateSync(descriptor, length);
     return true;
@@ -125,19 +132,19 @@ function createJournalWriter(file: string, descriptor: number, lengthBefore: num
   let length = lengthBefore;
   const write = (line: Buffer): void => {
     // The remains of an earlier failed write must not become the start of this line.
-    if (!cutTo(descriptor, length)) throw new Error('a partly written line could not be removed');
+    if (!tryTruncate(descriptor, length)) throw new Error('a partly written line could not be removed');
     try {
       writeAll(descriptor, line);
       fsyncSync(descriptor);
     } catch (error) {
-      cutTo(descriptor, length);
+      tryTruncate(descriptor, length);
       throw error;
     }
     length += line.length;
   };
   return {
     path: file,
-    append: (entry) => writing(file, () => write(entryLine(entry))),
+    append: (entry) => withWriteErrorHandling(file, () => write(encodeEntry(entry))),
     close: () => closeSync(descriptor),
   };
 }
@@ -148,16 +155,16 @@ function createJournalWriter(file: string, descriptor: number, lengthBefore: num
  */
 export function createJournal(stateFolder: string, plan: RunPlan, at: number): Journal {
   const name = `${new Date(at).toISOString().replaceAll(':', '-')}-${randomUUID().slice(0, 8)}`;
-  const file = path.join(runsFolder(stateFolder), `${name}${suffix}`);
-  return writing(file, () => createAt(file, plan, at));
+  const file = path.join(getRunsFolder(stateFolder), `${name}${journalExtension}`);
+  return withWriteErrorHandling(file, () => createJournalFile(file, plan, at));
 }
 
-function createAt(file: string, plan: RunPlan, at: number): Journal {
+function createJournalFile(file: string, plan: RunPlan, at: number): Journal {
   const folder = path.dirname(file);
   makePrivateFolderSync(folder);
-  const descriptor = openSync(file, appending | constants.O_CREAT | constants.O_EXCL, 0o600);
+  const descriptor = openSync(file, appendFlags | constants.O_CREAT | constants.O_EXCL, 0o600);
   try {
-    const header = headerLine(plan, at);
+    const header = encodeHeader(plan, at);
     writeAll(descriptor, header);
     fsyncSync(descriptor);
     syncFolder(folder);
@@ -170,15 +177,15 @@ function createAt(file: string, plan: RunPlan, at: number): Journal {
 }
 
 /** Returns the journals of all runs, newest first. */
-export function journalFiles(stateFolder: string): readonly string[] {
-  const folder = runsFolder(stateFolder);
+export function listJournalFiles(stateFolder: string): readonly string[] {
+  const folder = getRunsFolder(stateFolder);
   let names: readonly string[] = [];
   try {
     names = readdirSync(folder);
   } catch {
     // The folder does not exist before the first run.
   }
-  const files = names.filter((name) => name.endsWith(suffix)).map((name) => path.join(folder, name));
+  const files = names.filter((name) => name.endsWith(journalExtension)).map((name) => path.join(folder, name));
   return files.sort().reverse();
 }
 
@@ -187,7 +194,7 @@ export function journalFiles(stateFolder: string): readonly string[] {
  * @throws AppError for an unknown version or a damaged line, and any file system error
  */
 export function readJournal(file: string): RunRecord | null {
-  return readJournalLines(file, readFileSync(file));
+  return parseJournal(file, readFileSync(file));
 }
 
 /**
@@ -195,17 +202,18 @@ export function readJournal(file: string): RunRecord | null {
  * removes an incomplete last line.
  * @throws AppError for an unknown version, a damaged line or a file system error
  */
-export const reopenJournal = (file: string): Reopened | null => writing(file, () => reopen(file));
+export const reopenJournal = (file: string): ReopenedJournal | null =>
+  withWriteErrorHandling(file, () => reopenJournalFile(file));
 
-interface Reopened {
+interface ReopenedJournal {
   readonly journal: Journal;
   readonly record: RunRecord;
 }
 
-function reopen(file: string): Reopened | null {
-  const descriptor = openSync(file, appending);
+function reopenJournalFile(file: string): ReopenedJournal | null {
+  const descriptor = openSync(file, appendFlags);
   try {
-    const record = readJournalLines(file, readFileSync(descriptor));
+    const record = parseJournal(file, readFileSync(descriptor));
     if (record === null) {
       closeSync(descriptor);
       return null;

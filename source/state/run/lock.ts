@@ -23,14 +23,14 @@ export type ClusterLock =
  * new owner creates the next number, which only one process can do, and removes the lower ones. The highest file is
  * never removed, so a process with an outdated view cannot take a lock that another has acquired since.
  */
-interface Row {
+interface LockFiles {
   readonly folder: string;
   readonly file: (number: number) => string;
   /** Lists the numbers of the existing lock files. */
   readonly numbers: () => readonly number[];
 }
 
-function openLockFiles(stateFolder: string, clusterId: string): Row {
+function openLockFiles(stateFolder: string, clusterId: string): LockFiles {
   const folder = path.join(stateFolder, 'locks');
   makePrivateFolderSync(folder);
   // The cluster ID is hashed because it is external data, and may be any text of any length.
@@ -45,15 +45,15 @@ function openLockFiles(stateFolder: string, clusterId: string): Row {
   };
 }
 
-const highest = (row: Row): number => Math.max(0, ...row.numbers());
+const getHighestLockNumber = (files: LockFiles): number => Math.max(0, ...files.numbers());
 
 /** Returns null if nobody holds the lock file with this number. */
-function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }> | null {
+function findLockHolder(files: LockFiles, number: number): Extract<ClusterLock, { kind: 'taken' }> | null {
   if (number === 0) return null;
-  const content = tryReadJsonFile(row.file(number)) as { released?: unknown; since?: unknown } | null;
+  const content = tryReadJsonFile(files.file(number)) as { released?: unknown; since?: unknown } | null;
   if (content?.released === true) return null;
   const by = parseProcessIdentity(content);
-  const file = row.file(number);
+  const file = files.file(number);
   if (by === null) return { kind: 'taken', by, words: `${file} is damaged; remove it while no talos-tui is running` };
   const presence = getProcessStatus(by);
   if (presence === 'gone') return null;
@@ -61,34 +61,34 @@ function holds(row: Row, number: number): Extract<ClusterLock, { kind: 'taken' }
   const since = time === null ? '' : `, since ${time} UTC`;
   // The text after the slash only distinguishes machines that share a host name.
   const holder = `talos-tui with pid ${by.pid} on ${by.host.split('/', 1)[0]}`;
-  const away = `; it runs on another machine: once it is gone, remove ${file}`;
+  const remoteHint = `; it runs on another machine: once it is gone, remove ${file}`;
   const message = sanitizeText(
-    `${holder} is already changing this cluster${since}${presence === 'elsewhere' ? away : ''}`,
+    `${holder} is already changing this cluster${since}${presence === 'elsewhere' ? remoteHint : ''}`,
   );
   return { kind: 'taken', by, words: message };
 }
 
-export function isTaken(stateFolder: string, clusterId: string): boolean {
-  const row = openLockFiles(stateFolder, clusterId);
-  const by = holds(row, highest(row))?.by;
+export function isLockedByOtherProcess(stateFolder: string, clusterId: string): boolean {
+  const files = openLockFiles(stateFolder, clusterId);
+  const by = findLockHolder(files, getHighestLockNumber(files))?.by;
   return by != null && by.pid !== process.pid;
 }
 
 /** Returns false if another process has created this number first. */
-function claim(row: Row, number: number, content: unknown): boolean {
-  const temporary = path.join(row.folder, `.${randomUUID()}`);
+function tryClaimNumber(files: LockFiles, number: number, content: unknown): boolean {
+  const temporary = path.join(files.folder, `.${randomUUID()}`);
   writeJsonAtomically(temporary, content);
   try {
     // Unlike a rename, a hard link never replaces an existing file, and its content is complete at once.
-    linkSync(temporary, row.file(number));
+    linkSync(temporary, files.file(number));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
     throw error;
   } finally {
     rmSync(temporary, { force: true });
   }
-  syncFolder(row.folder);
-  return highest(row) === number;
+  syncFolder(files.folder);
+  return getHighestLockNumber(files) === number;
 }
 
 /**
@@ -98,21 +98,21 @@ function claim(row: Row, number: number, content: unknown): boolean {
  */
 export function lockCluster(stateFolder: string, clusterId: string, now: number): ClusterLock {
   try {
-    return take(openLockFiles(stateFolder, clusterId), now);
+    return acquireLock(openLockFiles(stateFolder, clusterId), now);
   } catch (error) {
     const message = `cannot write a lock in ${stateFolder}: ${explainError(error)}`;
     throw new AppError('other', message, 'Without it two runs could change the cluster at once.', error);
   }
 }
 
-function take(row: Row, now: number): ClusterLock {
-  const last = highest(row);
-  const held = holds(row, last);
+function acquireLock(files: LockFiles, now: number): ClusterLock {
+  const last = getHighestLockNumber(files);
+  const held = findLockHolder(files, last);
   if (held !== null) return held;
   const number = last + 1;
   const content = { ...getProcessIdentity(process.pid), since: new Date(now).toISOString() };
   // Another process won the race, and the next attempt finds out which.
-  if (!claim(row, number, content)) return take(row, now);
-  for (const lower of row.numbers().filter((other) => other < number)) rmSync(row.file(lower), { force: true });
-  return { kind: 'ours', release: () => writeJsonAtomically(row.file(number), { released: true }) };
+  if (!tryClaimNumber(files, number, content)) return acquireLock(files, now);
+  for (const lower of files.numbers().filter((other) => other < number)) rmSync(files.file(lower), { force: true });
+  return { kind: 'ours', release: () => writeJsonAtomically(files.file(number), { released: true }) };
 }

@@ -5,42 +5,42 @@ import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
 
 /** The file lists the cordons that our own runs have left behind, for all clusters. */
-const schema = z.object({ cordons: z.array(z.object({ clusterId: z.string(), address: z.string() })) });
+const cordonsFileSchema = z.object({ cordons: z.array(z.object({ clusterId: z.string(), address: z.string() })) });
 
-type Cordon = z.infer<typeof schema>['cordons'][number];
+type OwnCordon = z.infer<typeof cordonsFileSchema>['cordons'][number];
 
-const fileIn = (stateFolder: string): string => path.join(stateFolder, 'cordons.json');
+const getCordonsFile = (stateFolder: string): string => path.join(stateFolder, 'cordons.json');
 
-function read(stateFolder: string): readonly Cordon[] {
-  const { success, data } = schema.safeParse(tryReadJsonFile(fileIn(stateFolder)));
+function readCordonsFile(stateFolder: string): readonly OwnCordon[] {
+  const { success, data } = cordonsFileSchema.safeParse(tryReadJsonFile(getCordonsFile(stateFolder)));
   return success ? data.cordons : [];
 }
 
 /** Returns the addresses of this cluster's nodes that our runs have left cordoned. */
-export function ownCordons(stateFolder: string, clusterId: string): readonly string[] {
-  return read(stateFolder).flatMap((one) => (one.clusterId === clusterId ? [one.address] : []));
+export function listOwnCordons(stateFolder: string, clusterId: string): readonly string[] {
+  return readCordonsFile(stateFolder).flatMap((one) => (one.clusterId === clusterId ? [one.address] : []));
 }
 
 /** Adds the cordons that our runs have left to a survey that is read only once. */
 export function withOwnCordons(survey: PlanSurvey, stateFolder: string): PlanSurvey {
   const id = getLastValue(survey.cluster.clusterId);
-  return id === null ? survey : { ...survey, ownCordons: ownCordons(stateFolder, id) };
+  return id === null ? survey : { ...survey, ownCordons: listOwnCordons(stateFolder, id) };
 }
 
 /**
  * Updates the saved cordons of a cluster. `changes` maps an address to true if a run left the node cordoned, and to
  * false if its cordon is gone. File system errors are thrown.
  */
-export function noteOwnCordons(
+export function saveOwnCordons(
   stateFolder: string,
   clusterId: string,
   changes: Readonly<Record<string, boolean>>,
 ): void {
-  const before = read(stateFolder);
+  const before = readCordonsFile(stateFolder);
   const others = before.filter((one) => one.clusterId !== clusterId || changes[one.address] === undefined);
   const left = Object.keys(changes).filter((address) => changes[address]);
   if (left.length === 0 && others.length === before.length) return;
   makePrivateFolderSync(stateFolder);
   const cordons = [...others, ...left.map((address) => ({ clusterId, address }))];
-  writeTextAtomically(fileIn(stateFolder), `${JSON.stringify({ cordons })}\n`);
+  writeTextAtomically(getCordonsFile(stateFolder), `${JSON.stringify({ cordons })}\n`);
 }

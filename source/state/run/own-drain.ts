@@ -2,37 +2,37 @@ import { isDrainedByTalos, shouldLeaveCordonToTalos } from '../../domain/run/dra
 import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
-import { type EffectContext, isAtWork } from './effect-context.ts';
+import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { OutageGuard } from './guards.ts';
 import type { StepTarget } from './step-hand.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
-export const hasOwnDrain = (state: RunState): boolean =>
+export const shouldDrainBeforeStep = (state: RunState): boolean =>
   getCurrentStep(state)?.own.before?.isDrainedFirst === true ||
   (state.step?.action === 'apply' && shouldDrainForKubelet(state));
 
 /** Performs the run's own drain, between the confirmation and the start of talosctl. */
-export interface OwnDrain {
+export interface DrainController {
   /** Drains the node, which takes minutes, then rechecks for blockers and starts or refuses the step. */
-  readonly start: (of: StepTarget, findBlocker: () => Promise<string | null>, signal: AbortSignal) => Promise<void>;
+  readonly start: (target: StepTarget, findBlocker: () => Promise<string | null>, signal: AbortSignal) => Promise<void>;
   /** Adds an `undo` to the step, which removes our cordon if talosctl never starts. */
-  readonly withUndo: (of: StepTarget, signal: AbortSignal) => StepTarget;
+  readonly withUndo: (target: StepTarget, signal: AbortSignal) => StepTarget;
   /** Cancels the drain because the user stopped the step. Returns false if no drain is running. */
   readonly cancel: () => boolean;
   /** Resolves once no drain is running, and a node whose step was not started is uncordoned. */
   readonly settled: () => Promise<void>;
 }
 
-interface Refusal {
+interface StepRefusal {
   readonly reason: string;
   /** If the drain failed, the user may leave it to Talos instead. */
   readonly isDrainFailed?: boolean;
 }
 
-export function createOwnDrain(
+export function createDrainController(
   { tools: { handlers }, tasks, stepHandler, state, reporter, say }: EffectContext,
   guard: OutageGuard,
-): OwnDrain {
+): DrainController {
   let draining: AbortController | null = null;
   let starting = Promise.resolve();
 
@@ -41,30 +41,33 @@ export function createOwnDrain(
     getCurrentStep(state())?.own.before?.cordoned === true
       ? null
       : handlers.setCordon(node, false, signal).catch(explainError);
-  const withUndo: OwnDrain['withUndo'] = (of, signal) => ({ ...of, undo: () => uncordon(of, signal) });
+  const withUndo: DrainController['withUndo'] = (target, signal) => ({
+    ...target,
+    undo: () => uncordon(target, signal),
+  });
 
   /** Returns the reason the step must not start, or null. */
-  async function drain(of: StepTarget, warn: (problem: string) => void): Promise<Refusal | null> {
+  async function drain(target: StepTarget, warn: (problem: string) => void): Promise<StepRefusal | null> {
     const stop = new AbortController();
     const ended = Promise.withResolvers<string | null>();
-    const isWanted = (now: RunState): boolean => isAtWork(now, of.step.ticket);
+    const isNeeded = (now: RunState): boolean => isStepActive(now, target.step.ticket);
     const found: { objection: string | null } = { objection: null };
     draining = stop;
-    tasks.begin('drain', isWanted, async (wanted) => {
-      const { notify, done } = reporter(wanted);
+    tasks.begin('drain', isNeeded, async (taskSignal) => {
+      const { notify, done } = reporter(taskSignal);
       const over = new AbortController();
-      const signal = AbortSignal.any([wanted, stop.signal, over.signal]);
+      const signal = AbortSignal.any([taskSignal, stop.signal, over.signal]);
       const watching = guard.watchDrain(signal).then((reason) => {
         found.objection ??= reason;
         if (reason !== null) over.abort();
       });
       const findBlocker = async (): Promise<string | null> => {
-        const reason = await guard.mayStart(of, false, signal);
+        const reason = await guard.mayStart(target, false, signal);
         found.objection ??= reason;
         return reason;
       };
       const problem = await handlers
-        .drain(state(), of.node, { notify, warn, blocker: findBlocker }, signal)
+        .drain(state(), target.node, { notify, warn, blocker: findBlocker }, signal)
         .catch(explainError);
       over.abort();
       await watching;
@@ -74,39 +77,39 @@ export function createOwnDrain(
     const problem = await ended.promise;
     draining = null;
     if (stop.signal.aborted) return { reason: 'you stopped it before talosctl was started' };
-    if (!isWanted(state())) return { reason: 'the run has ended' };
+    if (!isNeeded(state())) return { reason: 'the run has ended' };
     if (found.objection !== null) return { reason: found.objection };
-    return problem === null ? null : { reason: problem, isDrainFailed: isDrainedByTalos(of.step) };
+    return problem === null ? null : { reason: problem, isDrainFailed: isDrainedByTalos(target.step) };
   }
 
   /** Removes our cordon, because Talos sets its own within seconds. Returns a reason not to start, or null. */
-  async function handOver(of: StepTarget, warn: (problem: string) => void, signal: AbortSignal) {
-    if (!shouldLeaveCordonToTalos(of.step)) return null;
-    const left = await uncordon(of, signal);
-    if (left !== null) warn(left);
-    return isAtWork(state(), of.step.ticket) ? null : 'the run has ended';
+  async function handOver(target: StepTarget, warn: (problem: string) => void, signal: AbortSignal) {
+    if (!shouldLeaveCordonToTalos(target.step)) return null;
+    const uncordonError = await uncordon(target, signal);
+    if (uncordonError !== null) warn(uncordonError);
+    return isStepActive(state(), target.step.ticket) ? null : 'the run has ended';
   }
 
-  const start: OwnDrain['start'] = async (of, findBlocker, signal) => {
+  const start: DrainController['start'] = async (target, findBlocker, signal) => {
     const warnings: string[] = [];
     const warn = (problem: string) => warnings.push(problem);
-    const refused = await drain(of, warn);
+    const refused = await drain(target, warn);
     if (signal.aborted) return;
     const reason =
       refused?.reason ??
       (await findBlocker()) ??
-      (await handOver(of, warn, signal)) ??
-      (await guard.mayStart(of, true, signal));
+      (await handOver(target, warn, signal)) ??
+      (await guard.mayStart(target, true, signal));
     // After an abort here, a resumed run finds a step that was never started.
     if (signal.aborted) return;
-    if (reason !== null) return stepHandler.refuse(withUndo(of, signal), reason, refused?.isDrainFailed);
+    if (reason !== null) return stepHandler.refuse(withUndo(target, signal), reason, refused?.isDrainFailed);
     if (warnings.length > 0) say(warnings.join('; '));
-    await stepHandler.start(withUndo(of, signal), signal);
+    await stepHandler.start(withUndo(target, signal), signal);
   };
 
   return {
-    start(...given) {
-      starting = start(...given);
+    start(...args) {
+      starting = start(...args);
       return starting;
     },
     withUndo,

@@ -18,43 +18,43 @@ import { writeTextAtomically } from '../../run-step/durable.ts';
 import { explainError } from '../../text/file-words.ts';
 import type { EffectHandlers } from './hands.ts';
 import { getJournalStateFolder } from './journal.ts';
-import { noteOwnCordons, ownCordons } from './own-cordons.ts';
-import type { Live } from './run-progress.ts';
+import { listOwnCordons, saveOwnCordons } from './own-cordons.ts';
+import type { LiveRun } from './run-progress.ts';
 
 /** A run's report files are next to its journal. */
-export function reportFiles(journal: string): { readonly markdown: string; readonly json: string } {
+export function getReportPaths(journal: string): { readonly markdown: string; readonly json: string } {
   const stem = journal.replace(/\.jsonl$/, '');
   return { markdown: `${stem}.md`, json: `${stem}.json` };
 }
 
 /** A run counts as finished once its report has been written. */
-export const isReported = (journal: string): boolean => existsSync(reportFiles(journal).json);
+export const hasRunReport = (journal: string): boolean => existsSync(getReportPaths(journal).json);
 
 /** The JSON file is written last, so its presence means the report is complete. File errors are thrown. */
 function writeReport(journal: string, report: RunReport, markdown: string): void {
-  const files = reportFiles(journal);
+  const files = getReportPaths(journal);
   writeTextAtomically(files.markdown, markdown);
   writeTextAtomically(files.json, `${JSON.stringify(report, null, 2)}\n`);
 }
 
 /** The cluster does not show who set a cordon, so the next run would take ours for an administrator's. */
-function noteCordons({ journal, track: { state } }: Live, cordoned?: readonly CordonedNode[]): void {
+function saveLeftoverCordons({ journal, track: { state } }: LiveRun, cordoned?: readonly CordonedNode[]): void {
   const left = [...getLeftoverCordons(state)].map(([address, isLeft]) => [
     address,
     isLeft && (cordoned?.some((one) => one.address === address) ?? true),
   ]);
   try {
-    noteOwnCordons(getJournalStateFolder(journal), state.plan.clusterId, Object.fromEntries(left));
+    saveOwnCordons(getJournalStateFolder(journal), state.plan.clusterId, Object.fromEntries(left));
   } catch {
     // A failure is ignored, because the report lists the cordons as well.
   }
 }
 
 /** Builds and saves the report of an ended run. If saving fails, it is still shown, along with the error. */
-export async function reportRun(live: Live, handlers: EffectHandlers, signal: AbortSignal): Promise<void> {
+export async function finishRunReport(live: LiveRun, handlers: EffectHandlers, signal: AbortSignal): Promise<void> {
   const { journal, begunAt, track, entries } = live;
   const { plan } = track.state;
-  noteCordons(live);
+  saveLeftoverCordons(live);
   const isUpgrade = plan.nodes.some(({ image }) => image !== null);
   const installImages = isUpgrade
     ? await handlers.installImages({ ...plan, nodes: listUpgradedNodes(track.state) }, signal)
@@ -64,8 +64,8 @@ export async function reportRun(live: Live, handlers: EffectHandlers, signal: Ab
   const manifests = isPathDone ? await handlers.manifestsLeft(signal) : [];
   if (signal.aborted) return;
   // The drain's cordon was removed after the node was last observed.
-  if (isRunDrainingNode(track.state)) noteCordons(live, cordoned);
-  const ours = ownCordons(getJournalStateFolder(journal), plan.clusterId);
+  if (isRunDrainingNode(track.state)) saveLeftoverCordons(live, cordoned);
+  const ours = listOwnCordons(getJournalStateFolder(journal), plan.clusterId);
   live.alsoLeft = [...describeOtherCordons(track.state, cordoned, ours), ...manifests];
   const endedAt = track.endedAt ?? begunAt;
   const report = buildRunReport({

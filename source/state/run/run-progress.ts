@@ -8,13 +8,13 @@ import type { RunNodeObservation, RunNodeState, RunPlan, RunState } from '../../
 import { describeChangesWhileAway } from '../../domain/run/while-away.ts';
 import type { StatusReporter } from './hands.ts';
 import type { JournalEntry, RunRecord } from './journal.ts';
-import type { Activity, FollowedStep, RunProgress, Sightings, TurnTimes } from './run-view.ts';
+import type { FollowedStep, NodeTurnTimes, RunActivity, RunProgress, StepMilestones } from './run-view.ts';
 
 /** Holds a run's state and its timestamps, both derived from the journal. */
-export interface ProgressTrack {
+export interface RunTracker {
   readonly state: RunState;
-  readonly turns: readonly TurnTimes[];
-  readonly milestones: Sightings | null;
+  readonly turns: readonly NodeTurnTimes[];
+  readonly milestones: StepMilestones | null;
   /** This is when the last step started, or null before the first step. */
   readonly stepAt: number | null;
   /** This is when talosctl last applied a configuration, or null. A trial counts from then, despite later steps. */
@@ -23,7 +23,7 @@ export interface ProgressTrack {
   readonly endedAt: number | null;
 }
 
-function createTracker(plan: RunPlan): ProgressTrack {
+function createTracker(plan: RunPlan): RunTracker {
   return {
     state: initRunState(plan).state,
     turns: plan.nodes.map(() => ({ startedAt: null, endedAt: null })),
@@ -35,41 +35,46 @@ function createTracker(plan: RunPlan): ProgressTrack {
 }
 
 /** `state` is the state of the run after the entry. */
-export function trackAfter(track: ProgressTrack, { at, event }: JournalEntry, state: RunState): ProgressTrack {
+export function advanceTracker(track: RunTracker, { at, event }: JournalEntry, state: RunState): RunTracker {
   const before = track.state;
   const isStep = state.step !== null && state.step.ticket > (before.step?.ticket ?? 0) && event.type === 'confirmed';
   return {
     state,
     turns: track.turns.map((turn, index) =>
-      turnAfter(turn, [before.nodes[index], state.nodes[index]], at, state.phase === 'ended'),
+      updateTurnTimes(turn, [before.nodes[index], state.nodes[index]], at, state.phase === 'ended'),
     ),
-    milestones: verified(sighted(isStep ? begun(state) : track.milestones, before, { at, event }), before, state, at),
+    milestones: withVerifiedAt(
+      withObservedEvent(isStep ? createStepMilestones(state) : track.milestones, before, { at, event }),
+      before,
+      state,
+      at,
+    ),
     stepAt: isStep || event.type === 'started' ? at : track.stepAt,
-    appliedAt: appliedAt(track, { at, event }, state),
+    appliedAt: getNextAppliedAt(track, { at, event }, state),
     endedAt: track.endedAt ?? (state.phase === 'ended' ? at : null),
   };
 }
 
-function appliedAt(track: ProgressTrack, { at, event }: JournalEntry, { step }: RunState): number | null {
+function getNextAppliedAt(track: RunTracker, { at, event }: JournalEntry, { step }: RunState): number | null {
   if (step?.action !== 'apply') return track.appliedAt;
   if (event.type === 'confirmed') return null;
   return event.type === 'step ended' ? (track.appliedAt ?? at - (event.ago ?? 0)) : track.appliedAt;
 }
 
-export function replayTrack(plan: RunPlan, entries: readonly JournalEntry[]): ProgressTrack {
+export function replayJournal(plan: RunPlan, entries: readonly JournalEntry[]): RunTracker {
   return entries.reduce(
-    (track, entry) => trackAfter(track, entry, advanceRun(track.state, entry.event).state),
+    (track, entry) => advanceTracker(track, entry, advanceRun(track.state, entry.event).state),
     createTracker(plan),
   );
 }
 
 /** Applies an observation of the current node, whether or not it is recorded in the journal. */
 export function withObservation(
-  sightings: Sightings | null,
+  sightings: StepMilestones | null,
   state: RunState,
   now: RunNodeObservation,
   at: number,
-): Sightings | null {
+): StepMilestones | null {
   if (sightings === null) return null;
   if (!now.answers) return { ...sightings, downAt: sightings.downAt ?? at };
   const { before } = getCurrentStep(state)?.own ?? {};
@@ -83,36 +88,45 @@ export function withObservation(
   };
 }
 
-const isOver = (own: RunNodeState | undefined): boolean => own?.state === 'done' || own?.state === 'skipped';
+const isNodeFinished = (own: RunNodeState | undefined): boolean => own?.state === 'done' || own?.state === 'skipped';
 
 /** A failed node's turn stays open until the run ends, because the node can still be retried. */
-function turnAfter(
-  turn: TurnTimes,
+function updateTurnTimes(
+  turn: NodeTurnTimes,
   [before, after]: readonly [RunNodeState | undefined, RunNodeState | undefined],
   at: number,
   hasEnded: boolean,
-): TurnTimes {
+): NodeTurnTimes {
   const isStarted = turn.startedAt === null && (after?.confirmations ?? 0) > (before?.confirmations ?? 0);
   const startedAt = isStarted ? at : turn.startedAt;
-  const isOverNow = isOver(after) || (hasEnded && startedAt !== null);
+  const isOverNow = isNodeFinished(after) || (hasEnded && startedAt !== null);
   const endedAt = turn.endedAt ?? (isOverNow ? at : null);
   const isSame = startedAt === turn.startedAt && endedAt === turn.endedAt;
   return isSame ? turn : { startedAt, endedAt };
 }
 
-function begun(state: RunState): Sightings | null {
+function createStepMilestones(state: RunState): StepMilestones | null {
   const address = getCurrentStep(state)?.node.address;
   if (address === undefined) return null;
   return { address, answeredAt: null, downAt: null, bootedAt: null, runningAt: null, verifiedAt: null };
 }
 
-function sighted(sightings: Sightings | null, before: RunState, { at, event }: JournalEntry): Sightings | null {
-  const isOfStep = event.type === 'observed' && event.ticket === before.step?.ticket;
-  return isOfStep ? withObservation(sightings, before, event.observation, at) : sightings;
+function withObservedEvent(
+  sightings: StepMilestones | null,
+  before: RunState,
+  { at, event }: JournalEntry,
+): StepMilestones | null {
+  const isForCurrentStep = event.type === 'observed' && event.ticket === before.step?.ticket;
+  return isForCurrentStep ? withObservation(sightings, before, event.observation, at) : sightings;
 }
 
 /** Sets `verifiedAt` when the node is done or has failed, and clears it when the node is watched again. */
-function verified(sightings: Sightings | null, before: RunState, state: RunState, at: number): Sightings | null {
+function withVerifiedAt(
+  sightings: StepMilestones | null,
+  before: RunState,
+  state: RunState,
+  at: number,
+): StepMilestones | null {
   if (sightings === null || before.phase !== 'working') {
     const isAgain = sightings !== null && state.phase === 'working';
     return isAgain ? { ...sightings, verifiedAt: null } : sightings;
@@ -123,12 +137,12 @@ function verified(sightings: Sightings | null, before: RunState, state: RunState
 }
 
 /** Holds the data from which the view of a run is built. */
-export interface Live {
+export interface LiveRun {
   readonly journal: string;
   readonly begunAt: number;
-  track: ProgressTrack;
+  track: RunTracker;
   entries: readonly JournalEntry[];
-  activity: Activity | null;
+  activity: RunActivity | null;
   checks: readonly RunCheck[];
   /** This is the state before the run was resumed. It is null for a new run, and once `meanwhile` is filled. */
   before: RunState | null;
@@ -145,11 +159,11 @@ export interface Live {
 export function createLiveRun(
   journal: string,
   { plan, begunAt, entries }: Pick<RunRecord, 'plan' | 'begunAt' | 'entries'>,
-): Live {
+): LiveRun {
   return {
     journal,
     begunAt,
-    track: replayTrack(plan, entries),
+    track: replayJournal(plan, entries),
     entries,
     activity: null,
     checks: [],
@@ -161,7 +175,7 @@ export function createLiveRun(
   };
 }
 
-export function toRunProgress(live: Live, step: FollowedStep | null, trouble: string | null): RunProgress {
+export function toRunProgress(live: LiveRun, step: FollowedStep | null, trouble: string | null): RunProgress {
   const { journal, begunAt, track, activity, checks, meanwhile, report, ended, alsoLeft } = live;
   return {
     state: track.state,
@@ -186,7 +200,7 @@ export function toRunProgress(live: Live, step: FollowedStep | null, trouble: st
  * Summarises what happened while no talos-tui was running, once the step's state is known and the node has been
  * observed. `isRunning` returns true if the talosctl of a ticket was found to be running.
  */
-export function updateResumeSummary(live: Live, isRunning: (ticket: number) => boolean): void {
+export function updateResumeSummary(live: LiveRun, isRunning: (ticket: number) => boolean): void {
   const [{ state }, { before }] = [live.track, live];
   if (before === null) return;
   const { step, phase } = state;
@@ -201,12 +215,12 @@ export function updateResumeSummary(live: Live, isRunning: (ticket: number) => b
 
 /** Reports the progress of a background task until the task is done or aborted. */
 export function createActivityReporter(
-  live: Live,
+  live: LiveRun,
   signal: AbortSignal,
   now: () => number,
   onChange: () => void,
 ): { readonly notify: StatusReporter; readonly done: () => void } {
-  let own: Activity | null = null;
+  let own: RunActivity | null = null;
   return {
     notify(text, until) {
       if (signal.aborted) return;

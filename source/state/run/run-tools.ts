@@ -4,11 +4,11 @@ import { terminateStep } from '../../run-step/end-step.ts';
 import { followStep } from '../../run-step/follow-step.ts';
 import { startStep } from '../../run-step/start-step.ts';
 import { getStepEndTime, type StepCommand, withdrawPendingStep } from '../../run-step/step-state.ts';
-import type { Audit } from '../audit.ts';
+import type { AuditLog } from '../audit.ts';
 import type { EffectHandlers } from './hands.ts';
 
 /** All values are in ms. */
-export interface RunLimits {
+export interface RunTimings {
   /** These are the intervals between observations of the current node, and of a node that has failed. */
   readonly look: number;
   readonly slowLook: number;
@@ -32,7 +32,7 @@ export interface RunLimits {
   readonly view: number;
 }
 
-export const runLimits: RunLimits = {
+export const defaultRunTimings: RunTimings = {
   look: 2.5 * secondMs,
   slowLook: 15 * secondMs,
   members: 5 * secondMs,
@@ -47,7 +47,7 @@ export const runLimits: RunLimits = {
 };
 
 /** These functions control a step's supervisor. Tests replace them. */
-export interface Steps {
+export interface StepSupervisorApi {
   readonly startStep: typeof startStep;
   readonly settleStep: typeof withdrawPendingStep;
   readonly followStep: typeof followStep;
@@ -55,7 +55,7 @@ export interface Steps {
   readonly endOfStep: typeof getStepEndTime;
 }
 
-export const realSteps: Steps = {
+export const stepSupervisorApi: StepSupervisorApi = {
   startStep,
   settleStep: withdrawPendingStep,
   followStep,
@@ -63,13 +63,13 @@ export const realSteps: Steps = {
   endOfStep: getStepEndTime,
 };
 
-export interface RunTools {
+export interface RunDependencies {
   readonly handlers: EffectHandlers;
-  readonly steps: Steps;
+  readonly steps: StepSupervisorApi;
   /** Returns the exact program and arguments for a command. */
   readonly stepCommandOf: (command: PlannedCommand) => StepCommand;
-  readonly audit: Audit;
+  readonly audit: AuditLog;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
-  readonly limits: RunLimits;
+  readonly limits: RunTimings;
 }

@@ -5,7 +5,7 @@ import type { RunReport } from '../../domain/run/report.ts';
 import type { RunState } from '../../domain/run/types.ts';
 
 /** These times mark when the run worked on a node, in ms since the epoch. */
-export interface TurnTimes {
+export interface NodeTurnTimes {
   /** This is the time of the node's first confirmation, or null before it. */
   readonly startedAt: number | null;
   /** This is when the node finished, failed for good or was skipped, or null before that. */
@@ -13,7 +13,7 @@ export interface TurnTimes {
 }
 
 /** Describes in one line the current work that no node's row shows, such as "pulling the image on intel". */
-export interface Activity {
+export interface RunActivity {
   readonly words: string;
   readonly since: number;
   /** This is the latest time at which the activity ends, as for a soak, or null if that is unknown. */
@@ -33,7 +33,7 @@ export interface FollowedStep {
 }
 
 /** Records when the current node reached each stage, in ms since the epoch, or null if it has not yet. */
-export interface Sightings extends NodeMilestoneTimes {
+export interface StepMilestones extends NodeMilestoneTimes {
   readonly answeredAt: number | null;
 }
 
@@ -43,12 +43,12 @@ export interface RunProgress {
   readonly journal: string;
   readonly startedAt: number;
   /** The index is the node's position in the plan. */
-  readonly turns: readonly TurnTimes[];
+  readonly turns: readonly NodeTurnTimes[];
   readonly step: FollowedStep | null;
-  readonly milestones: Sightings | null;
+  readonly milestones: StepMilestones | null;
   /** This is when the trial configuration reverts, in ms, or null if there is no trial. */
   readonly trialEndsAt: number | null;
-  readonly activity: Activity | null;
+  readonly activity: RunActivity | null;
   /** These come from the last preflight, and are empty before the first. */
   readonly checks: readonly RunCheck[];
   /** These sentences say what happened while no talos-tui was running. Only a resumed run has any. */
@@ -75,7 +75,7 @@ export type RunView =
   | { readonly kind: 'broken'; readonly words: string };
 
 /** Publishes the state of a run to the screen. */
-export interface Publisher {
+export interface RunViewPublisher {
   readonly getState: () => RunView;
   readonly subscribe: (listener: () => void) => () => void;
   readonly now: () => void;

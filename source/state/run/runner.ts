@@ -1,15 +1,28 @@
 import { describeRunLeftovers } from '../../domain/run/left-running.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunEvent, RunPlan, RunUserChoice } from '../../domain/run/types.ts';
-import type { Audit } from '../audit.ts';
-import { beginRun, findNewRunBlocker, type Held, type RunPlace, resumeOrWatchRun, toRunView } from './current-run.ts';
-import { unfinishedRun } from './find-run.ts';
+import type { AuditLog } from '../audit.ts';
+import {
+  type CurrentRun,
+  type CurrentRunContext,
+  findNewRunBlocker,
+  resumeOrWatchRun,
+  startNewRun,
+  toRunView,
+} from './current-run.ts';
+import { describeUnfinishedRun } from './find-run.ts';
 import type { EffectHandlers } from './hands.ts';
-import { type RunLimits, type RunTools, realSteps, runLimits, type Steps } from './run-tools.ts';
-import type { Publisher, RunView } from './run-view.ts';
-import type { Session } from './session.ts';
+import {
+  defaultRunTimings,
+  type RunDependencies,
+  type RunTimings,
+  type StepSupervisorApi,
+  stepSupervisorApi,
+} from './run-tools.ts';
+import type { RunView, RunViewPublisher } from './run-view.ts';
+import type { RunSession } from './session.ts';
 
-function createPublisher(view: () => RunView, everyMs: number): Publisher {
+function createPublisher(view: () => RunView, intervalMs: number): RunViewPublisher {
   const listeners = new Set<() => void>();
   let state: RunView = { kind: 'looking' };
   let isStopped = false;
@@ -29,7 +42,7 @@ function createPublisher(view: () => RunView, everyMs: number): Publisher {
     now,
     soon() {
       if (isStopped) return;
-      timer ??= setTimeout(now, everyMs);
+      timer ??= setTimeout(now, intervalMs);
     },
     stop() {
       isStopped = true;
@@ -39,18 +52,18 @@ function createPublisher(view: () => RunView, everyMs: number): Publisher {
   };
 }
 
-interface RunnerOptions {
+interface RunDriverOptions {
   /** This folder holds the journals, locks and reports. */
   readonly stateFolder: string;
   readonly handlers: EffectHandlers;
-  readonly stepCommandOf: RunTools['stepCommandOf'];
-  readonly audit: Audit;
+  readonly stepCommandOf: RunDependencies['stepCommandOf'];
+  readonly audit: AuditLog;
   /** In read-only mode, nothing is started and unfinished runs are only shown. */
   readonly isReadOnly: boolean;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
-  readonly limits?: Partial<RunLimits>;
-  readonly steps?: Steps;
+  readonly limits?: Partial<RunTimings>;
+  readonly steps?: StepSupervisorApi;
 }
 
 /** Starts, resumes or watches the run of one cluster. */
@@ -80,24 +93,24 @@ export interface RunDriver {
   close(): Promise<void>;
 }
 
-export function createRunner(options: RunnerOptions): RunDriver {
+export function createRunDriver(options: RunDriverOptions): RunDriver {
   const { stateFolder } = options;
-  const limits = { ...runLimits, ...options.limits };
-  const tools: RunTools = { ...options, steps: options.steps ?? realSteps, limits };
-  let held: Held = { kind: 'looking' };
-  const publisher = createPublisher(() => toRunView(held), limits.publish);
+  const limits = { ...defaultRunTimings, ...options.limits };
+  const tools: RunDependencies = { ...options, steps: options.steps ?? stepSupervisorApi, limits };
+  let current: CurrentRun = { kind: 'looking' };
+  const publisher = createPublisher(() => toRunView(current), limits.publish);
   const support = new AbortController();
-  const hold = (next: Held): void => {
-    held = next;
+  const hold = (next: CurrentRun): void => {
+    current = next;
     publisher.now();
   };
   const { isReadOnly } = options;
-  const place: RunPlace = { tools, stateFolder, publisher, hold, isReadOnly };
-  const ours = (): Session | null => (held.kind === 'ours' ? held.session : null);
+  const context: CurrentRunContext = { tools, stateFolder, publisher, hold, isReadOnly };
+  const ownSession = (): RunSession | null => (current.kind === 'ours' ? current.session : null);
 
   /** Dispatches an event for the current node. Returns false if there is no such node. */
   function dispatchForNode(event: (address: string) => RunEvent): boolean {
-    const session = ours();
+    const session = ownSession();
     const address = session ? getCurrentStep(session.state())?.node.address : undefined;
     return session !== null && address !== undefined && session.say(event(address));
   }
@@ -106,55 +119,55 @@ export function createRunner(options: RunnerOptions): RunDriver {
     getState: publisher.getState,
     subscribe: publisher.subscribe,
     open(clusterId) {
-      if (held.kind !== 'ours' && held.kind !== 'theirs') resumeOrWatchRun(place, clusterId);
+      if (current.kind !== 'ours' && current.kind !== 'theirs') resumeOrWatchRun(context, clusterId);
     },
     begin(plan) {
-      const blocker = isReadOnly ? 'read only: nothing is changed' : findNewRunBlocker(held);
+      const blocker = isReadOnly ? 'read only: nothing is changed' : findNewRunBlocker(current);
       if (blocker !== null) return blocker;
-      const before = held;
-      const problem = beginRun(place, plan);
+      const before = current;
+      const problem = startNewRun(context, plan);
       if (problem !== null) {
         // The run that is in the way is loaded, so that the user can see it.
-        if (before.kind !== 'ours' && before.kind !== 'theirs') resumeOrWatchRun(place, plan.clusterId);
+        if (before.kind !== 'ours' && before.kind !== 'theirs') resumeOrWatchRun(context, plan.clusterId);
         return problem;
       }
-      letGo(before);
+      closeEndedRun(before);
       return null;
     },
     confirm(ticket, typed) {
-      const state = ours()?.state();
+      const state = ownSession()?.state();
       if (state?.phase !== 'confirming' || state.ticket !== ticket) return false;
       return dispatchForNode((address) => ({ type: 'confirmed', ticket, address, typed }));
     },
     choose: (choice) => void dispatchForNode((address) => ({ type: 'chosen', address, choice })),
-    pause: () => void ours()?.say({ type: 'paused' }),
-    resume: () => void ours()?.say({ type: 'continued' }),
+    pause: () => void ownSession()?.say({ type: 'paused' }),
+    resume: () => void ownSession()?.say({ type: 'continued' }),
     async collectSupport() {
-      const state = ours()?.state();
+      const state = ownSession()?.state();
       const node = state && (getCurrentStep(state)?.node ?? state.plan.nodes.at(-1));
       return node ? options.handlers.collectSupport(node, support.signal) : 'No run yet.';
     },
     dismiss() {
-      if ((held.kind !== 'ours' && held.kind !== 'theirs') || findNewRunBlocker(held) !== null) return;
-      letGo(held);
+      if ((current.kind !== 'ours' && current.kind !== 'theirs') || findNewRunBlocker(current) !== null) return;
+      closeEndedRun(current);
       hold({ kind: 'none' });
     },
     leftRunning() {
-      const state = ours()?.state();
+      const state = ownSession()?.state();
       return state ? describeRunLeftovers(state) : [];
     },
-    unfinished: (clusterName, clusterId) => unfinishedRun(stateFolder, clusterName, clusterId),
-    nudge: (address) => ours()?.nudge(address),
+    unfinished: (clusterName, clusterId) => describeUnfinishedRun(stateFolder, clusterName, clusterId),
+    nudge: (address) => ownSession()?.nudge(address),
     async close() {
       publisher.stop();
       support.abort();
-      if (held.kind === 'theirs') held.viewer.close();
-      await ours()?.close();
+      if (current.kind === 'theirs') current.viewer.close();
+      await ownSession()?.close();
     },
   };
 }
 
-function letGo(held: Held): void {
-  if (held.kind === 'theirs') held.viewer.close();
-  if (held.kind === 'ours') void held.session.close();
+function closeEndedRun(current: CurrentRun): void {
+  if (current.kind === 'theirs') current.viewer.close();
+  if (current.kind === 'ours') void current.session.close();
 }

@@ -4,34 +4,34 @@ import { getTrialDeadline } from '../../domain/run/trial.ts';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunEvent, RunPlan, RunState, RunTransition } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-words.ts';
-import { pause } from '../pause.ts';
+import { abortableDelay } from '../pause.ts';
 import { createDispatcher, type Dispatcher } from './dispatcher.ts';
-import { createRunTasks, type EffectContext } from './effect-context.ts';
-import { createEffects, type Effects } from './effects.ts';
+import { createBackgroundTasks, type EffectContext } from './effect-context.ts';
+import { createEffectRunner, type EffectRunner } from './effects.ts';
 import type { Journal, JournalEntry } from './journal.ts';
-import { reportRun } from './report-files.ts';
+import { finishRunReport } from './report-files.ts';
 import {
+  advanceTracker,
   createActivityReporter,
   createLiveRun,
-  type Live,
-  type ProgressTrack,
+  type LiveRun,
+  type RunTracker,
   toRunProgress,
-  trackAfter,
   updateResumeSummary,
   withObservation,
 } from './run-progress.ts';
-import type { RunTools } from './run-tools.ts';
+import type { RunDependencies } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
 import { createStepHandler, type StepHandler } from './step-hand.ts';
 
 /** The node may have started its trial timer slightly later than we know. */
-const spareMs = 5000;
+const trialEndMarginMs = 5000;
 
 /** Emits 'trial over' when a trial's time is up. The returned function must be called after every event. */
-function createTrialClock(
+function createTrialTimer(
   { tasks, answer }: Pick<EffectContext, 'tasks' | 'answer'>,
   now: () => number,
-): (track: ProgressTrack) => void {
+): (track: RunTracker) => void {
   let running: number | null = null;
   return ({ state, appliedAt }) => {
     const [end, address, ticket] = [
@@ -43,16 +43,16 @@ function createTrialClock(
     if (ticket !== running) running = null;
     if (end === null || address === undefined || ticket === null || ticket === running) return;
     running = ticket;
-    const isWanted = (run: RunState): boolean => run.step?.ticket === ticket && run.phase !== 'ended';
-    tasks.begin('trial', isWanted, async (signal) => {
-      await pause(Math.max(0, end + spareMs - now()), signal);
+    const isNeeded = (run: RunState): boolean => run.step?.ticket === ticket && run.phase !== 'ended';
+    tasks.begin('trial', isNeeded, async (signal) => {
+      await abortableDelay(Math.max(0, end + trialEndMarginMs - now()), signal);
       if (!signal.aborted) answer({ type: 'trial over', address, ticket });
     });
   };
 }
 
-export interface SessionOptions {
-  readonly tools: RunTools;
+export interface RunSessionOptions {
+  readonly tools: RunDependencies;
   readonly journal: Journal;
   readonly plan: RunPlan;
   /** This is in ms since the epoch. */
@@ -66,7 +66,7 @@ export interface SessionOptions {
 }
 
 /** A session is a run of this process, which holds the cluster's lock and writes the journal. */
-export interface Session {
+export interface RunSession {
   readonly progress: () => RunProgress;
   readonly state: () => RunState;
   /** Handles a choice by the user. Returns true if it was accepted. */
@@ -79,14 +79,14 @@ export interface Session {
 }
 
 /** Starts a new run, whose plan must already be in the journal. */
-export function beginSession(options: SessionOptions): Session {
-  const { session, startEffects: takeOn } = createSession(options, []);
-  takeOn(initRunState(options.plan));
+export function startRunSession(options: RunSessionOptions): RunSession {
+  const { session, startEffects } = createSession(options, []);
+  startEffects(initRunState(options.plan));
   return session;
 }
 
 /** Resumes a run that an earlier talos-tui started. It checks the current state and starts nothing. */
-export function resumeSession(options: SessionOptions, entries: readonly JournalEntry[]): Session {
+export function resumeRunSession(options: RunSessionOptions, entries: readonly JournalEntry[]): RunSession {
   const { session, live, stepHandler, dispatcher } = createSession(options, entries);
   const { state, stepAt } = live.track;
   live.before = state;
@@ -99,27 +99,27 @@ export function resumeSession(options: SessionOptions, entries: readonly Journal
   return session;
 }
 
-interface OpenSession {
-  readonly session: Session;
-  readonly live: Live;
+interface SessionInternals {
+  readonly session: RunSession;
+  readonly live: LiveRun;
   readonly stepHandler: StepHandler;
   readonly dispatcher: Dispatcher;
   readonly startEffects: (first: RunTransition) => void;
 }
 
-function createSession(options: SessionOptions, entries: readonly JournalEntry[]): OpenSession {
+function createSession(options: RunSessionOptions, entries: readonly JournalEntry[]): SessionInternals {
   const { tools, journal, plan, onAdvance, onChange } = options;
   const live = createLiveRun(journal.path, { plan, begunAt: options.begunAt, entries });
   const state = (): RunState => live.track.state;
   let isPresent = false;
-  const tasks = createRunTasks();
+  const tasks = createBackgroundTasks();
   const dispatcher = createDispatcher({
     append: journal.append,
     state,
     now: tools.now,
     retryMs: tools.limits.retry,
     onFailure: onAdvance,
-    onAdvance: take,
+    onAdvance: applyAdvance,
   });
   const stepHandler = createStepHandler({
     tools,
@@ -133,8 +133,8 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
       onChange();
     },
   });
-  const finish = createFinish(options, live, dispatcher.stop);
-  const effects: Effects = createEffects({
+  const finish = createSessionFinalizer(options, live, dispatcher.stop);
+  const effects: EffectRunner = createEffectRunner({
     tools,
     tasks,
     stepHandler,
@@ -150,21 +150,21 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
       live.checks = checks;
     },
     onObservation(observation) {
-      const { milestones: sightings } = live.track;
-      live.track = { ...live.track, milestones: withObservation(sightings, state(), observation, tools.now()) };
+      const { milestones } = live.track;
+      live.track = { ...live.track, milestones: withObservation(milestones, state(), observation, tools.now()) };
       onChange();
     },
     answeredAt: () => live.track.milestones?.answeredAt ?? null,
     stepAt: () => live.track.stepAt,
-    report: (signal) => reportIt(options, live, finish.now, signal),
+    report: (signal) => runReportEffect(options, live, finish.now, signal),
   });
-  const followTrial = createTrialClock({ tasks, answer: dispatcher.answer }, tools.now);
+  const followTrial = createTrialTimer({ tasks, answer: dispatcher.answer }, tools.now);
   const endWatch = tools.handlers.watchCluster(state, (reasons) => dispatcher.answer({ type: 'disturbed', reasons }));
 
-  function take(entry: JournalEntry, next: RunTransition): void {
+  function applyAdvance(entry: JournalEntry, next: RunTransition): void {
     const before = state();
     live.entries = [...live.entries, entry];
-    live.track = trackAfter(live.track, entry, next.state);
+    live.track = advanceTracker(live.track, entry, next.state);
     // The activity text belongs to the previous ticket or phase.
     if (next.state.ticket !== before.ticket || next.state.phase !== before.phase) live.activity = null;
     tasks.abortStale(next.state);
@@ -179,7 +179,7 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
     }
   }
 
-  const session: Session = {
+  const session: RunSession = {
     state,
     progress: () => toRunProgress(live, stepHandler.followed(), dispatcher.trouble()),
     say(event) {
@@ -197,21 +197,21 @@ function createSession(options: SessionOptions, entries: readonly JournalEntry[]
       finish.now();
     },
   };
-  const takeOn = ({ state: first, effects: wanted }: RunTransition): void => {
-    for (const effect of wanted) effects.begin(effect, first);
+  const startEffects = ({ state: first, effects: initialEffects }: RunTransition): void => {
+    for (const effect of initialEffects) effects.begin(effect, first);
   };
-  return { session, live, stepHandler, dispatcher, startEffects: takeOn };
+  return { session, live, stepHandler, dispatcher, startEffects };
 }
 
-async function reportIt(
-  { tools, onChange }: SessionOptions,
-  live: Live,
+async function runReportEffect(
+  { tools, onChange }: RunSessionOptions,
+  live: LiveRun,
   finish: () => void,
   signal: AbortSignal,
 ): Promise<void> {
   const { notify, done } = createActivityReporter(live, signal, tools.now, onChange);
   notify('writing the report');
-  await reportRun(live, tools.handlers, signal);
+  await finishRunReport(live, tools.handlers, signal);
   done();
   if (signal.aborted) return;
   finish();
@@ -219,7 +219,7 @@ async function reportIt(
 }
 
 /** Closes the journal and releases the cluster's lock, at most once. */
-function createFinish({ journal, release }: SessionOptions, live: Live, stop: () => void) {
+function createSessionFinalizer({ journal, release }: RunSessionOptions, live: LiveRun, stop: () => void) {
   let isDone = false;
   return {
     isDone: (): boolean => isDone,

@@ -6,33 +6,33 @@ import type { RunEvent, RunPlan, RunPlanNode, StepAttempt, TalosctlExit } from '
 import type { StepState } from '../../run-step/step-state.ts';
 import { openPrivateInput } from '../../talosctl/private-file.ts';
 import { explainError, explainErrorMessage } from '../../text/file-words.ts';
-import { pause } from '../pause.ts';
-import { type Following, followOutput, stepFolder } from './followed-step.ts';
-import type { RunTools } from './run-tools.ts';
+import { abortableDelay } from '../pause.ts';
+import { followStepOutput, getStepFolder, type StepFollower } from './followed-step.ts';
+import type { RunDependencies } from './run-tools.ts';
 import type { FollowedStep } from './run-view.ts';
 
-interface StepNotes {
+interface StepAuditLog {
   /** @throws AppError if the entry cannot be logged, in which case the step must not run */
-  readonly before: (of: StepTarget, outcome: string) => void;
+  readonly before: (target: StepTarget, outcome: string) => void;
   /** Never throws, because the outcome has happened anyway and the journal records it too. */
-  readonly after: (of: StepTarget, outcome: string) => void;
+  readonly after: (target: StepTarget, outcome: string) => void;
 }
 
 const describeStepEnd = (end: TalosctlExit): string =>
   end.kind === 'code' ? auditOutcomes.exited(end.code) : 'its result is unknown';
 
-function createStepNotes({ audit, handlers }: RunTools, plan: RunPlan): StepNotes {
-  const before: StepNotes['before'] = (of, outcome) => {
-    const { program, endpoint, node, command } = of.step.command;
+function createStepAuditLog({ audit, handlers }: RunDependencies, plan: RunPlan): StepAuditLog {
+  const before: StepAuditLog['before'] = (target, outcome) => {
+    const { program, endpoint, node, command } = target.step.command;
     const what = [program, '-e', endpoint, '-n', node, ...command];
-    const summary = summarizeConfigChange(of.node.task ?? plan.task, handlers.changedPaths(of.node));
+    const summary = summarizeConfigChange(target.node.task ?? plan.task, handlers.changedPaths(target.node));
     audit.note({ cluster: plan.clusterName, node, what, ...(summary !== undefined && { summary }), outcome });
   };
   return {
     before,
-    after(of, outcome) {
+    after(target, outcome) {
       try {
-        before(of, outcome);
+        before(target, outcome);
       } catch {
         // The journal records the outcome too.
       }
@@ -53,15 +53,15 @@ export interface StepTarget {
 /** Controls the single talosctl process that changes a node. */
 export interface StepHandler {
   /** Starts talosctl under a supervisor. It is called once per ticket, after the confirmation is recorded. */
-  readonly start: (of: StepTarget, signal: AbortSignal) => Promise<void>;
+  readonly start: (target: StepTarget, signal: AbortSignal) => Promise<void>;
   /** Records that the step must not start after all. */
-  readonly refuse: (of: StepTarget, reason: string, isDrainFailed?: boolean) => Promise<void>;
+  readonly refuse: (target: StepTarget, reason: string, isDrainFailed?: boolean) => Promise<void>;
   /** Reattaches to a step of an earlier talos-tui. It never starts anything. */
-  readonly attach: (of: StepTarget, signal: AbortSignal) => Promise<void>;
+  readonly attach: (target: StepTarget, signal: AbortSignal) => Promise<void>;
   /** Only shows the output of a step that is already known to have ended. */
-  readonly show: (of: StepTarget) => void;
+  readonly show: (target: StepTarget) => void;
   /** Stops talosctl at the user's request. Returns an error message, or null on success. */
-  readonly end: (of: StepTarget) => Promise<string | null>;
+  readonly end: (target: StepTarget) => Promise<string | null>;
   readonly followed: () => FollowedStep | null;
   /** Returns true if the talosctl of this ticket was found to be running. */
   readonly isRunning: (ticket: number) => boolean;
@@ -70,7 +70,7 @@ export interface StepHandler {
 }
 
 export interface StepHandlerOptions {
-  readonly tools: RunTools;
+  readonly tools: RunDependencies;
   /** This is the path of the journal file. */
   readonly journal: string;
   readonly plan: RunPlan;
@@ -94,26 +94,26 @@ function createSequenceReporter(answer: StepHandlerOptions['answer']) {
 }
 
 /** Follows the output of one step at a time. */
-function createFollower(
+function createOutputFollower(
   { tools, journal, onChange }: StepHandlerOptions,
   reportSequence: ReturnType<typeof createSequenceReporter>,
 ) {
   const { steps, now } = tools;
-  let following: Following | null = null;
+  let following: StepFollower | null = null;
   return {
-    follow(of: StepTarget, onExit: (state: StepState, told: ReportedProgress) => void): void {
+    follow(target: StepTarget, onExit: (state: StepState, told: ReportedProgress) => void): void {
       following?.stop();
-      const { step, node } = of;
-      following = followOutput({
-        folder: stepFolder(journal, step.ticket),
+      const { step, node } = target;
+      following = followStepOutput({
+        folder: getStepFolder(journal, step.ticket),
         step,
         address: node.address,
-        startedAt: of.startedAt ?? now(),
+        startedAt: target.startedAt ?? now(),
         follow: steps.followStep,
         now,
         onChange() {
           const told = following?.step().told;
-          if (told) reportSequence(of, told);
+          if (told) reportSequence(target, told);
           onChange();
         },
         onExit,
@@ -128,22 +128,26 @@ function createFollower(
 /** A file error names the folder, because "the disk is full" could be mistaken for the node's disk. */
 function explainStartFailure(error: unknown, journal: string): string {
   const { code, syscall } = error as NodeJS.ErrnoException;
-  const isOfFile = typeof code === 'string' && syscall?.startsWith('spawn') !== true;
-  return isOfFile ? `${path.dirname(journal)} cannot be written: ${explainError(error)}` : explainError(error);
+  const isFileError = typeof code === 'string' && syscall?.startsWith('spawn') !== true;
+  return isFileError ? `${path.dirname(journal)} cannot be written: ${explainError(error)}` : explainError(error);
 }
 
 /** A trial counts from talosctl's exit, which may have happened while no talos-tui was running. */
-function getTimeSinceExit({ steps, now }: RunTools, folder: string): { readonly ago?: number } {
+function getTimeSinceExit({ steps, now }: RunDependencies, folder: string): { readonly ago?: number } {
   const endedAt = steps.endOfStep(folder);
   const ago = endedAt === null ? 0 : Math.round(now() - endedAt);
   return ago > lateExitThresholdMs ? { ago } : {};
 }
 
 /** @throws Error if the configuration to be sent is not available */
-async function begin({ stepCommandOf, steps, handlers }: RunTools, of: StepTarget, folder: string): Promise<StepState> {
-  const command = stepCommandOf(of.step.command);
+async function launchStep(
+  { stepCommandOf, steps, handlers }: RunDependencies,
+  target: StepTarget,
+  folder: string,
+): Promise<StepState> {
+  const command = stepCommandOf(target.step.command);
   if (!command.hasInput) return steps.startStep(folder, command);
-  const text = handlers.configurationFor(of.node);
+  const text = handlers.configurationFor(target.node);
   const input = text === null ? null : openPrivateInput(text);
   if (input === null) throw new Error('the new configuration could not be handed to talosctl');
   try {
@@ -156,100 +160,100 @@ async function begin({ stepCommandOf, steps, handlers }: RunTools, of: StepTarge
 export function createStepHandler(options: StepHandlerOptions): StepHandler {
   const { tools, journal, plan, answer } = options;
   const { steps, limits } = tools;
-  const notes = createStepNotes(tools, plan);
+  const auditLog = createStepAuditLog(tools, plan);
   let running: number | null = null;
   const reportSequence = createSequenceReporter(answer);
-  const output = createFollower(options, reportSequence);
+  const output = createOutputFollower(options, reportSequence);
   let isClosed = false;
 
-  const getFolder = ({ step }: StepTarget): string => stepFolder(journal, step.ticket);
+  const getFolder = ({ step }: StepTarget): string => getStepFolder(journal, step.ticket);
 
   /** The undo comes first, so that a resumed run repeats it if the program is killed meanwhile. */
-  async function notStarted(of: StepTarget, cause: string, isDrainFailed = false): Promise<void> {
-    const left = of.undo ? await of.undo() : null;
-    if (of.undo && isClosed) return;
-    const reason = left === null ? cause : `${cause}; ${left}`;
-    notes.after(of, auditOutcomes.notStarted(reason));
-    const about = { address: of.node.address, ticket: of.step.ticket };
+  async function notStarted(target: StepTarget, cause: string, isDrainFailed = false): Promise<void> {
+    const undoError = target.undo ? await target.undo() : null;
+    if (target.undo && isClosed) return;
+    const reason = undoError === null ? cause : `${cause}; ${undoError}`;
+    auditLog.after(target, auditOutcomes.notStarted(reason));
+    const about = { address: target.node.address, ticket: target.step.ticket };
     answer({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
   }
 
-  function ended(of: StepTarget, end: TalosctlExit, told: ReportedProgress): void {
-    reportSequence(of, told);
-    notes.after(of, describeStepEnd(end));
-    const { ticket, action, command } = of.step;
+  function ended(target: StepTarget, end: TalosctlExit, told: ReportedProgress): void {
+    reportSequence(target, told);
+    auditLog.after(target, describeStepEnd(end));
+    const { ticket, action, command } = target.step;
     const isLost = isInterruptedInDrain(told, end) && !tools.stepCommandOf(command).isElsewhere;
     // Errors of other commands may quote a machine configuration.
     const errors = action === 'upgrade' ? told.problems.map(({ message }) => message) : [];
     answer({
       type: 'step ended',
-      address: of.node.address,
+      address: target.node.address,
       ticket,
       end,
       installed: inferInstalled(told, action, end),
       ...(isLost && { isLostInDrain: true }),
       ...(errors.length > 0 && { errors }),
-      ...getTimeSinceExit(tools, getFolder(of)),
+      ...getTimeSinceExit(tools, getFolder(target)),
     });
   }
 
   /** `isStarted` means the start is in the journal, so the step can no longer count as never started. */
-  function followToEnd(of: StepTarget, isStarted: boolean): void {
-    output.follow(of, (state, told) => {
-      if (state.kind === 'ended') ended(of, state.end, told);
-      else if (state.kind === 'not started' && !isStarted) void notStarted(of, explainErrorMessage(state.reason));
-      else ended(of, { kind: 'unknown' }, told);
+  function followToEnd(target: StepTarget, isStarted: boolean): void {
+    output.follow(target, (state, told) => {
+      if (state.kind === 'ended') ended(target, state.end, told);
+      else if (state.kind === 'not started' && !isStarted) void notStarted(target, explainErrorMessage(state.reason));
+      else ended(target, { kind: 'unknown' }, told);
     });
   }
 
   /** `isNew` is true if this process has just handed the step to its supervisor. */
-  function takeUp(of: StepTarget, state: StepState, isNew: boolean): void {
+  function adoptStep(target: StepTarget, state: StepState, isNew: boolean): void {
     if (isClosed) return;
-    const { ticket, isStarted } = of.step;
+    const { ticket, isStarted } = target.step;
     if (state.kind === 'not started' && !isStarted) {
-      void notStarted(of, explainErrorMessage(state.reason));
+      void notStarted(target, explainErrorMessage(state.reason));
       return;
     }
     if (state.kind === 'running') running = ticket;
     const isSure = isNew || (state.kind === 'running' && state.child !== null);
-    if (isSure && !isStarted) answer({ type: 'started', address: of.node.address, ticket });
-    followToEnd(of, isStarted || isSure);
+    if (isSure && !isStarted) answer({ type: 'started', address: target.node.address, ticket });
+    followToEnd(target, isStarted || isSure);
   }
 
   /** Retries until the step's state can be read. */
-  async function settle(of: StepTarget, signal: AbortSignal): Promise<void> {
+  async function settle(target: StepTarget, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
-        takeUp(of, steps.settleStep(getFolder(of)), false);
+        adoptStep(target, steps.settleStep(getFolder(target)), false);
         return options.onFailure(null);
       } catch (error) {
         options.onFailure(`cannot read the state of talosctl: ${explainError(error)}`);
-        await pause(limits.retry, signal);
+        await abortableDelay(limits.retry, signal);
       }
     }
   }
 
   return {
-    async start(of, signal) {
+    async start(target, signal) {
       let state: StepState;
       try {
-        notes.before(of, auditOutcomes.begun);
-        state = await begin(tools, of, getFolder(of));
+        auditLog.before(target, auditOutcomes.begun);
+        state = await launchStep(tools, target, getFolder(target));
       } catch (error) {
         // If the step's folder exists, some process has already handed the step to a supervisor.
         const isHandedOver = (error as NodeJS.ErrnoException).code === 'EEXIST';
-        if (!isHandedOver) return notStarted(of, explainStartFailure(error, journal));
-        return settle(of, signal);
+        if (!isHandedOver) return notStarted(target, explainStartFailure(error, journal));
+        return settle(target, signal);
       }
-      takeUp(of, state, true);
+      adoptStep(target, state, true);
     },
     refuse: notStarted,
     attach: settle,
-    show: (of) => output.follow(of, () => undefined),
-    async end(of) {
+    show: (target) => output.follow(target, () => undefined),
+    async end(target) {
       try {
-        notes.before(of, 'to be ended, as chosen');
-        const state = await steps.endStep(getFolder(of));
+        auditLog.before(target, 'to be ended, as chosen');
+        const state = await steps.endStep(getFolder(target));
         const isLeft = state.kind === 'running' || state.kind === 'waiting';
         return isLeft ? 'talosctl could not be stopped: its process cannot be reached from here' : null;
       } catch (error) {

@@ -1,18 +1,18 @@
 import { readFileSync, statSync } from 'node:fs';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
-import { type Following, followOutput, stepFolder } from './followed-step.ts';
+import { followStepOutput, getStepFolder, type StepFollower } from './followed-step.ts';
 import { readJournal } from './journal.ts';
-import { reportFiles } from './report-files.ts';
-import { createLiveRun, type Live, type ProgressTrack, toRunProgress } from './run-progress.ts';
-import type { RunTools } from './run-tools.ts';
+import { getReportPaths } from './report-files.ts';
+import { createLiveRun, type LiveRun, type RunTracker, toRunProgress } from './run-progress.ts';
+import type { RunDependencies } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
 
 /** The lock is not tried on every poll, because without /proc each attempt spawns `ps`. */
 const pollsPerLockAttempt = 5;
 
-export interface ViewerOptions {
-  readonly tools: RunTools;
+export interface RunViewerOptions {
+  readonly tools: RunDependencies;
   /** This is the path of the journal that another talos-tui writes. */
   readonly journal: string;
   readonly onChange: () => void;
@@ -21,7 +21,7 @@ export interface ViewerOptions {
 }
 
 /** Shows the run of another talos-tui by reading its journal. It never writes. */
-export interface Viewer {
+export interface RunViewer {
   /** Returns null while the journal cannot be read. */
   readonly progress: () => RunProgress | null;
   readonly close: () => void;
@@ -37,27 +37,27 @@ function getFileSize(file: string): number | null {
 
 function readReport(journal: string): string | null {
   try {
-    return sanitizeText(readFileSync(reportFiles(journal).markdown, 'utf8'));
+    return sanitizeText(readFileSync(getReportPaths(journal).markdown, 'utf8'));
   } catch {
     return null;
   }
 }
 
-export function createViewer({ tools, journal, onChange, takeOver }: ViewerOptions): Viewer {
+export function createRunViewer({ tools, journal, onChange, takeOver }: RunViewerOptions): RunViewer {
   const { steps, now, limits } = tools;
-  let live: Live | null = null;
+  let live: LiveRun | null = null;
   let size: number | null = null;
-  let following: { readonly ticket: number; readonly output: Following } | null = null;
+  let following: { readonly ticket: number; readonly output: StepFollower } | null = null;
   let polls = 0;
 
   /** Only a started step is followed, because its folder may not exist before that. */
-  function follow({ state, stepAt }: ProgressTrack): void {
+  function follow({ state, stepAt }: RunTracker): void {
     const { step } = state;
     const address = getCurrentStep(state)?.node.address;
     if (!step?.isStarted || address === undefined || following?.ticket === step.ticket) return;
     following?.output.stop();
-    const output = followOutput({
-      folder: stepFolder(journal, step.ticket),
+    const output = followStepOutput({
+      folder: getStepFolder(journal, step.ticket),
       step,
       address,
       startedAt: stepAt ?? now(),

@@ -1,31 +1,31 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunNodeObservation, RunState } from '../../domain/run/types.ts';
-import { type EffectContext, type EffectOfType, getCurrentRunNode, isAtWork } from './effect-context.ts';
+import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 
 /** Watches the node of the current step. */
-interface Watching {
+interface RunNodeWatcher {
   /** Observes the node at once and then periodically. An observation in progress is discarded as outdated. */
   readonly begin: (effect: EffectOfType<'watch'>, before: RunState) => void;
   /** Observes the node at once, unless an observation is already in progress. */
   readonly nudge: () => void;
 }
 
-export function createWatching(context: EffectContext): Watching {
+export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
   const { tools, tasks, state, answer, isStuck } = context;
   const { handlers, limits, now } = tools;
   /** The wait starts when this process starts watching, so that unobserved time does not count as silence. */
   let waited = { ticket: -1, since: now() };
-  let newsAt = now();
+  let changedAt = now();
   let wake = (): void => undefined;
 
   /** An observation that cannot be recorded now is dropped, because the next one will repeat it. */
-  function observed(observation: RunNodeObservation, { address, ticket }: EffectOfType<'watch'>): void {
+  function recordObservation(observation: RunNodeObservation, { address, ticket }: EffectOfType<'watch'>): void {
     context.onObservation(observation);
     const previous = getCurrentStep(state())?.own.seen ?? null;
     if (isStuck() || isDeepStrictEqual(observation, previous)) return;
     answer({ type: 'observed', address, ticket, observation });
-    newsAt = now();
+    changedAt = now();
   }
 
   function isTimeUp({ answers }: RunNodeObservation): boolean {
@@ -35,10 +35,10 @@ export function createWatching(context: EffectContext): Watching {
     if (at - since >= limits.longest || at - silentSince >= limits.silence) return true;
     // The `quiet` limit applies only to a responding node, because silence has its own limit.
     const hasEnded = (state().step?.end ?? null) !== null;
-    return hasEnded && answers && at - newsAt >= limits.quiet;
+    return hasEnded && answers && at - changedAt >= limits.quiet;
   }
 
-  function rest(signal: AbortSignal): Promise<void> {
+  function waitForNextPoll(signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {
         clearTimeout(timer);
@@ -56,18 +56,18 @@ export function createWatching(context: EffectContext): Watching {
     begin(effect, before) {
       const { address, ticket } = effect;
       // A node that is watched again after it has failed gets the full time limit again.
-      const isAgain = waited.ticket === ticket && before.phase === 'working';
-      if (!isAgain) waited = { ticket, since: now() };
-      newsAt = now();
+      const isSameWait = waited.ticket === ticket && before.phase === 'working';
+      if (!isSameWait) waited = { ticket, since: now() };
+      changedAt = now();
       const node = getCurrentRunNode(state(), address);
-      const isWanted = (run: RunState): boolean => isAtWork(run, ticket);
-      tasks.begin('watch', isWanted, async (signal) => {
+      const isNeeded = (run: RunState): boolean => isStepActive(run, ticket);
+      tasks.begin('watch', isNeeded, async (signal) => {
         while (!signal.aborted) {
           const observation = await handlers.observe(state(), node, signal);
           if (signal.aborted) return;
-          observed(observation, effect);
+          recordObservation(observation, effect);
           if (isTimeUp(observation)) answer({ type: 'time is up', address, ticket });
-          if (!signal.aborted) await rest(signal);
+          if (!signal.aborted) await waitForNextPoll(signal);
         }
       });
     },

@@ -4,7 +4,7 @@ import { listUnavailableData } from '../../domain/health/data.ts';
 import { getLastValue, loadingState, withError, withValue } from '../../domain/loaded.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';
-import { type ClusterStore, update } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 
 /** Updates `ClusterState.storage`. It starts no talosctl, because callers pass a kubeconfig they already have. */
 export interface StorageWatch {
@@ -18,24 +18,24 @@ export interface StorageWatch {
 }
 
 /** @throws AppError if the Kubernetes API cannot be reached */
-type ReadSystems = (
+type StorageSystemsReader = (
   kubeconfig: string,
   limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ) => Promise<readonly StorageReading[]>;
 
-const intervalMs = 120_000;
+const pollIntervalMs = 120_000;
 /** The cluster is unhealthy while data is unavailable, so its recovery must show soon. */
-const unavailableIntervalMs = 30_000;
+const unavailablePollIntervalMs = 30_000;
 
-export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): StorageWatch {
+export function watchStorage(cluster: ClusterStore, readSystems: StorageSystemsReader): StorageWatch {
   const stopped = new AbortController();
   const { signal } = stopped;
   let timer: NodeJS.Timeout | undefined;
   let inProgress: Promise<void> | undefined;
 
-  function note(result: { readonly value: readonly StorageReading[] } | { readonly problem: Failure }): void {
+  function saveResult(result: { readonly value: readonly StorageReading[] } | { readonly problem: Failure }): void {
     if (signal.aborted) return;
-    update(cluster, (state) => {
+    updateStore(cluster, (state) => {
       const before = state.storage ?? loadingState;
       const storage =
         'value' in result
@@ -48,14 +48,14 @@ export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): S
   async function readOnce(kubeconfig: string, timeoutMs: number): Promise<void> {
     clearTimeout(timer);
     try {
-      note({ value: await readSystems(kubeconfig, { signal, timeoutMs }) });
+      saveResult({ value: await readSystems(kubeconfig, { signal, timeoutMs }) });
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
-      note({ problem: error.toFailure() });
+      saveResult({ problem: error.toFailure() });
     }
     const { storage = loadingState } = cluster.getState();
     if ((getLastValue(storage) ?? []).length === 0 || signal.aborted) return;
-    const waitMs = listUnavailableData(storage).length > 0 ? unavailableIntervalMs : intervalMs;
+    const waitMs = listUnavailableData(storage).length > 0 ? unavailablePollIntervalMs : pollIntervalMs;
     timer = setTimeout(() => void read(kubeconfig, timeoutMs), waitMs);
   }
 
@@ -68,7 +68,7 @@ export function watchStorage(cluster: ClusterStore, readSystems: ReadSystems): S
 
   return {
     read,
-    fail: (error) => note({ problem: error }),
+    fail: (error) => saveResult({ problem: error }),
     whenRead: async () => inProgress,
     stop() {
       stopped.abort();

@@ -8,47 +8,47 @@ import { stripErrorPrefixes } from '../../talosctl/failures.ts';
 import type { SupportProblem } from '../../talosctl/run-client.ts';
 import { explainError, formatFileTimestamp, toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { Channel } from '../channel.ts';
+import type { FailoverChannel } from '../channel.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
-import { type ZipEntry, zipEntries } from './zip-names.ts';
+import { readZipEntries, type ZipEntry } from './zip-names.ts';
 
 // An age file (https://age-encryption.org/v1) has header lines, a nonce, and 64 KiB chunks with a tag each.
-const firstLine = 'age-encryption.org/v1\n';
-const lastLine = /\n--- \S+\n/;
-const nonceLength = 16;
-const tagLength = 16;
-const chunkLength = 64 * 1024 + tagLength;
+const ageHeaderPrefix = 'age-encryption.org/v1\n';
+const ageHeaderEndPattern = /\n--- \S+\n/;
+const ageNonceBytes = 16;
+const ageTagBytes = 16;
+const ageChunkBytes = 64 * 1024 + ageTagBytes;
 
 /** This is ample, because each recipient takes only a few hundred bytes. */
 const maxAgeHeaderBytes = 64 * 1024;
 
 /** Returns the plaintext size of an age-encrypted file, or null if it is not an age file. */
-async function encryptedBytes(path: string): Promise<number | null> {
+async function readEncryptedPayloadSize(path: string): Promise<number | null> {
   const file = await open(path, 'r');
   try {
     const { buffer, bytesRead } = await file.read(Buffer.alloc(maxAgeHeaderBytes), 0, maxAgeHeaderBytes, 0);
     const text = buffer.toString('latin1', 0, bytesRead);
-    const end = lastLine.exec(text);
-    if (!text.startsWith(firstLine) || end === null) return null;
-    const sealed = (await file.stat()).size - end.index - end[0].length - nonceLength;
-    return Math.max(0, sealed - Math.ceil(sealed / chunkLength) * tagLength);
+    const end = ageHeaderEndPattern.exec(text);
+    if (!text.startsWith(ageHeaderPrefix) || end === null) return null;
+    const sealed = (await file.stat()).size - end.index - end[0].length - ageNonceBytes;
+    return Math.max(0, sealed - Math.ceil(sealed / ageChunkBytes) * ageTagBytes);
   } finally {
     await file.close();
   }
 }
 
-const timeLimitMs = 10 * 60_000;
+const collectTimeoutMs = 10 * 60_000;
 
 /** Since this version, talosctl encrypts bundles for Sidero Labs by default. */
-const firstEncrypting = '1.14';
+const firstEncryptingVersion = '1.14';
 
 /** Such a talosctl also encrypts by default. `version` is null if it is unknown. */
-export function encryptsBundles(version: string | null): boolean {
-  return isAtLeastMinor(firstEncrypting, version) === true;
+export function canEncryptBundles(version: string | null): boolean {
+  return isAtLeastMinor(firstEncryptingVersion, version) === true;
 }
 
 /** The name is unique to the millisecond. */
-export function bundleName(node: string, at: number, isEncrypted: boolean): string {
+export function buildBundleFileName(node: string, at: number, isEncrypted: boolean): string {
   return `support-${toFileNamePart(node)}-${formatFileTimestamp(at)}.zip${isEncrypted ? '.age' : ''}`;
 }
 
@@ -63,7 +63,7 @@ interface BundleJob {
   readonly notify: (text: string) => void;
 }
 
-interface Bundle {
+interface SupportBundle {
   readonly file: string;
   readonly bytes: number;
   /** These are the files in the bundle, or null if it is encrypted. */
@@ -72,11 +72,11 @@ interface Bundle {
   readonly problems: readonly SupportProblem[];
 }
 
-type Collected = { readonly bundle: Bundle } | { readonly problem: string };
+type CollectResult = { readonly bundle: SupportBundle } | { readonly problem: string };
 
 interface BundleOptions {
   readonly client: Pick<TalosClient, 'collectSupport'>;
-  readonly channel: Pick<Channel, 'readFromNodes'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
 }
 
 /** Turns a talosctl progress bar into "100 % · intel: collect dmesg.log". Returns null for other lines. */
@@ -86,7 +86,7 @@ function parseProgressLine(line: string): string | null {
 }
 
 /** Reports talosctl's progress bars, where each update replaces the last. */
-function follow(report: (text: string) => void): (chunk: string) => void {
+function createProgressParser(report: (text: string) => void): (chunk: string) => void {
   let open = '';
   let last = '';
   return (chunk) => {
@@ -100,7 +100,7 @@ function follow(report: (text: string) => void): (chunk: string) => void {
 }
 
 /** Makes the file private and flushes it to disk. Returns its size, or 0 if it does not exist. */
-async function secured(file: string): Promise<number> {
+async function makePrivateAndSync(file: string): Promise<number> {
   try {
     await chmod(file, 0o600);
   } catch (error) {
@@ -118,15 +118,15 @@ async function secured(file: string): Promise<number> {
 }
 
 /** An empty ZIP archive consists of its end record alone. */
-const emptyArchive = 22;
+const emptyZipBytes = 22;
 
 /**
  * Estimates whether an archive that cannot be listed holds any files. For a node that does not respond, talosctl writes
  * an empty archive and encrypts that too.
  */
-async function mayHoldFiles(file: string, hasFailed: boolean): Promise<boolean> {
-  const encrypted = await encryptedBytes(file);
-  return encrypted === null ? !hasFailed : encrypted > emptyArchive;
+async function isLikelyNonEmpty(file: string, hasFailed: boolean): Promise<boolean> {
+  const encrypted = await readEncryptedPayloadSize(file);
+  return encrypted === null ? !hasFailed : encrypted > emptyZipBytes;
 }
 
 /** For a silent node, talosctl 1.14 repeats one reason with ever more text, so only the shortest is used. */
@@ -135,9 +135,9 @@ function listDistinctReasons(problems: readonly SupportProblem[]): readonly stri
   return all.filter((one) => !all.some((other) => other !== one && one.includes(other)));
 }
 
-async function collect({ client, channel }: BundleOptions, job: BundleJob): Promise<Collected> {
+async function runCollection({ client, channel }: BundleOptions, job: BundleJob): Promise<CollectResult> {
   const { address, file, isPlain, signal } = job;
-  const onOutput = follow(job.notify);
+  const onOutput = createProgressParser(job.notify);
   const { values, errors } = await channel.readFromNodes(
     [address],
     async (_, via) => {
@@ -145,16 +145,16 @@ async function collect({ client, channel }: BundleOptions, job: BundleJob): Prom
       await rm(file, { force: true });
       return client.collectSupport(address, file, isPlain, via, onOutput);
     },
-    { signal, timeoutMs: timeLimitMs },
+    { signal, timeoutMs: collectTimeoutMs },
   );
-  const bytes = await secured(file);
+  const bytes = await makePrivateAndSync(file);
   const reported = values.get(address);
   const lacking = listDistinctReasons(reported?.problems ?? []).join('; ');
   const problem = errors.get(address)?.message ?? (lacking || 'talosctl wrote no file');
-  const entries = bytes > 0 ? await zipEntries(file) : null;
+  const entries = bytes > 0 ? await readZipEntries(file) : null;
   const isBundle =
     entries === null
-      ? bytes > 0 && reported !== undefined && (await mayHoldFiles(file, reported.hasFailed))
+      ? bytes > 0 && reported !== undefined && (await isLikelyNonEmpty(file, reported.hasFailed))
       : entries.length > 0;
   if (isBundle && !signal.aborted) {
     return {
@@ -167,7 +167,7 @@ async function collect({ client, channel }: BundleOptions, job: BundleJob): Prom
 }
 
 /** Collects one node's support bundle into a new, private file. Cancelling leaves no file behind. */
-export async function collectBundle(options: BundleOptions, job: BundleJob): Promise<Collected> {
+export async function collectBundle(options: BundleOptions, job: BundleJob): Promise<CollectResult> {
   try {
     makePrivateFolderSync(path.dirname(job.file));
     if (pathExistsSync(job.file)) return { problem: `the file already exists: ${job.file}` };
@@ -175,7 +175,7 @@ export async function collectBundle(options: BundleOptions, job: BundleJob): Pro
     return { problem: explainError(error) };
   }
   try {
-    return await collect(options, job);
+    return await runCollection(options, job);
   } catch (error) {
     if (typeof (error as NodeJS.ErrnoException).code !== 'string') throw error;
     await rm(job.file, { force: true }).catch(() => {});
@@ -196,24 +196,24 @@ interface SupportRequest {
   readonly encrypts: boolean;
 }
 
-export interface SupportPart extends SupportTarget {
+export interface BundleStatus extends SupportTarget {
   readonly state: 'waiting' | 'collecting' | 'done' | 'failed';
   /** This is the progress that talosctl last reported. */
   readonly progress: string | null;
-  readonly collected: Collected | null;
+  readonly collected: CollectResult | null;
 }
 
-export interface SupportState {
+export interface BundleCollectorState {
   /** This is the talosctl version, or null if it is unknown. */
   readonly version: string | null;
   /** These belong to the last request, and are empty before the first. */
-  readonly parts: readonly SupportPart[];
+  readonly parts: readonly BundleStatus[];
   readonly isRunning: boolean;
 }
 
 /** Collects support bundles, one node after another. */
-export interface SupportFiles {
-  getState(): SupportState;
+export interface BundleCollector {
+  getState(): BundleCollectorState;
   subscribe(listener: () => void): () => void;
   /** Reads the talosctl version. */
   open(): Promise<void>;
@@ -223,19 +223,19 @@ export interface SupportFiles {
   close(): Promise<void>;
 }
 
-interface SupportOptions extends BundleOptions {
+interface BundleCollectorOptions extends BundleOptions {
   readonly survey: Pick<SurveyReader, 'programVersion'>;
 }
 
-const initial: SupportState = { version: null, parts: [], isRunning: false };
+const initialState: BundleCollectorState = { version: null, parts: [], isRunning: false };
 
-export function createSupportFiles(options: SupportOptions): SupportFiles {
-  const store = createStore<SupportState>()(() => initial);
-  let ending = new AbortController();
+export function createBundleCollector(options: BundleCollectorOptions): BundleCollector {
+  const store = createStore<BundleCollectorState>()(() => initialState);
+  let controller = new AbortController();
   let inProgress: Promise<unknown> = Promise.resolve();
 
-  const change = (own: AbortController, at: number, part: Partial<SupportPart>): void => {
-    if (own !== ending) return;
+  const change = (own: AbortController, at: number, part: Partial<BundleStatus>): void => {
+    if (own !== controller) return;
     store.setState(({ parts }) => ({
       parts: parts.map((one, index) => (index === at ? { ...one, ...part } : one)),
     }));
@@ -244,7 +244,7 @@ export function createSupportFiles(options: SupportOptions): SupportFiles {
   async function collect(own: AbortController, at: number, isPlain: boolean): Promise<void> {
     const part = store.getState().parts[at];
     const { signal } = own;
-    if (!part || own !== ending) return;
+    if (!part || own !== controller) return;
     change(own, at, { state: 'collecting' });
     const { address, file } = part;
     const report = (progress: string): void => change(own, at, { progress });
@@ -258,27 +258,27 @@ export function createSupportFiles(options: SupportOptions): SupportFiles {
     getState: store.getState,
     subscribe: store.subscribe,
     async open() {
-      const own = ending;
+      const own = controller;
       const version = await options.survey.programVersion(own.signal);
-      if (own === ending) store.setState({ version });
+      if (own === controller) store.setState({ version });
     },
     async start({ targets, encrypts }) {
       if (store.getState().isRunning) return;
       const own = new AbortController();
-      ending = own;
+      controller = own;
       const parts = targets.map(
-        (target): SupportPart => ({ ...target, state: 'waiting', progress: null, collected: null }),
+        (target): BundleStatus => ({ ...target, state: 'waiting', progress: null, collected: null }),
       );
       store.setState({ isRunning: true, parts });
       const version = await options.survey.programVersion(own.signal);
-      const isPlain = !encrypts && encryptsBundles(version);
+      const isPlain = !encrypts && canEncryptBundles(version);
       for (const [at] of targets.entries()) await collect(own, at, isPlain);
-      if (own === ending) store.setState({ version, isRunning: false });
+      if (own === controller) store.setState({ version, isRunning: false });
     },
     async close() {
-      ending.abort();
-      ending = new AbortController();
-      store.setState(initial, true);
+      controller.abort();
+      controller = new AbortController();
+      store.setState(initialState, true);
       await inProgress;
     },
   };

@@ -8,18 +8,18 @@ export interface ZipEntry {
 }
 
 // The layout is from PKWARE's APPNOTE.TXT, sections 4.3.12 and 4.3.16. All numbers are little-endian.
-const endSignature = 0x06054b50;
-const endLength = 22;
+const endRecordSignature = 0x06054b50;
+const endRecordBytes = 22;
 const maxCommentBytes = 0xffff;
 const entrySignature = 0x02014b50;
-const entryLength = 46;
-const folderEnding = '/';
+const entryHeaderBytes = 46;
+const folderSuffix = '/';
 
 const maxDirectoryBytes = 8 * 1024 * 1024;
 /** Archives over 4 GiB or 65 534 files have these markers, and store the real values elsewhere. */
-const isElsewhere = (count: number, offset: number): boolean => count === 0xffff || offset === 0xffffffff;
+const isZip64 = (count: number, offset: number): boolean => count === 0xffff || offset === 0xffffffff;
 
-async function bytesAt(file: FileHandle, position: number, length: number): Promise<Buffer> {
+async function readBytesAt(file: FileHandle, position: number, length: number): Promise<Buffer> {
   const bytes = Buffer.alloc(length);
   const { bytesRead } = await file.read(bytes, 0, length, position);
   return bytes.subarray(0, bytesRead);
@@ -30,38 +30,38 @@ function parseCentralDirectory(directory: Buffer, count: number): readonly ZipEn
   const entries: ZipEntry[] = [];
   let at = 0;
   for (let index = 0; index < count; index += 1) {
-    if (at + entryLength > directory.length || directory.readUInt32LE(at) !== entrySignature) return null;
+    if (at + entryHeaderBytes > directory.length || directory.readUInt32LE(at) !== entrySignature) return null;
     const nameLength = directory.readUInt16LE(at + 28);
-    const name = directory.toString('utf8', at + entryLength, at + entryLength + nameLength);
+    const name = directory.toString('utf8', at + entryHeaderBytes, at + entryHeaderBytes + nameLength);
     const size = directory.readUInt32LE(at + 24);
-    if (!name.endsWith(folderEnding)) entries.push({ name: sanitizeLine(name), size });
-    at += entryLength + nameLength + directory.readUInt16LE(at + 30) + directory.readUInt16LE(at + 32);
+    if (!name.endsWith(folderSuffix)) entries.push({ name: sanitizeLine(name), size });
+    at += entryHeaderBytes + nameLength + directory.readUInt16LE(at + 30) + directory.readUInt16LE(at + 32);
   }
   return at > directory.length ? null : entries;
 }
 
-async function read(file: FileHandle): Promise<readonly ZipEntry[] | null> {
+async function readCentralDirectory(file: FileHandle): Promise<readonly ZipEntry[] | null> {
   const { size } = await file.stat();
-  const tailLength = Math.min(size, endLength + maxCommentBytes);
-  const tail = await bytesAt(file, size - tailLength, tailLength);
-  for (let at = tail.length - endLength; at >= 0; at -= 1) {
-    if (tail.readUInt32LE(at) !== endSignature) continue;
+  const tailLength = Math.min(size, endRecordBytes + maxCommentBytes);
+  const tail = await readBytesAt(file, size - tailLength, tailLength);
+  for (let at = tail.length - endRecordBytes; at >= 0; at -= 1) {
+    if (tail.readUInt32LE(at) !== endRecordSignature) continue;
     // A comment may contain the signature, but only the real record's comment reaches the end of the file.
-    if (at + endLength + tail.readUInt16LE(at + 20) !== tail.length) continue;
+    if (at + endRecordBytes + tail.readUInt16LE(at + 20) !== tail.length) continue;
     const count = tail.readUInt16LE(at + 10);
     const length = tail.readUInt32LE(at + 12);
     const offset = tail.readUInt32LE(at + 16);
-    if (isElsewhere(count, offset) || length > maxDirectoryBytes || offset + length > size) return null;
-    return parseCentralDirectory(await bytesAt(file, offset, length), count);
+    if (isZip64(count, offset) || length > maxDirectoryBytes || offset + length > size) return null;
+    return parseCentralDirectory(await readBytesAt(file, offset, length), count);
   }
   return null;
 }
 
 /** Lists the files in a ZIP archive. Returns null if it is not a ZIP archive, or is too large to list. */
-export async function zipEntries(path: string): Promise<readonly ZipEntry[] | null> {
+export async function readZipEntries(path: string): Promise<readonly ZipEntry[] | null> {
   const file = await open(path, 'r');
   try {
-    return await read(file);
+    return await readCentralDirectory(file);
   } finally {
     await file.close();
   }

@@ -1,18 +1,18 @@
 import { classifyFailure } from '../../talosctl/failures.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
-import type { Channel } from '../channel.ts';
-import { type TakenFile, takeFile } from '../take-file.ts';
+import type { FailoverChannel } from '../channel.ts';
+import { type DownloadedNodeFile, downloadNodeFile } from '../take-file.ts';
 
 /** A file counts as text if this many leading bytes contain no NUL, as in git and grep. */
 const binaryCheckBytes = 8000;
 
-export interface NodeFile {
+export interface NodeFileContent {
   /** Lines are produced lazily, with control characters removed. */
   readonly lines: AsyncIterable<string>;
 }
 
 /** The result is null if the read was cancelled. */
-export type NodeFileResult = NodeFile | { readonly problem: string } | null;
+export type NodeFileResult = NodeFileContent | { readonly problem: string } | null;
 
 export interface NodeFileReader {
   /** Reads a file from a node, and cancels any read that is still in progress. */
@@ -21,17 +21,17 @@ export interface NodeFileReader {
 }
 
 /** In kernel files such as /proc/PID/cmdline, each word ends with a NUL. */
-const isOfKernel = (path: string): boolean => path.startsWith('/proc/');
+const isProcFile = (path: string): boolean => path.startsWith('/proc/');
 
 async function* decodeLines(bytes: Buffer, path: string, cut: string | null): AsyncGenerator<string> {
   const text = new TextDecoder().decode(bytes);
-  const lines = (isOfKernel(path) ? text.replaceAll('\0', '\n') : text).split('\n');
+  const lines = (isProcFile(path) ? text.replaceAll('\0', '\n') : text).split('\n');
   if (lines.at(-1) === '') lines.pop();
   for (const line of lines) yield sanitizeText(line.replace(/\r$/, ''));
   if (cut !== null) yield `… ${cut}: talosctl read prints all of it`;
 }
 
-function findFileProblem({ bytes, cut, end }: TakenFile, path: string): string | null {
+function findFileProblem({ bytes, cut, end }: DownloadedNodeFile, path: string): string | null {
   const { failure, exitCode, stderr } = end;
   if (cut === null && (failure !== null || exitCode !== 0)) {
     const { kind, message } = failure ?? classifyFailure(stderr);
@@ -40,22 +40,22 @@ function findFileProblem({ bytes, cut, end }: TakenFile, path: string): string |
       : `${path} could not be read: ${message}`;
   }
   if (bytes.length === 0) return cut === null ? `${path} is empty` : `${path}: no data received`;
-  const isText = isOfKernel(path) || !bytes.subarray(0, binaryCheckBytes).includes(0);
+  const isText = isProcFile(path) || !bytes.subarray(0, binaryCheckBytes).includes(0);
   return isText ? null : `${path} is not text: save it with talosctl read`;
 }
 
 /** Reads files for the pager, without caching them. */
-export function createNodeFileReader(follow: Channel['follow']): NodeFileReader {
+export function createNodeFileReader(follow: FailoverChannel['follow']): NodeFileReader {
   let current = new AbortController();
   return {
     async read(address, path) {
       current.abort();
       current = new AbortController();
       const { signal } = current;
-      const taken = await takeFile(follow, address, path, signal);
+      const file = await downloadNodeFile(follow, address, path, signal);
       if (signal.aborted) return null;
-      const problem = findFileProblem(taken, path);
-      return problem === null ? { lines: decodeLines(taken.bytes, path, taken.cut) } : { problem };
+      const problem = findFileProblem(file, path);
+      return problem === null ? { lines: decodeLines(file.bytes, path, file.cut) } : { problem };
     },
     stop: () => current.abort(),
   };

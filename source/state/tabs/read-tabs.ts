@@ -6,30 +6,37 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isSingleNodeCommand } from '../../talosctl/commands.ts';
 import { getPart, getPartCommand, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
-import { inGroups, maxNodesPerCall } from '../batches.ts';
-import type { Channel } from '../channel.ts';
-import { findUnsupportedError, noReadings, type PartResult, partKey, type TabsState, withPart } from './tab-store.ts';
+import { maxNodesPerCall, splitIntoChunks } from '../batches.ts';
+import type { FailoverChannel } from '../channel.ts';
+import {
+  emptyTabsState,
+  findUnsupportedError,
+  getPartKey,
+  type PartResult,
+  type TabsState,
+  withPartResult,
+} from './tab-store.ts';
 
 /**
  * A `get` reads nodes one after another, but starting talosctl costs more than reading a node. With many nodes, each
  * part is therefore split into this many calls, within the limits below.
  */
 const callsPerPart = 3;
-const nodesPerGet = { min: 25, max: 250 };
+const nodesPerGetLimits = { min: 25, max: 250 };
 /** Concurrency is limited because each call costs a process. */
-const callsAtOnce = 8;
+const maxConcurrentCalls = 8;
 
 export interface ReadTabsOptions {
   readonly client: Pick<TalosClient, 'readPart'>;
-  readonly readFromNodes: Channel['readFromNodes'];
+  readonly readFromNodes: FailoverChannel['readFromNodes'];
   readonly signal: AbortSignal;
   readonly now: () => number;
 }
 
-const unanswered: Failure = { kind: 'timeout', message: 'timed out', hint: null };
+const timeoutFailure: Failure = { kind: 'timeout', message: 'timed out', hint: null };
 
 /** YAML output is read as a single text, so each call can cover only one node. */
-const isOneText = (command: readonly string[]): boolean => command.join(' ').endsWith('-o yaml');
+const hasYamlOutput = (command: readonly string[]): boolean => command.join(' ').endsWith('-o yaml');
 
 /** A `get` reads no node if its first node lacks the resource, so each Talos minor gets its own call. */
 function groupByTalosMinor(nodes: readonly NodeRecord[], size: number): readonly (readonly string[])[] {
@@ -37,7 +44,7 @@ function groupByTalosMinor(nodes: readonly NodeRecord[], size: number): readonly
     getMinorVersion(getLastValue(facts.version)?.talosVersion ?? ''),
   ).values();
   return [...minors].flatMap((group) =>
-    inGroups(
+    splitIntoChunks(
       group.map(({ address }) => address),
       size,
     ),
@@ -46,12 +53,12 @@ function groupByTalosMinor(nodes: readonly NodeRecord[], size: number): readonly
 
 function getBatchSize(part: PartRequest, nodes: number): number {
   const command = getPartCommand(part);
-  if (isSingleNodeCommand(command) || isOneText(command)) return 1;
+  if (isSingleNodeCommand(command) || hasYamlOutput(command)) return 1;
   if (command[0] !== 'get') return maxNodesPerCall;
-  return Math.min(nodesPerGet.max, Math.max(nodesPerGet.min, Math.ceil(nodes / callsPerPart)));
+  return Math.min(nodesPerGetLimits.max, Math.max(nodesPerGetLimits.min, Math.ceil(nodes / callsPerPart)));
 }
 
-interface Late {
+interface TimedOutNodes {
   readonly nodes: readonly string[];
   /** This is true if other nodes in the same call did respond. */
   readonly hasResponse: boolean;
@@ -61,9 +68,9 @@ interface Late {
  * If some nodes responded, a slow link ran out of time midway, so the rest are retried together. If none did, one node
  * hangs and blocks the others, so they are retried in smaller groups.
  */
-function planRetryGroups({ nodes, hasResponse: isHeard }: Late): readonly (readonly string[])[] {
-  if (isHeard) return nodes.length === 0 ? [] : [nodes];
-  return nodes.length < 2 ? [] : inGroups(nodes, Math.ceil(nodes.length / callsAtOnce));
+function planRetryGroups({ nodes, hasResponse }: TimedOutNodes): readonly (readonly string[])[] {
+  if (hasResponse) return nodes.length === 0 ? [] : [nodes];
+  return nodes.length < 2 ? [] : splitIntoChunks(nodes, Math.ceil(nodes.length / maxConcurrentCalls));
 }
 
 /**
@@ -72,49 +79,49 @@ function planRetryGroups({ nodes, hasResponse: isHeard }: Late): readonly (reado
  */
 export async function readTabs(
   nodes: readonly NodeRecord[],
-  wanted: readonly PartRequest[],
+  parts: readonly PartRequest[],
   { client, readFromNodes, signal, now }: ReadTabsOptions,
   before: ReadonlyMap<string, TabsState> = new Map(),
 ): Promise<ReadonlyMap<string, TabsState>> {
-  const limit = pLimit(callsAtOnce);
-  const states = new Map(nodes.map(({ address }) => [address, before.get(address) ?? { ...noReadings, address }]));
-  const take = (address: string, part: PartRequest, result: PartResult): void => {
-    const state = states.get(address) ?? noReadings;
-    states.set(address, withPart(state, address, partKey(part), result, now()));
+  const limit = pLimit(maxConcurrentCalls);
+  const states = new Map(nodes.map(({ address }) => [address, before.get(address) ?? { ...emptyTabsState, address }]));
+  const saveResult = (address: string, part: PartRequest, result: PartResult): void => {
+    const state = states.get(address) ?? emptyTabsState;
+    states.set(address, withPartResult(state, address, getPartKey(part), result, now()));
   };
 
-  async function readGroup(group: readonly string[], part: PartRequest): Promise<Late> {
+  async function readGroup(group: readonly string[], part: PartRequest): Promise<TimedOutNodes> {
     const reading = await readFromNodes(group, (targets, via) => client.readPart(part, targets, via), {
       signal,
       ...getPartTimeout(part.part),
     });
     for (const address of group) {
       const value = reading.values.get(address);
-      const error = reading.errors.get(address) ?? unanswered;
-      take(address, part, reading.values.has(address) ? { value } : { problem: error });
+      const error = reading.errors.get(address) ?? timeoutFailure;
+      saveResult(address, part, reading.values.has(address) ? { value } : { problem: error });
     }
     const isLate = (address: string): boolean =>
-      !reading.values.has(address) && (reading.errors.get(address) ?? unanswered).kind === 'timeout';
+      !reading.values.has(address) && (reading.errors.get(address) ?? timeoutFailure).kind === 'timeout';
     return { nodes: group.filter(isLate), hasResponse: reading.values.size > 0 };
   }
 
   async function readPart(part: PartRequest): Promise<void> {
     const targets = nodes.filter((node) => {
       const { contact } = node;
-      const silent = contact.state === 'answering' ? null : (contact.error ?? unanswered);
+      const silent = contact.state === 'answering' ? null : (contact.error ?? timeoutFailure);
       const error = silent ?? findUnsupportedError(node, getPart(part.part));
-      if (error !== null) take(node.address, part, { problem: error });
+      if (error !== null) saveResult(node.address, part, { problem: error });
       return error === null;
     });
     let groups = groupByTalosMinor(targets, getBatchSize(part, targets.length));
     while (groups.length > 0) {
       const late = await Promise.all(groups.map((group) => limit(() => readGroup(group, part))));
       // If several groups get no response at all, the cause is not a single hanging node.
-      const isHopeless = groups.length > 1 && !late.some(({ hasResponse: isHeard }) => isHeard);
+      const isHopeless = groups.length > 1 && !late.some(({ hasResponse }) => hasResponse);
       groups = isHopeless || signal.aborted ? [] : late.flatMap(planRetryGroups);
     }
   }
 
-  await Promise.all(wanted.map(readPart));
+  await Promise.all(parts.map(readPart));
   return states;
 }

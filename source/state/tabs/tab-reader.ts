@@ -8,20 +8,20 @@ import type { NodeFailure } from '../../talosctl/reading.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
 import type { PerItemPart, StreamPart } from '../../talosctl/tabs/part.ts';
 import { getPart, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
-import type { Channel } from '../channel.ts';
-import { pause } from '../pause.ts';
+import type { FailoverChannel } from '../channel.ts';
+import { abortableDelay } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
 import {
   createTabStore,
-  dueParts,
+  emptyTabsState,
+  filterDueParts,
   findUnsupportedError,
-  noReadings,
+  getPartKey,
   type PartResult,
-  partKey,
   type TabStore,
   type TabsState,
   withoutParts,
-  withPart,
+  withPartResult,
 } from './tab-store.ts';
 
 /** Items are reported in batches to save redraws. */
@@ -29,7 +29,7 @@ const itemBatchSize = 8;
 
 type ReadResult = { readonly value: unknown } | { readonly problem: NodeFailure };
 
-interface EachOptions {
+interface ItemReadOptions {
   /** Returns the state with the items read so far. */
   readonly state: () => TabsState;
   /** Reads one item. Returns null if the read was cancelled. */
@@ -38,7 +38,7 @@ interface EachOptions {
 }
 
 /** Returns true if the next item would fail in the same way. */
-const isForAll = ({ kind, answered }: NodeFailure): boolean => kind === 'permission' || !answered;
+const isFailureForAllItems = ({ kind, answered }: NodeFailure): boolean => kind === 'permission' || !answered;
 
 /** Returns null if the part has no value yet. */
 function getLastPartValue(name: string, { readings }: TabsState): unknown {
@@ -47,16 +47,20 @@ function getLastPartValue(name: string, { readings }: TabsState): unknown {
 }
 
 /** Reads the missing details of another part's items, a few at a time. */
-async function readEach(name: string, part: PerItemPart<unknown>, { state, read, take }: EachOptions): Promise<void> {
+async function readMissingItems(
+  name: string,
+  part: PerItemPart<unknown>,
+  { state, read, take }: ItemReadOptions,
+): Promise<void> {
   const items = getLastPartValue(part.of, state());
   if (items === null) return;
-  const begun = part.begin(getLastPartValue(name, state()) ?? part.initial, items);
-  let { value } = begun;
+  const started = part.begin(getLastPartValue(name, state()) ?? part.initial, items);
+  let { value } = started;
   take({ value });
-  for (let at = 0; at < begun.missing.length; at += itemBatchSize) {
-    const words = begun.missing.slice(at, at + itemBatchSize);
+  for (let at = 0; at < started.missing.length; at += itemBatchSize) {
+    const words = started.missing.slice(at, at + itemBatchSize);
     const result = await Promise.all(words.map(read));
-    const failed = result.find((one) => one === null || ('problem' in one && isForAll(one.problem)));
+    const failed = result.find((one) => one === null || ('problem' in one && isFailureForAllItems(one.problem)));
     if (failed === null) return;
     if (failed && 'problem' in failed) return take({ problem: failed.problem });
     for (const [index, one] of result.entries()) {
@@ -66,12 +70,12 @@ async function readEach(name: string, part: PerItemPart<unknown>, { state, read,
   }
 }
 
-const againMs = 5000;
+const streamRestartDelayMs = 5000;
 
 interface StreamOptions {
   readonly address: string;
   readonly words: readonly string[];
-  readonly follow: Channel['follow'];
+  readonly follow: FailoverChannel['follow'];
   readonly signal: AbortSignal;
   readonly take: (result: { readonly value: unknown } | { readonly problem: Failure }) => void;
 }
@@ -81,7 +85,7 @@ const getStreamFailure = ({ failure, exitCode, stderr }: StreamResult): Failure 
   failure ?? (exitCode === 0 ? null : classifyFailure(stderr));
 
 /** Follows a stream until it is cancelled, restarting it from the beginning whenever it ends. */
-async function followPart(
+async function followStreamPart(
   part: StreamPart<unknown>,
   { address, words, follow, signal, take }: StreamOptions,
 ): Promise<void> {
@@ -100,19 +104,19 @@ async function followPart(
     const error = getStreamFailure(end);
     // A stream that ended normally was complete, even if empty.
     take(error === null ? { value } : { problem: error });
-    await pause(againMs, signal);
+    await abortableDelay(streamRestartDelayMs, signal);
   }
 }
 
 /** Concurrency is limited because each call costs a process. */
-const callsAtOnce = 4;
-const failedMs = 30_000;
+const maxConcurrentCalls = 4;
+const silentNodeIntervalMs = 30_000;
 
 /** A rate needs two readings that are at least this far apart. */
-export const apartMs = 2000;
+export const minRateSampleGapMs = 2000;
 
 /** Describes what to read for the open tab. */
-export interface WantedTab {
+export interface TabReadRequest {
   readonly address: string;
   readonly parts: readonly PartRequest[];
   /** This is the delay between reads, or null to read again only on request. */
@@ -127,7 +131,7 @@ export interface WantedTab {
 interface TabReader {
   readonly store: TabStore;
   /** Reads these parts from now on, or nothing if given null. Reads in progress continue. */
-  want(wanted: WantedTab | null): void;
+  want(requested: TabReadRequest | null): void;
   /** Reads the current tab again at once. */
   again(): void;
   stop(): void;
@@ -136,31 +140,32 @@ interface TabReader {
 interface TabReaderOptions {
   readonly cluster: ClusterStore;
   readonly client: Pick<TalosClient, 'readPart'>;
-  readonly channel: Pick<Channel, 'readFromNodes' | 'follow'>;
+  readonly channel: Pick<FailoverChannel, 'readFromNodes' | 'follow'>;
   readonly now: () => number;
 }
 
-const earlyMs = ({ hasRates }: WantedTab, isFirst: boolean): number | null => (hasRates && isFirst ? apartMs : null);
+const getEarlyReadDelayMs = ({ hasRates }: TabReadRequest, isFirst: boolean): number | null =>
+  hasRates && isFirst ? minRateSampleGapMs : null;
 
 const isCancelled = (result: PartResult): boolean => 'problem' in result && result.problem.kind === 'cancelled';
 
 export function createTabReader({ cluster, client, channel, now }: TabReaderOptions): TabReader {
   const store = createTabStore();
-  const limit = pLimit(callsAtOnce);
-  let current: WantedTab | null = null;
-  let ending = new AbortController();
+  const limit = pLimit(maxConcurrentCalls);
+  let current: TabReadRequest | null = null;
+  let controller = new AbortController();
 
   function take(address: string, part: PartRequest, result: PartResult): void {
     if (isCancelled(result)) return;
     const before = store.getState();
-    const after = withPart(before, address, partKey(part), result, now());
+    const after = withPartResult(before, address, getPartKey(part), result, now());
     if (after !== before) store.setState(after, true);
   }
 
   /** If the node's Talos does not support the part, this stores an error for the tab to show. */
-  function isKnown(address: string, wanted: PartRequest): boolean {
-    const error = findUnsupportedError(cluster.getState().nodes.byId[address], getPart(wanted.part));
-    if (error !== null) take(address, wanted, { problem: error });
+  function isSupported(address: string, requested: PartRequest): boolean {
+    const error = findUnsupportedError(cluster.getState().nodes.byId[address], getPart(requested.part));
+    if (error !== null) take(address, requested, { problem: error });
     return error === null;
   }
 
@@ -183,76 +188,79 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   }
 
   /** Reads the details of another part's items, after that part. */
-  async function readItems(address: string, wanted: PartRequest, signal: AbortSignal): Promise<void> {
-    const part = getPart(wanted.part);
+  async function readItems(address: string, requested: PartRequest, signal: AbortSignal): Promise<void> {
+    const part = getPart(requested.part);
     if (part.kind !== 'each') return;
-    await readEach(wanted.part, part, {
+    await readMissingItems(requested.part, part, {
       state: store.getState,
-      read: (word) => request(address, { part: wanted.part, words: [word] }, signal),
-      take: (result) => take(address, wanted, result),
+      read: (word) => request(address, { part: requested.part, words: [word] }, signal),
+      take: (result) => take(address, requested, result),
     });
   }
 
   /** Reads every part once. Returns true if the node responds. */
-  async function readAll({ address, parts }: WantedTab, isAgain: boolean, signal: AbortSignal) {
-    const read = parts.filter((one) => getPart(one.part).kind === 'read' && isKnown(address, one));
-    const due = isAgain ? read : dueParts(read, store.getState(), now());
+  async function readAll({ address, parts }: TabReadRequest, isRefresh: boolean, signal: AbortSignal) {
+    const read = parts.filter((one) => getPart(one.part).kind === 'read' && isSupported(address, one));
+    const due = isRefresh ? read : filterDueParts(read, store.getState(), now());
     const result = await Promise.all(due.map((part) => readOne(address, part, signal)));
     if (!signal.aborted) await Promise.all(parts.map((part) => readItems(address, part, signal)));
     return due.length === 0 || result.some(Boolean);
   }
 
   /** With `isRefresh`, the first round also reads the parts whose values are still fresh. */
-  async function poll(wanted: WantedTab, isAgain: boolean, signal: AbortSignal): Promise<void> {
-    const { parts, everyMs } = wanted;
+  async function poll(requested: TabReadRequest, isRefresh: boolean, signal: AbortSignal): Promise<void> {
+    const { parts, everyMs } = requested;
     if (!parts.some(({ part }) => getPart(part).kind === 'read')) return;
     for (let isFirst = true; !signal.aborted; isFirst = false) {
-      const isAnswering = await readAll(wanted, isAgain && isFirst, signal);
+      const isResponding = await readAll(requested, isRefresh && isFirst, signal);
       if (everyMs === null || signal.aborted) return;
-      await pause(isAnswering ? (earlyMs(wanted, isFirst) ?? everyMs) : Math.max(everyMs, failedMs), signal);
+      await abortableDelay(
+        isResponding ? (getEarlyReadDelayMs(requested, isFirst) ?? everyMs) : Math.max(everyMs, silentNodeIntervalMs),
+        signal,
+      );
     }
   }
 
-  function follow(address: string, wanted: PartRequest, signal: AbortSignal): void {
-    const part = getPart(wanted.part);
-    if (part.kind !== 'stream' || !isKnown(address, wanted)) return;
-    const { words } = wanted;
+  function follow(address: string, requested: PartRequest, signal: AbortSignal): void {
+    const part = getPart(requested.part);
+    if (part.kind !== 'stream' || !isSupported(address, requested)) return;
+    const { words } = requested;
     const report = (result: PartResult): void => {
-      if (!signal.aborted) take(address, wanted, result);
+      if (!signal.aborted) take(address, requested, result);
     };
-    void followPart(part, { address, words, follow: channel.follow, signal, take: report });
+    void followStreamPart(part, { address, words, follow: channel.follow, signal, take: report });
   }
 
-  function begin(wanted: WantedTab, isAgain = false): void {
-    ending = new AbortController();
-    const { signal } = ending;
-    void poll(wanted, isAgain, signal);
-    for (const part of wanted.parts) follow(wanted.address, part, signal);
+  function start(requested: TabReadRequest, isRefresh = false): void {
+    controller = new AbortController();
+    const { signal } = controller;
+    void poll(requested, isRefresh, signal);
+    for (const part of requested.parts) follow(requested.address, part, signal);
   }
 
   function end(): void {
-    ending.abort();
+    controller.abort();
     if (current?.shouldDiscard) {
-      store.setState(withoutParts(store.getState(), current.parts.map(partKey)), true);
+      store.setState(withoutParts(store.getState(), current.parts.map(getPartKey)), true);
     }
   }
 
   return {
     store,
-    want(wanted) {
-      if (isDeepStrictEqual(wanted, current)) return;
+    want(requested) {
+      if (isDeepStrictEqual(requested, current)) return;
       end();
-      current = wanted;
-      if (wanted === null) return;
-      if (store.getState().address !== wanted.address) {
-        store.setState({ ...noReadings, address: wanted.address }, true);
+      current = requested;
+      if (requested === null) return;
+      if (store.getState().address !== requested.address) {
+        store.setState({ ...emptyTabsState, address: requested.address }, true);
       }
-      begin(wanted);
+      start(requested);
     },
     again() {
       if (current === null) return;
-      ending.abort();
-      begin(current, true);
+      controller.abort();
+      start(current, true);
     },
     stop() {
       end();

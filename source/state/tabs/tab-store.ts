@@ -25,15 +25,15 @@ export interface TabsState {
 
 export type TabStore = StoreApi<TabsState>;
 
-export const noReadings: TabsState = { address: null, readings: {} };
+export const emptyTabsState: TabsState = { address: null, readings: {} };
 
-export const createTabStore = (): TabStore => createStore<TabsState>()(() => noReadings);
+export const createTabStore = (): TabStore => createStore<TabsState>()(() => emptyTabsState);
 
-export function partKey({ part, words }: PartRequest): string {
+export function getPartKey({ part, words }: PartRequest): string {
   return JSON.stringify([part, ...words]);
 }
 
-const unread: PartReading<never> = { loaded: loadingState, at: null, previous: null };
+const emptyReading: PartReading<never> = { loaded: loadingState, at: null, previous: null };
 
 export function getPartReading<K extends PartName>(
   { readings }: Pick<TabsState, 'readings'>,
@@ -41,7 +41,7 @@ export function getPartReading<K extends PartName>(
   words: readonly string[] = [],
 ): PartReading<PartValue<K>> {
   // The cast is safe, because a value stored under a part's key came from that part.
-  return (readings[partKey({ part, words })] as PartReading<PartValue<K>> | undefined) ?? unread;
+  return (readings[getPartKey({ part, words })] as PartReading<PartValue<K>> | undefined) ?? emptyReading;
 }
 
 /** At most this many parts are cached for a node, and the oldest is dropped first. */
@@ -49,7 +49,7 @@ const maxReadings = 40;
 
 export type PartResult = { readonly value: unknown } | { readonly problem: Failure };
 
-function next(before: PartReading<unknown>, result: PartResult, at: number): PartReading<unknown> {
+function applyPartResult(before: PartReading<unknown>, result: PartResult, at: number): PartReading<unknown> {
   if ('problem' in result) {
     const { kind, message, hint } = result.problem;
     const loaded = withError(before.loaded, { kind, message, hint }, at);
@@ -62,13 +62,19 @@ function next(before: PartReading<unknown>, result: PartResult, at: number): Par
 }
 
 /** Stores a part's result, unless a different node is open by now. */
-export function withPart(state: TabsState, address: string, key: string, result: PartResult, at: number): TabsState {
+export function withPartResult(
+  state: TabsState,
+  address: string,
+  key: string,
+  result: PartResult,
+  at: number,
+): TabsState {
   if (state.address !== address) return state;
-  const { [key]: before = unread, ...others } = state.readings;
-  const after = next(before, result, at);
+  const { [key]: before = emptyReading, ...others } = state.readings;
+  const after = applyPartResult(before, result, at);
   if (after === before) return state;
-  const kept = Object.entries(others).slice(-(maxReadings - 1));
-  return { ...state, readings: { ...Object.fromEntries(kept), [key]: after } };
+  const retained = Object.entries(others).slice(-(maxReadings - 1));
+  return { ...state, readings: { ...Object.fromEntries(retained), [key]: after } };
 }
 
 export function withoutParts(state: TabsState, keys: readonly string[]): TabsState {
@@ -93,10 +99,14 @@ export function findUnsupportedError(
 }
 
 /** Returns the parts whose last value is outdated. `now` is in ms since the epoch. */
-export function dueParts(wanted: readonly PartRequest[], { readings }: TabsState, now: number): readonly PartRequest[] {
-  return wanted.filter((one) => {
+export function filterDueParts(
+  parts: readonly PartRequest[],
+  { readings }: TabsState,
+  now: number,
+): readonly PartRequest[] {
+  return parts.filter((one) => {
     const part = getPart(one.part);
-    const reading = readings[partKey(one)];
+    const reading = readings[getPartKey(one)];
     if (part.kind !== 'read' || part.maxAgeMs === undefined || reading?.loaded.status !== 'ok') return true;
     return reading.at === null || Math.abs(now - reading.at) >= part.maxAgeMs;
   });

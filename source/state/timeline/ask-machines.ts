@@ -17,18 +17,21 @@ import {
 import type { MemoryKill } from '../../domain/timeline/types.ts';
 import { formatNameList } from '../../domain/words.ts';
 import type { PartName } from '../../talosctl/tabs/parts.ts';
-import { keptLog, noKeptLog } from '../logs/kept-log.ts';
+import { noSavedLogProblem, savedKernelLogFile } from '../logs/kept-log.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
-import { getPartReading, noReadings } from '../tabs/tab-store.ts';
-import type { Notebook } from './notebook.ts';
-import { mayKeepBoots, type readBoots } from './read-boots.ts';
+import { emptyTabsState, getPartReading } from '../tabs/tab-store.ts';
+import type { TimelineNoteStore } from './notebook.ts';
+import { canRetainBootLogs, type readBootHistory } from './read-boots.ts';
 
 export interface HistoryReaderOptions extends Omit<ReadTabsOptions, 'signal'> {
-  readonly readBoots: (address: string, options: Parameters<typeof readBoots>[2]) => ReturnType<typeof readBoots>;
+  readonly readBoots: (
+    address: string,
+    options: Parameters<typeof readBootHistory>[2],
+  ) => ReturnType<typeof readBootHistory>;
 }
 
 /** Reads the history that machines keep of themselves, and records it as timeline notes. */
-export interface Asker {
+export interface HistoryReader {
   /** Returns true if the log file of any of these nodes should be read now. */
   isLogDue(nodes: readonly NodeRecord[]): boolean;
   /** Reads the log files that are due. Machines that booted before `bootedSince` are skipped. */
@@ -45,57 +48,66 @@ export interface Asker {
 }
 
 /** In a larger cluster, logs are read only from machines that have rebooted or changed. */
-const smallCluster = 30;
+const maxSmallClusterNodes = 30;
 /** Talos buffers its log for 15 s, so a boot more recent than this is not in the file yet. */
-const bufferedMs = 20_000;
-const retryMs = 60_000;
+const logFlushDelayMs = 20_000;
+const retryDelayMs = 60_000;
 const maxLogReadAttempts = 3;
 /** This is limited because each service costs a process. */
 const maxServiceHistories = 6;
 
-interface Round extends ReadTabsOptions {
-  readonly book: Notebook;
+interface ReadRoundContext extends ReadTabsOptions {
+  readonly book: TimelineNoteStore;
   readonly since: number;
   /** These maps hold the reason that a read failed, by address. */
   readonly problems: Readonly<Record<'log' | 'dmesg' | 'config', Map<string, string>>>;
 }
 
-async function read<K extends PartName>(
+async function readFromMachines<K extends PartName>(
   targets: readonly MachineHistoryContext[],
   part: K,
   words: readonly string[],
-  round: Round,
+  round: ReadRoundContext,
 ) {
   const nodes = targets.map(({ node }) => node);
   const states = await readTabs(nodes, [{ part, words }], round);
   return (round.signal.aborted ? [] : targets).map((one) => {
-    const { loaded } = getPartReading(states.get(one.node.address) ?? noReadings, part, words);
+    const { loaded } = getPartReading(states.get(one.node.address) ?? emptyTabsState, part, words);
     return { one, value: getLastValue(loaded), error: getLoadError(loaded) };
   });
 }
 
 /** The kubelet has a log directory for each pod, so the pod's name can be found without a kubeconfig. */
-async function noteKills(one: MachineHistoryContext, kills: readonly MemoryKill[], round: Round): Promise<void> {
+async function recordMemoryKills(
+  one: MachineHistoryContext,
+  kills: readonly MemoryKill[],
+  round: ReadRoundContext,
+): Promise<void> {
   const fresh = findNewMemoryKills(one, kills);
-  const [pods] = fresh.some(({ podUid }) => podUid !== null) ? await read([one], 'list', ['/var/log/pods'], round) : [];
+  const [pods] = fresh.some(({ podUid }) => podUid !== null)
+    ? await readFromMachines([one], 'list', ['/var/log/pods'], round)
+    : [];
   const directories = pods?.value?.entries.map(({ name }) => name) ?? [];
   round.book.add(fresh.map((kill) => ({ ...kill, pod: findPodNameByUid(directories, kill.podUid) })));
 }
 
 /** One directory listing covers all machines, whereas reading the log takes two calls for each. */
-async function withoutKeptLog(
+async function findMachinesWithoutLog(
   targets: readonly MachineHistoryContext[],
-  round: Round,
+  round: ReadRoundContext,
 ): Promise<readonly MachineHistoryContext[]> {
-  const keeping = targets.filter(({ boot }) => mayKeepBoots(boot.version));
-  if (keeping.length < 2) return [];
-  return (await read(keeping, 'list', [keptLog.directory], round)).flatMap(({ one, value }) =>
-    value && !value.mayBeIncomplete && !value.entries.some(({ name }) => name.startsWith(keptLog.name)) ? one : [],
+  const candidates = targets.filter(({ boot }) => canRetainBootLogs(boot.version));
+  if (candidates.length < 2) return [];
+  return (await readFromMachines(candidates, 'list', [savedKernelLogFile.directory], round)).flatMap(
+    ({ one, value }) =>
+      value && !value.mayBeIncomplete && !value.entries.some(({ name }) => name.startsWith(savedKernelLogFile.name))
+        ? one
+        : [],
   );
 }
 
-async function readDmesg(targets: readonly MachineHistoryContext[], round: Round): Promise<void> {
-  for (const { one, value, error } of await read(targets, 'kernelLog', [], round)) {
+async function readDmesg(targets: readonly MachineHistoryContext[], round: ReadRoundContext): Promise<void> {
+  for (const { one, value, error } of await readFromMachines(targets, 'kernelLog', [], round)) {
     if (error) round.problems.dmesg.set(one.node.address, `recent memory kills are unknown: ${error.message}`);
     else round.problems.dmesg.delete(one.node.address);
     const current = parseDmesg(value ?? []);
@@ -104,14 +116,14 @@ async function readDmesg(targets: readonly MachineHistoryContext[], round: Round
       ? [{ kind: 'reset', machine, at, hardware: current.hardware }]
       : [];
     round.book.add(reset);
-    await noteKills(one, current.memoryKills, round);
+    await recordMemoryKills(one, current.memoryKills, round);
   }
 }
 
-async function readConfigurations(
+async function readConfigChanges(
   targets: readonly MachineHistoryContext[],
   allowed: SessionPermissions,
-  round: Round,
+  round: ReadRoundContext,
 ): Promise<void> {
   const unknown = 'configuration changes made elsewhere are unknown';
   const refusal = findPermissionBlocker(allowed, 'read secrets');
@@ -120,16 +132,16 @@ async function readConfigurations(
     for (const { node } of targets) round.problems.config.set(node.address, `${unknown}: ${refusal}`);
     return;
   }
-  for (const { one, value, error } of await read(targets, 'configurationAt', [], round)) {
+  for (const { one, value, error } of await readFromMachines(targets, 'configurationAt', [], round)) {
     if (error) round.problems.config.set(one.node.address, `${unknown}: ${error.message}`);
     round.book.add(findNewConfigChange(one, value));
   }
 }
 
-async function readServices(targets: readonly MachineHistoryContext[], round: Round): Promise<void> {
+async function readServiceFailures(targets: readonly MachineHistoryContext[], round: ReadRoundContext): Promise<void> {
   const changed = targets.flatMap((one) => listChangedServices(one, round.since).map((id) => ({ one, id })));
   for (const [id, some] of [...Map.groupBy(changed, ({ id }) => id)].slice(0, maxServiceHistories)) {
-    const histories = await read(
+    const histories = await readFromMachines(
       some.map(({ one }) => one),
       'serviceHistory',
       [id],
@@ -139,7 +151,7 @@ async function readServices(targets: readonly MachineHistoryContext[], round: Ro
   }
 }
 
-function describeReadProblems(problems: Round['problems'], nodes: readonly NodeRecord[]): readonly string[] {
+function describeReadProblems(problems: ReadRoundContext['problems'], nodes: readonly NodeRecord[]): readonly string[] {
   const all = Object.values(problems).flatMap((some) =>
     nodes.flatMap((node) => (some.has(node.address) ? [{ node, problem: some.get(node.address) }] : [])),
   );
@@ -148,12 +160,16 @@ function describeReadProblems(problems: Round['problems'], nodes: readonly NodeR
       ? `${problem}`
       : `${formatNameList(some.map(({ node }) => nodeName(node)))}: ${problem}`,
   );
-  const large = `with more than ${smallCluster} nodes, kernel logs are only read from machines that rebooted or changed`;
-  return nodes.length > smallCluster ? [...lines, large] : lines;
+  const large = `with more than ${maxSmallClusterNodes} nodes, kernel logs are only read from machines that rebooted or changed`;
+  return nodes.length > maxSmallClusterNodes ? [...lines, large] : lines;
 }
 
 /** `since` is when a live view last watched. Service failures before that are already recorded. */
-export function createAsker(book: Notebook, options: HistoryReaderOptions, since: number): Asker {
+export function createHistoryReader(
+  book: TimelineNoteStore,
+  options: HistoryReaderOptions,
+  since: number,
+): HistoryReader {
   const { now } = options;
   /** This counts the failed reads of log files, by address and boot. */
   const tries = new Map<string, { readonly count: number; readonly at: number }>();
@@ -162,10 +178,10 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
     dmesg: new Map<string, string>(),
     config: new Map<string, string>(),
   };
-  const createRound = (signal: AbortSignal): Round => ({ ...options, book, since, problems, signal });
+  const createRound = (signal: AbortSignal): ReadRoundContext => ({ ...options, book, since, problems, signal });
   const tryKey = ({ node, boot }: MachineHistoryContext): string => `${node.address} ${boot.marker}`;
 
-  function askable(nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] {
+  function listReadable(nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] {
     const { of } = groupNotesByMachine(book.all(), nodes);
     return nodes.flatMap((node) => {
       const notes = of(node);
@@ -178,16 +194,16 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
     filterNotesByKind(notes, 'boot').some(({ marker }) => marker !== boot.marker);
 
   const dueLogs = (nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] =>
-    askable(nodes).filter((one) => {
+    listReadable(nodes).filter((one) => {
       const { count = 0, at = 0 } = tries.get(tryKey(one)) ?? {};
       const isRead = filterNotesByKind(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
-      const isWanted = !isContainerNode(one.node) && (nodes.length <= smallCluster || hasRebooted(one));
+      const shouldRead = !isContainerNode(one.node) && (nodes.length <= maxSmallClusterNodes || hasRebooted(one));
       return (
-        isWanted &&
+        shouldRead &&
         !isRead &&
         count < maxLogReadAttempts &&
-        now() - at >= retryMs &&
-        Math.abs(now() - one.boot.at) >= bufferedMs
+        now() - at >= retryDelayMs &&
+        Math.abs(now() - one.boot.at) >= logFlushDelayMs
       );
     });
 
@@ -195,8 +211,8 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
     const { address } = one.node;
     if (signal.aborted) return;
     const before = filterNotesByKind(one.notes, 'log').at(-1)?.at;
-    const wanted = { talosVersion: one.boot.version, signal, ...(before && { since: before }) };
-    const result = isMissing ? noKeptLog : await options.readBoots(address, wanted);
+    const request = { talosVersion: one.boot.version, signal, ...(before && { since: before }) };
+    const result = isMissing ? noSavedLogProblem : await options.readBoots(address, request);
     if (signal.aborted) return;
     if ('problem' in result) {
       const count = result.kind === 'failed' ? (tries.get(tryKey(one))?.count ?? 0) + 1 : maxLogReadAttempts;
@@ -206,7 +222,7 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
     }
     problems.log.delete(address);
     book.add([createLogNote(one, result.boots)]);
-    await noteKills(
+    await recordMemoryKills(
       one,
       result.boots.flatMap(({ memoryKills }) => memoryKills),
       createRound(signal),
@@ -217,19 +233,19 @@ export function createAsker(book: Notebook, options: HistoryReaderOptions, since
     isLogDue: (nodes) => dueLogs(nodes).length > 0,
     async readLogs(nodes, signal, bootedSince = -Infinity) {
       const due = dueLogs(nodes).filter(({ boot }) => boot.at >= bootedSince);
-      const missing = await withoutKeptLog(due, createRound(signal));
+      const missing = await findMachinesWithoutLog(due, createRound(signal));
       await pLimit(2).map(due, (one) => readLog(one, missing.includes(one), signal));
     },
     async readRecent(nodes, only, allowed, signal) {
-      const targets = askable(nodes).filter(({ node }) => only?.has(node.address) ?? true);
-      const isFew = targets.length <= smallCluster;
+      const targets = listReadable(nodes).filter(({ node }) => only?.has(node.address) ?? true);
+      const isFew = targets.length <= maxSmallClusterNodes;
       // A container has the kernel log of its host.
       const logged = targets.filter(
         (one) => !isContainerNode(one.node) && (isFew || (hasRebooted(one) && one.boot.at > since)),
       );
-      await readDmesg(logged.slice(0, smallCluster), createRound(signal));
-      await readConfigurations(targets, allowed, createRound(signal));
-      await readServices(targets, createRound(signal));
+      await readDmesg(logged.slice(0, maxSmallClusterNodes), createRound(signal));
+      await readConfigChanges(targets, allowed, createRound(signal));
+      await readServiceFailures(targets, createRound(signal));
     },
     missing: (nodes) => describeReadProblems(problems, nodes),
   };

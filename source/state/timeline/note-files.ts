@@ -15,67 +15,88 @@ import type { ClusterState } from '../cluster.ts';
 const maxFileBytes = 1_000_000;
 const maxFolderBytes = 4_000_000;
 /** Even the smallest file takes up this much disk space. */
-const blockBytes = 4096;
+const diskBlockBytes = 4096;
 
-const text = z.string().transform((value) => sanitizeLine(value).slice(0, 500));
+const textSchema = z.string().transform((value) => sanitizeLine(value).slice(0, 500));
 /** Messages are sanitised on reading, because older versions stored them with their secrets. */
-const message = z.string().transform(sanitizeMessage).pipe(text);
+const messageSchema = z.string().transform(sanitizeMessage).pipe(textSchema);
 /** The limit keeps times within the range of a `Date`. */
-const at = z.number().min(0).max(8e15);
-const machine = z.object({ id: text.nullable(), name: text, address: text });
-const pastBoot = z.object({
-  startedAt: at.nullable(),
-  previousEndedAt: at.nullable(),
+const timestampSchema = z.number().min(0).max(8e15);
+const machineSchema = z.object({ id: textSchema.nullable(), name: textSchema, address: textSchema });
+const pastBootSchema = z.object({
+  startedAt: timestampSchema.nullable(),
+  previousEndedAt: timestampSchema.nullable(),
   cause: z.enum(['requested', 'upgrade', 'power-button', 'failed', 'unexpected', 'unknown']),
-  detail: message.nullable(),
-  hardware: text.nullable(),
+  detail: messageSchema.nullable(),
+  hardware: textSchema.nullable(),
 });
 
 const noteSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('watch'), at, until: at, only: z.array(text).optional() }),
+  z.object({
+    kind: z.literal('watch'),
+    at: timestampSchema,
+    until: timestampSchema,
+    only: z.array(textSchema).optional(),
+  }),
   z.object({
     kind: z.literal('spell'),
-    machine: machine.nullable(),
+    machine: machineSchema.nullable(),
     what: z.enum(periodKinds),
-    subject: text,
-    reason: message,
-    at,
-    until: at,
+    subject: textSchema,
+    reason: messageSchema,
+    at: timestampSchema,
+    until: timestampSchema,
     sawStart: z.boolean(),
     sawEnd: z.boolean(),
   }),
-  z.object({ kind: z.literal('boot'), machine, at, marker: text, version: text }),
-  z.object({ kind: z.literal('log'), machine, at, marker: text, boots: z.array(pastBoot) }),
-  z.object({ kind: z.literal('reset'), machine, at, hardware: text }),
-  z.object({ kind: z.literal('kubelet'), machine, at, version: text }),
-  z.object({ kind: z.literal('configured'), machine, at }),
-  z.object({ kind: z.literal('leader'), machine, at }),
-  z.object({ kind: z.literal('members'), at, members: z.array(z.object({ id: text, name: text })) }),
+  z.object({
+    kind: z.literal('boot'),
+    machine: machineSchema,
+    at: timestampSchema,
+    marker: textSchema,
+    version: textSchema,
+  }),
+  z.object({
+    kind: z.literal('log'),
+    machine: machineSchema,
+    at: timestampSchema,
+    marker: textSchema,
+    boots: z.array(pastBootSchema),
+  }),
+  z.object({ kind: z.literal('reset'), machine: machineSchema, at: timestampSchema, hardware: textSchema }),
+  z.object({ kind: z.literal('kubelet'), machine: machineSchema, at: timestampSchema, version: textSchema }),
+  z.object({ kind: z.literal('configured'), machine: machineSchema, at: timestampSchema }),
+  z.object({ kind: z.literal('leader'), machine: machineSchema, at: timestampSchema }),
+  z.object({
+    kind: z.literal('members'),
+    at: timestampSchema,
+    members: z.array(z.object({ id: textSchema, name: textSchema })),
+  }),
   z.object({
     kind: z.literal('kill'),
-    machine,
-    at,
-    podUid: text.nullable(),
-    process: message.nullable(),
-    pod: text.nullable(),
+    machine: machineSchema,
+    at: timestampSchema,
+    podUid: textSchema.nullable(),
+    process: messageSchema.nullable(),
+    pod: textSchema.nullable(),
   }),
 ]);
 
 /** A cluster without a CA, as with Omni, can be identified only by its context name. */
-export const timelineFolder = (
+export const getTimelineFolder = (
   stateFolder: string,
   { clusterKey, context }: Pick<ClusterState, 'clusterKey' | 'context'>,
 ): string => path.join(stateFolder, 'timeline', clusterKey ?? `context-${hashText(context).toString(16)}`);
 
 /** Writes the newest notes that fit in a file. File system errors are thrown. */
 export function writeNotes(folder: string, name: string, notes: readonly TimelineNote[]): void {
-  let room = maxFileBytes;
+  let bytesLeft = maxFileBytes;
   const lines = notes
     .toSorted((a, b) => getNoteEndTime(b) - getNoteEndTime(a))
     .map((note) => `${JSON.stringify(note)}\n`)
     .filter((line) => {
-      room -= Buffer.byteLength(line);
-      return room >= 0;
+      bytesLeft -= Buffer.byteLength(line);
+      return bytesLeft >= 0;
     });
   makePrivateFolderSync(folder);
   writeTextAtomically(path.join(folder, `${name}.jsonl`), lines.reverse().join(''));
@@ -88,7 +109,7 @@ export interface NoteFile {
 }
 
 /** Another process may remove a file at any time, and a damaged file must not affect the others. */
-function orNothing<T>(read: () => readonly T[]): readonly T[] {
+function emptyOnError<T>(read: () => readonly T[]): readonly T[] {
   try {
     return read();
   } catch {
@@ -96,9 +117,9 @@ function orNothing<T>(read: () => readonly T[]): readonly T[] {
   }
 }
 
-const notesIn = (file: string): readonly TimelineNote[] =>
-  orNothing(() => readFileSync(file, 'utf8').split('\n')).flatMap((line) =>
-    line === '' ? [] : orNothing(() => [noteSchema.parse(JSON.parse(line))]),
+const readNotes = (file: string): readonly TimelineNote[] =>
+  emptyOnError(() => readFileSync(file, 'utf8').split('\n')).flatMap((line) =>
+    line === '' ? [] : emptyOnError(() => [noteSchema.parse(JSON.parse(line))]),
   );
 
 /**
@@ -107,28 +128,28 @@ const notesIn = (file: string): readonly TimelineNote[] =>
  */
 export function readNoteFiles(
   folder: string,
-  own: string,
+  ownName: string,
   now: number,
   before: readonly NoteFile[] = [],
 ): readonly NoteFile[] {
   const known = new Map(before.map((file) => [file.name, file]));
-  const listed = orNothing(() => readdirSync(folder))
+  const listed = emptyOnError(() => readdirSync(folder))
     .filter((name) => /\.jsonl(?:\.new)?$/.test(name))
-    .flatMap((name) => orNothing(() => [{ name, stats: lstatSync(path.join(folder, name)) }]))
+    .flatMap((name) => emptyOnError(() => [{ name, stats: lstatSync(path.join(folder, name)) }]))
     .filter(({ stats }) => stats.isFile())
     .sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs);
   const files: NoteFile[] = [];
-  let room = maxFolderBytes;
+  let bytesLeft = maxFolderBytes;
   for (const { name, stats } of listed) {
-    const [file, writtenAt, bytes] = [path.join(folder, name), stats.mtimeMs, Math.max(stats.size, blockBytes)];
-    if (now - writtenAt > maxTimelineAgeMs || bytes > maxFileBytes || room < bytes) {
-      orNothing(() => [rmSync(file)]);
+    const [file, writtenAt, bytes] = [path.join(folder, name), stats.mtimeMs, Math.max(stats.size, diskBlockBytes)];
+    if (now - writtenAt > maxTimelineAgeMs || bytes > maxFileBytes || bytesLeft < bytes) {
+      emptyOnError(() => [rmSync(file)]);
       continue;
     }
-    room -= bytes;
-    if (name === `${own}.jsonl` || !name.endsWith('.jsonl')) continue;
+    bytesLeft -= bytes;
+    if (name === `${ownName}.jsonl` || !name.endsWith('.jsonl')) continue;
     const last = known.get(name);
-    files.push(last?.writtenAt === writtenAt ? last : { name, writtenAt, notes: notesIn(file) });
+    files.push(last?.writtenAt === writtenAt ? last : { name, writtenAt, notes: readNotes(file) });
   }
   return files.reverse();
 }

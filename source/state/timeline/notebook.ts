@@ -5,7 +5,7 @@ import { explainError } from '../../text/file-words.ts';
 import { type NoteFile, readNoteFiles, writeNotes } from './note-files.ts';
 
 /** Holds the notes of one cluster, from this process and from others. */
-export interface Notebook {
+export interface TimelineNoteStore {
   all(): readonly TimelineNote[];
   /** Returns true if any of the notes was new. */
   add(notes: readonly TimelineNote[]): boolean;
@@ -16,12 +16,12 @@ export interface Notebook {
 }
 
 /** A note that is still valid is copied out of a file this old, so that it does not expire with the file. */
-const renewMs = 24 * 60 * 60_000;
+const noteRenewalAgeMs = 24 * 60 * 60_000;
 
 /** These notes describe a state, so they are retained even when older than the timeline. */
 const stateNoteKinds: readonly TimelineNote['kind'][] = ['boot', 'log', 'kubelet', 'leader', 'members'];
 
-export function openNotebook(folder: string, now: () => number): Notebook {
+export function openNoteStore(folder: string, now: () => number): TimelineNoteStore {
   const name = `${new Date(now()).toISOString().slice(0, 10)}-${randomUUID().slice(0, 8)}`;
   const own = new Map<string, TimelineNote>();
   let files: readonly NoteFile[] = [];
@@ -39,7 +39,7 @@ export function openNotebook(folder: string, now: () => number): Notebook {
     const key = getNoteKey(note);
     const stored = others.get(key);
     const isNew = !isDeepStrictEqual(own.get(key) ?? stored?.note, note);
-    if (isNew || (!own.has(key) && now() - (stored?.writtenAt ?? 0) > renewMs)) {
+    if (isNew || (!own.has(key) && now() - (stored?.writtenAt ?? 0) > noteRenewalAgeMs)) {
       own.set(key, note);
       isSaved = false;
     }

@@ -19,12 +19,12 @@ import { selectHealthByKey } from '../changes/tell-changes.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectLiveProblems } from '../findings.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
-import { isSettled } from '../settled.ts';
+import { isClusterFullyRead } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
-import { createAsker, type HistoryReaderOptions } from './ask-machines.ts';
-import { openNotebook } from './notebook.ts';
+import { createHistoryReader, type HistoryReaderOptions } from './ask-machines.ts';
+import { openNoteStore } from './notebook.ts';
 
-export interface RecorderOptions extends HistoryReaderOptions {
+export interface TimelineRecorderOptions extends HistoryReaderOptions {
   readonly cluster: ClusterStore;
   /** See `getTimelineFolder`. */
   readonly folder: string;
@@ -35,7 +35,7 @@ export interface RecorderOptions extends HistoryReaderOptions {
 }
 
 /** Records the timeline of one cluster. It does nothing, and reads no file, until it is used. */
-export interface Recorder {
+export interface TimelineRecorder {
   readonly store: Pick<StoreApi<Timeline>, 'getState' | 'subscribe'>;
   /** Follows the live view until `stop`, and records that the cluster was being watched. */
   keepUpdated(): void;
@@ -48,11 +48,11 @@ export interface Recorder {
   stop(): void;
 }
 
-export const noTimeline: Timeline = { entries: [], lastLookedAt: null, missing: [], isReading: true };
+export const emptyTimeline: Timeline = { entries: [], lastLookedAt: null, missing: [], isReading: true };
 
-const gatherMs = 1000;
+const debounceMs = 1000;
 /** The history is read after this long, even if some node has neither responded nor failed. */
-const patienceMs = 15_000;
+const initialReadTimeoutMs = 15_000;
 
 const toClusterMoment = (state: ClusterState, at: number): TimelineObservation => ({
   at,
@@ -67,7 +67,7 @@ const toClusterMoment = (state: ClusterState, at: number): TimelineObservation =
  * Returns the addresses of nodes that may have had a memory kill or a new configuration. Polling for those would cost
  * processes, so a change of health, a boot and a drop in used memory serve as hints.
  */
-function withNews(state: ClusterState, before: ClusterState): readonly string[] {
+function findNodesWorthReading(state: ClusterState, before: ClusterState): readonly string[] {
   if (state.nodes === before.nodes) return [];
   const [current, earlier] = [selectHealthByKey(state), selectHealthByKey(before)];
   return state.nodes.ids.filter((address) => {
@@ -81,13 +81,13 @@ function withNews(state: ClusterState, before: ClusterState): readonly string[] 
 }
 
 /** Opens the notes, and derives the timeline from them. */
-function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
+function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timeline>) {
   const { cluster, now, only } = options;
-  const book = openNotebook(options.folder, now);
+  const book = openNoteStore(options.folder, now);
   const known = () => withoutPartialWatches(book.all(), only);
   const ends = filterNotesByKind(known(), 'watch').map(({ until }) => Math.min(until, now()));
   const lastObservedAt = ends.length === 0 ? null : Math.max(...ends);
-  const asker = createAsker(book, options, lastObservedAt ?? 0);
+  const history = createHistoryReader(book, options, lastObservedAt ?? 0);
   /** The reads take turns, so that the doctor and the live view never read the same file twice. */
   const inTurn = pLimit(1);
   let watching: WatchState | null = null;
@@ -113,13 +113,13 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
 
   function publish(isLive: boolean, isReading: boolean): Timeline {
     observe(isLive);
-    const unsaved = book.save();
+    const saveError = book.save();
     const notes = [...known(), ...(isLive ? [] : (watching?.open.values() ?? []))];
     const entries = buildTimelineEntries({ ...input(), notes });
     const first = 'nobody has watched this cluster from here before, so earlier outages without a reboot are unknown';
     const missing = [
-      ...(unsaved === null ? [] : [unsaved]),
-      ...asker.missing(nodes()),
+      ...(saveError === null ? [] : [saveError]),
+      ...history.missing(nodes()),
       ...(lastObservedAt === null ? [first] : []),
     ];
     const timeline = { entries, lastLookedAt: lastObservedAt, missing, isReading };
@@ -132,25 +132,25 @@ function openRecord(options: RecorderOptions, store: StoreApi<Timeline>) {
     input,
     look: observe,
     publish,
-    isLogDue: () => asker.isLogDue(nodes()),
-    readLogs: (signal: AbortSignal, since?: number) => inTurn(() => asker.readLogs(nodes(), signal, since)),
+    isLogDue: () => history.isLogDue(nodes()),
+    readLogs: (signal: AbortSignal, since?: number) => inTurn(() => history.readLogs(nodes(), signal, since)),
     readRecent: (some: ReadonlySet<string> | null, signal: AbortSignal) =>
-      asker.readRecent(nodes(), some, cluster.getState(), signal),
+      history.readRecent(nodes(), some, cluster.getState(), signal),
   };
 }
 
-type OpenRecord = ReturnType<typeof openRecord>;
+type Recording = ReturnType<typeof openRecording>;
 
 /** No file is read or written until the first tick, which comes after the first frame is drawn. */
-function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord) {
+function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () => Recording) {
   const running = new AbortController();
   const startedAt = now();
   let timer: NodeJS.Timeout | undefined;
   /** The current boot's history should be read from these addresses, or from all nodes if this is null. */
-  let wanted: Set<string> | null = null;
+  let pending: Set<string> | null = null;
   let requestedAt = 0;
   let publishedAt: number | null = null;
-  let isAsking = false;
+  let isRequesting = false;
   let isReading = true;
 
   function publish(): void {
@@ -160,51 +160,51 @@ function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord)
   }
 
   async function readHistory(only: ReadonlySet<string> | null): Promise<void> {
-    isAsking = true;
+    isRequesting = true;
     await record().readLogs(running.signal);
     publish();
     await record().readRecent(only, running.signal);
-    [isAsking, isReading] = [false, false];
+    [isRequesting, isReading] = [false, false];
     publish();
-    if (wanted === null) soon();
+    if (pending === null) scheduleTick();
   }
 
   function readIfDue(): void {
-    if (wanted === null || (wanted.size > 0 && now() - requestedAt >= minuteMs)) {
-      void readHistory(wanted);
-      [wanted, requestedAt] = [new Set(), now()];
+    if (pending === null || (pending.size > 0 && now() - requestedAt >= minuteMs)) {
+      void readHistory(pending);
+      [pending, requestedAt] = [new Set(), now()];
     } else if (record().isLogDue()) void readHistory(new Set());
   }
 
   function tick(): void {
     timer = undefined;
     const state = cluster.getState();
-    const isDue = Math.abs(now() - (publishedAt ?? 0)) >= minuteMs - gatherMs;
-    const givesUp = isReading && !isAsking && state.trouble !== null;
-    if (givesUp) isReading = false;
+    const isDue = Math.abs(now() - (publishedAt ?? 0)) >= minuteMs - debounceMs;
+    const shouldGiveUp = isReading && !isRequesting && state.trouble !== null;
+    if (shouldGiveUp) isReading = false;
     if (isDue) record().book.reload();
-    if (record().look(true) || isDue || givesUp) publish();
-    if (!isSettled(state) && now() - startedAt < patienceMs) soon();
-    else if (!isAsking && state.trouble === null) readIfDue();
+    if (record().look(true) || isDue || shouldGiveUp) publish();
+    if (!isClusterFullyRead(state) && now() - startedAt < initialReadTimeoutMs) scheduleTick();
+    else if (!isRequesting && state.trouble === null) readIfDue();
   }
 
-  function soon(): void {
-    if (!running.signal.aborted) timer ??= setTimeout(tick, gatherMs);
+  function scheduleTick(): void {
+    if (!running.signal.aborted) timer ??= setTimeout(tick, debounceMs);
   }
 
-  function again(): void {
-    wanted = null;
-    soon();
+  function refresh(): void {
+    pending = null;
+    scheduleTick();
   }
 
   const unsubscribe = cluster.subscribe((state, before) => {
-    if (state.refreshed !== before.refreshed) again();
-    if (wanted !== null) for (const address of withNews(state, before)) wanted.add(address);
-    soon();
+    if (state.refreshed !== before.refreshed) refresh();
+    if (pending !== null) for (const address of findNodesWorthReading(state, before)) pending.add(address);
+    scheduleTick();
   });
-  soon();
+  scheduleTick();
   return {
-    again,
+    again: refresh,
     publish,
     stop(): void {
       running.abort();
@@ -217,12 +217,12 @@ function followLive({ cluster, now }: RecorderOptions, record: () => OpenRecord)
   };
 }
 
-export function createRecorder(options: RecorderOptions): Recorder {
-  const store = createStore<Timeline>()(() => noTimeline);
-  let opened: OpenRecord | undefined;
-  let live: ReturnType<typeof followLive> | undefined;
-  const record = (): OpenRecord => {
-    opened ??= openRecord(options, store);
+export function createTimelineRecorder(options: TimelineRecorderOptions): TimelineRecorder {
+  const store = createStore<Timeline>()(() => emptyTimeline);
+  let opened: Recording | undefined;
+  let live: ReturnType<typeof recordLiveView> | undefined;
+  const record = (): Recording => {
+    opened ??= openRecording(options, store);
     return opened;
   };
 
@@ -234,7 +234,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
   return {
     store,
     keepUpdated() {
-      live ??= followLive(options, record);
+      live ??= recordLiveView(options, record);
     },
     again: () => live?.again(),
     stop: () => live?.stop(),

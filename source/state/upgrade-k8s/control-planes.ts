@@ -9,22 +9,22 @@ import {
 } from '../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlaneStatus } from '../../domain/upgrade-k8s/step-blockers.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { Feed } from '../feed.ts';
-import { defaultApiPort, readApiPorts } from '../preflight/api-ports.ts';
-import { kubeconfigNow, type SurveyReader } from '../preflight/survey.ts';
+import type { ClusterFeed } from '../feed.ts';
+import { defaultApiServerPort, readApiServerPorts } from '../preflight/api-ports.ts';
+import { fetchAdminKubeconfig, type SurveyReader } from '../preflight/survey.ts';
 import { selectMembers } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
-const readMs = 20_000;
+const readTimeoutMs = 20_000;
 /** An API server that has lost etcd takes some seconds to report it. */
-const readyzMs = 8000;
+const readyzTimeoutMs = 8000;
 /** A firewall that drops packets must not delay every check. This applies until the server has responded once. */
-const firstConnectMs = 3000;
+const firstConnectTimeoutMs = 3000;
 
-export interface ControlPlanesOptions {
+export interface ControlPlaneReaderOptions {
   readonly cluster: ClusterStore;
   readonly client: TalosClient;
-  readonly feed: Pick<Feed, 'readFromNodes'>;
+  readonly feed: Pick<ClusterFeed, 'readFromNodes'>;
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
   readonly requestReadyz: (
     kubeconfig: string,
@@ -35,21 +35,21 @@ export interface ControlPlanesOptions {
   readonly now: () => number;
 }
 
-type Pods = readonly StaticPod[] | undefined;
+type MaybeStaticPods = readonly StaticPod[] | undefined;
 
 /** Reads static pods and checks whether API servers serve. It remembers which ones this computer can reach. */
-export interface ControlPlanes {
+export interface ControlPlaneReader {
   /** Returns undefined if the pods cannot be read. */
-  readonly readPods: (address: string, signal: AbortSignal) => Promise<Pods>;
+  readonly readPods: (address: string, signal: AbortSignal) => Promise<MaybeStaticPods>;
   /** `pods` are the same node's static pods, which decide the state if the server cannot be reached. */
-  readonly readServer: (address: string, pods: Pods, signal: AbortSignal) => Promise<ApiServerState>;
+  readonly readServer: (address: string, pods: MaybeStaticPods, signal: AbortSignal) => Promise<ApiServerState>;
   /** Reads every control plane. Even with a fixed node list, etcd's member list reveals the others. */
   readonly readAll: (signal: AbortSignal) => Promise<readonly ControlPlaneStatus[]>;
   /** Works like `readAll`, but returns only whether each API server is serving. */
   readonly readServers: (signal: AbortSignal) => Promise<readonly ApiServerStatus[]>;
 }
 
-export function createControlPlanes(options: ControlPlanesOptions): ControlPlanes {
+export function createControlPlaneReader(options: ControlPlaneReaderOptions): ControlPlaneReader {
   const { cluster, client, feed, survey, requestReadyz, now } = options;
   /** Each entry has the form "address port". */
   const responded = new Set<string>();
@@ -60,32 +60,32 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
     const { values } = await feed.readFromNodes(
       addresses,
       (targets, via) => client.readPart({ part: 'staticPods', words: [] }, targets, via),
-      { signal, timeoutMs: readMs },
+      { signal, timeoutMs: readTimeoutMs },
     );
     return values as ReadonlyMap<string, readonly StaticPod[]>;
   }
 
   async function readPort(address: string, signal: AbortSignal): Promise<number> {
-    const portsByAddress = await readApiPorts(
+    const portsByAddress = await readApiServerPorts(
       [address],
       { client, readFromNodes: feed.readFromNodes },
-      { signal, timeoutMs: readMs },
+      { signal, timeoutMs: readTimeoutMs },
     );
     const port = portsByAddress.get(address);
     if (port !== undefined) ports.set(address, port);
-    return ports.get(address) ?? defaultApiPort;
+    return ports.get(address) ?? defaultApiServerPort;
   }
 
   async function probe(address: string, port: number, signal: AbortSignal): Promise<ReadyzResult> {
-    const read = kubeconfig === null ? await kubeconfigNow(survey, cluster, signal) : { value: kubeconfig };
+    const read = kubeconfig === null ? await fetchAdminKubeconfig(survey, cluster, signal) : { value: kubeconfig };
     if ('problem' in read) return { kind: 'unasked', problem: `no kubeconfig: ${read.problem.message}` };
     const readyz = await requestReadyz(
       read.value,
       { host: toCanonicalHost(address), port },
       {
         signal,
-        timeoutMs: readyzMs,
-        ...(!responded.has(`${address} ${port}`) && { connectMs: firstConnectMs }),
+        timeoutMs: readyzTimeoutMs,
+        ...(!responded.has(`${address} ${port}`) && { connectMs: firstConnectTimeoutMs }),
       },
     );
     // The kubeconfig is dropped on failure, because its certificate may have expired or the CA changed.
@@ -94,7 +94,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
     return readyz;
   }
 
-  async function readServer(address: string, pods: Pods, signal: AbortSignal): Promise<ApiServerState> {
+  async function readServer(address: string, pods: MaybeStaticPods, signal: AbortSignal): Promise<ApiServerState> {
     const known = ports.get(address);
     let port = known ?? (await readPort(address, signal));
     let readyz = await probe(address, port, signal);
@@ -112,7 +112,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
       members.flatMap(({ address }) => address ?? []),
       signal,
     );
-    const nowhere = { kind: 'unasked', why: 'its address is unknown' } as const;
+    const noAddress = { kind: 'unasked', why: 'its address is unknown' } as const;
     return Promise.all(
       members.map(async ({ name, address }) => {
         const pods = all.get(address ?? '');
@@ -120,7 +120,7 @@ export function createControlPlanes(options: ControlPlanesOptions): ControlPlane
           name,
           address,
           pods,
-          server: address === null ? nowhere : await readServer(address, pods, signal),
+          server: address === null ? noAddress : await readServer(address, pods, signal),
         };
       }),
     );

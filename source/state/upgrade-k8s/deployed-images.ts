@@ -6,22 +6,22 @@ import type { ClusterStore } from '../store.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import { getPartReading } from '../tabs/tab-store.ts';
 
-interface Deployed {
+interface DeployedImages {
   /** This holds the kube-proxy image that runs on each node, by address. */
   readonly proxies: ReadonlyMap<string, string>;
   /** These components run an older version than Talos ships, as in "CoreDNS v1.12.4 → v1.14.6". */
   readonly older: readonly string[];
 }
 
-const manifests = { part: 'derived', words: ['bootstrapmanifestsconfigs'] } as const;
+const manifestsPartRequest = { part: 'derived', words: ['bootstrapmanifestsconfigs'] } as const;
 
 /** Reads which images of Talos's manifests are running. Talos creates missing objects but never updates them. */
-export async function readDeployed(cluster: ClusterStore, options: ReadTabsOptions): Promise<Deployed> {
+export async function readDeployedImages(cluster: ClusterStore, options: ReadTabsOptions): Promise<DeployedImages> {
   const nodes = selectNodes(cluster.getState().nodes);
   const planes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const [pods, named] = await Promise.all([
     readTabs(nodes, [{ part: 'pods', words: [] }], options),
-    readTabs(planes, [manifests], options),
+    readTabs(planes, [manifestsPartRequest], options),
   ]);
   const running = [...pods].flatMap(([address, read]) =>
     (getLastValue(getPartReading(read, 'pods').loaded) ?? [])
@@ -29,7 +29,7 @@ export async function readDeployed(cluster: ClusterStore, options: ReadTabsOptio
       .map(({ id, image }) => ({ address, id, image })),
   );
   const specs = [...named.values()].flatMap((read) => {
-    const { loaded } = getPartReading(read, manifests.part, manifests.words);
+    const { loaded } = getPartReading(read, manifestsPartRequest.part, manifestsPartRequest.words);
     return loaded.status === 'ok' ? [loaded.value?.[0]?.spec] : [];
   });
   return {

@@ -7,7 +7,7 @@ import type {
 import { AppError } from '../../text/errors.ts';
 
 /** Drives the update of the manifests that Talos deploys. */
-export interface ManifestsSource {
+export interface ManifestsUpdateSource {
   getState(): ManifestsProgress;
   subscribe(listener: () => void): () => void;
   /** Checks whether an update is due and asks the user, unless an update is already in progress. */
@@ -16,10 +16,10 @@ export interface ManifestsSource {
 }
 
 /** Stores the messages and questions of a manifests update for a page. It continues while the page is closed. */
-export function createManifestsSource(
+export function createManifestsUpdateSource(
   offer: (guide: ManifestsPrompter) => Promise<ManifestsOutcome>,
   now: () => number,
-): ManifestsSource {
+): ManifestsUpdateSource {
   const store = createStore<ManifestsProgress>()(() => ({
     lines: [],
     work: null,
@@ -27,10 +27,10 @@ export function createManifestsSource(
     end: null,
   }));
   let respond: ((isAgreed: boolean) => void) | null = null;
-  const work = (words: string) => ({ words, since: now() });
+  const toActivity = (words: string) => ({ words, since: now() });
   const guide: ManifestsPrompter = {
     say: async (more) => store.setState(({ lines }) => ({ lines: [...lines, ...more] })),
-    doing: async (words) => store.setState({ work: work(words) }),
+    doing: async (words) => store.setState({ work: toActivity(words) }),
     ask: (question) =>
       new Promise((resolve) => {
         respond = resolve;
@@ -52,7 +52,7 @@ export function createManifestsSource(
     start() {
       const state = store.getState();
       if (state.work !== null || state.question !== null) return;
-      store.setState({ lines: [], work: work('reading the control planes'), end: null });
+      store.setState({ lines: [], work: toActivity('reading the control planes'), end: null });
       void run().then((end) => store.setState({ end, work: null }));
     },
     answer(isAgreed) {
@@ -61,7 +61,7 @@ export function createManifestsSource(
       respond = null;
       // The preview is cleared because it says what would happen, which misleads once the update has started.
       if (isAgreed && store.getState().question?.key === 'update manifests') store.setState({ lines: [] });
-      store.setState({ question: null, work: work('checking the control planes') });
+      store.setState({ question: null, work: toActivity('checking the control planes') });
       resolve(isAgreed);
     },
   };

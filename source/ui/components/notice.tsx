@@ -7,13 +7,13 @@ import { nodeName } from '../../domain/node.ts';
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { andMore } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectOtherReasons, selectUnavailable } from '../../state/findings.ts';
+import { selectOtherHealthReasons, selectUnavailableData } from '../../state/findings.ts';
 import {
   selectEtcd,
   selectIncompleteReason,
-  selectIsVirtual,
+  selectIsVirtualEndpoint,
   selectNodes,
-  selectVerdict,
+  selectNodeVerdict,
 } from '../../state/selectors.ts';
 import { truncate, wrapWords } from '../../text/width.ts';
 
@@ -37,7 +37,7 @@ type HiddenBy = 'order' | 'filter' | null;
 
 function unwellNode({ nodes }: ClusterState, hiddenBy: HiddenBy): string | null {
   if (hiddenBy === null || nodes.ids.length <= maxVisibleNodes) return null;
-  const unwell = selectNodes(nodes).filter((node) => selectVerdict(node).health === 'unhealthy');
+  const unwell = selectNodes(nodes).filter((node) => selectNodeVerdict(node).health === 'unhealthy');
   const [first, ...others] = unwell;
   if (!first) return null;
   const remedy = hiddenBy === 'order' ? ` → press ${actionKeyLabel('sort', 's')} to sort by health` : '';
@@ -46,9 +46,9 @@ function unwellNode({ nodes }: ClusterState, hiddenBy: HiddenBy): string | null 
 
 /** An unhealthy node that is off-screen comes first, unless data is unavailable. */
 function otherProblem(state: ClusterState, hiddenBy: HiddenBy): string | null {
-  const unwell = selectUnavailable(state).length > 0 ? null : unwellNode(state, hiddenBy);
+  const unwell = selectUnavailableData(state).length > 0 ? null : unwellNode(state, hiddenBy);
   if (unwell !== null) return unwell;
-  const [first, ...others] = selectOtherReasons(state);
+  const [first, ...others] = selectOtherHealthReasons(state);
   if (!first) return null;
   return `▲ ${first}${andMore(others.length, ', ')}`;
 }
@@ -65,7 +65,7 @@ function jumpNotice({ jump }: ClusterState): string | null {
 function tipNotice(state: ClusterState): string | null {
   const incomplete = selectIncompleteReason(state);
   if (incomplete !== null) return `! nodes may be missing: ${incomplete} → add them to config.json`;
-  if (!selectIsVirtual(state)) return null;
+  if (!selectIsVirtualEndpoint(state)) return null;
   return `! endpoint ${state.endpoint} is a virtual IP, which can move between nodes → set the control planes as endpoints`;
 }
 

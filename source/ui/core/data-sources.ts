@@ -10,17 +10,17 @@ import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import type { RenewalState } from '../../state/certificate/renewal.ts';
-import type { ContextsState } from '../../state/contexts/context-list.ts';
+import type { ContextListState } from '../../state/contexts/context-list.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import type { ExtensionsDraft } from '../../state/extensions/draft.ts';
-import type { KubeconfigState, KubeconfigWritten } from '../../state/kubeconfig/kubeconfig.ts';
+import type { KubeconfigState, KubeconfigWriteResult } from '../../state/kubeconfig/kubeconfig.ts';
 import type { NewestBackup } from '../../state/recovery/backup.ts';
-import type { Recoveries } from '../../state/recovery/recoveries.ts';
-import type { SupportState, SupportTarget } from '../../state/support/support-bundle.ts';
+import type { RecoveryManager } from '../../state/recovery/recoveries.ts';
+import type { BundleCollectorState, SupportTarget } from '../../state/support/support-bundle.ts';
 import type { NodeFileResult } from '../../state/tabs/node-file.ts';
-import type { WantedTab } from '../../state/tabs/tab-reader.ts';
+import type { TabReadRequest } from '../../state/tabs/tab-reader.ts';
 import type { TabsState } from '../../state/tabs/tab-store.ts';
-import type { ManifestsSource } from '../../state/upgrade-k8s/manifests-source.ts';
+import type { ManifestsUpdateSource } from '../../state/upgrade-k8s/manifests-source.ts';
 
 /** A store whose values are ready to draw. */
 export interface DataSource<S> {
@@ -103,7 +103,7 @@ export interface KubeconfigSource extends DataSource<KubeconfigState> {
   /** Plans the changes for these settings and puts them into the state. */
   look(wanted: KubeconfigWanted): void;
   /** Writes the last plan. */
-  write(): Promise<KubeconfigWritten>;
+  write(): Promise<KubeconfigWriteResult>;
   /** Discards the kubeconfig and stops reading. */
   close(): void;
 }
@@ -123,7 +123,7 @@ export interface SupportPlan extends SupportTarget {
 }
 
 /** Collects support bundles, one node at a time. */
-export interface SupportSource extends DataSource<SupportState> {
+export interface SupportSource extends DataSource<BundleCollectorState> {
   /** Returns the suggested directory as an abbreviated path. */
   folder(): string;
   /** Returns whether this talosctl encrypts by default, or null while its version is unknown. */
@@ -143,7 +143,7 @@ export type Written =
 /** Provides the data for the node screen's tabs, which is only read while a tab is visible. */
 export interface TabsSource extends DataSource<TabsState> {
   /** Starts reading this tab, or stops if it is null. Has no effect if the tab is already being read. */
-  want(wanted: WantedTab | null): void;
+  want(wanted: TabReadRequest | null): void;
   /** Refreshes now. */
   again(): void;
   /** Reads a file from the node. Cancels the previous read if it is still running. */
@@ -179,7 +179,7 @@ export interface CertificateSource extends DataSource<RenewalState> {
 }
 
 /** Provides the talosconfig's clusters, which are only checked while their page is open. */
-export interface ContextsSource extends DataSource<ContextsState> {
+export interface ContextsSource extends DataSource<ContextListState> {
   /** Checks the clusters now and then every minute. */
   start(): void;
   stop(): void;
@@ -222,7 +222,7 @@ export interface PageSources {
   readonly doctor: DoctorSource;
   readonly timeline: TimelineSource;
   readonly files: FilesSource;
-  readonly recovery: Recoveries;
+  readonly recovery: RecoveryManager;
   readonly tabs: TabsSource;
   readonly meters: MetersSource;
   readonly drift: DriftSource;
@@ -231,7 +231,7 @@ export interface PageSources {
   readonly certificate: CertificateSource;
   readonly contexts: ContextsSource;
   readonly editConfiguration: ConfigurationEditor;
-  readonly manifests: ManifestsSource;
+  readonly manifests: ManifestsUpdateSource;
 }
 
 /** Opens a file at this line in the user's editor and waits for it to exit. Returns an error message or null. */

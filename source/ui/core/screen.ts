@@ -7,7 +7,7 @@ import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { RunUserChoice } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import type { Deployment } from '../../state/deploy/deployment.ts';
+import type { DeploymentController } from '../../state/deploy/deployment.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { productionMark } from '../format/header.ts';
@@ -129,7 +129,7 @@ export interface RunSource {
 }
 
 /** A deployment, with the additional data that its pages need. */
-export interface DeploySource extends Deployment {
+export interface DeploySource extends DeploymentController {
   /** The absolute path of the folder that the deployment writes. */
   readonly folder: string;
   readonly releases: ReleaseTable;

@@ -4,7 +4,7 @@ import type { BareMachine } from '../../domain/deploy/machine.ts';
 import type { DeployedMachine } from '../../domain/deploy/next-step.ts';
 import { isChangedDeployFile } from '../../domain/deploy/patches.ts';
 import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { type DeployState, deployedMachines } from '../../state/deploy/deploy-state.ts';
+import { type DeployState, listDeployedMachines } from '../../state/deploy/deploy-state.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getFocus } from '../core/view-state.ts';
@@ -196,7 +196,7 @@ export function confirmOrOpenLiveView(screen: Screen): void {
 
 /** Until the user selects a machine, this is the one that the current step is about. */
 export function machineAt(screen: Screen): DeployedMachine | undefined {
-  const machines = deployedMachines(getDeployState(screen));
+  const machines = listDeployedMachines(getDeployState(screen));
   const { cursor } = pageView(screen, 'deploy-run');
   const step = getDeploySession(screen).source.step();
   const selected = cursor ?? ('address' in step ? step.address : null);

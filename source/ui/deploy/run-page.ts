@@ -1,6 +1,6 @@
 import { type DeployedMachine, deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { listDeployPhases } from '../../domain/deploy/phases.ts';
-import { type DeployState, deployedMachines, type MemberObservation } from '../../state/deploy/deploy-state.ts';
+import { type DeployState, listDeployedMachines, type MemberObservation } from '../../state/deploy/deploy-state.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { fieldByKind, pageView } from '../pages/commands.ts';
@@ -79,7 +79,7 @@ const phaseNames = {
 const getDeployPhases = (screen: Screen) => {
   const { source } = getDeploySession(screen);
   const state = source.store.getState();
-  return listDeployPhases(deployedMachines(state), source.step(), state.record?.isAddition === true);
+  return listDeployPhases(listDeployedMachines(state), source.step(), state.record?.isAddition === true);
 };
 
 /** These lines hold the steps, the phases, a blank line and the title of the details. */
@@ -99,7 +99,7 @@ function content(screen: Screen, columns: number): PageContent {
     ...(busy === null ? deployStepLines(state, step, columns) : []),
     ...(field ? [blank, toLine(' To exclude a machine, press Esc first.', 'dim')] : []),
   ];
-  const all = deployedMachines(state);
+  const all = listDeployedMachines(state);
   // The user must see the command before confirming it, so the other machines are hidden if space is short.
   const isTight = field !== null && all.length + details.length + frameLines > screen.layout().page;
   const machines = isTight && 'address' in step ? all.filter(({ address }) => address === step.address) : all;

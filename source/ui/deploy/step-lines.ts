@@ -3,7 +3,7 @@ import { type DeployStep, deployStateTexts } from '../../domain/deploy/next-step
 import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
-import type { DeployedRecord, DeployRecord } from '../../state/deploy/record.ts';
+import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
 import { exactCommandLines } from '../text/commands.ts';
 import { blank, hanging, type Line } from '../text/lines.ts';
 import { resultLines } from '../text/summary.ts';
@@ -64,7 +64,7 @@ function waitLines(
 
 function stuckLines(
   { seen, machines, record }: DeployState,
-  { address, hostname, diskMark }: DeployedRecord,
+  { address, hostname, diskMark }: DeployedMachineRecord,
   columns: number,
 ): readonly Line[] {
   const situation = seen[address]?.situation;
@@ -104,7 +104,7 @@ const describeMissingDisk = (hostname: string): string =>
 
 function configureLines(
   { fingerprints, machines }: DeployState,
-  { address, hostname, disk }: DeployedRecord,
+  { address, hostname, disk }: DeployedMachineRecord,
   columns: number,
 ): readonly Line[] {
   const fingerprint = fingerprints[address];
@@ -133,7 +133,7 @@ function configureLines(
 function bootstrapLines(
   { silent, told }: Extract<DeployStep, { kind: 'bootstrap' }>,
   record: DeployRecord,
-  { address, hostname }: DeployedRecord,
+  { address, hostname }: DeployedMachineRecord,
   columns: number,
 ): readonly Line[] {
   const splitClusterWarning = (name: string): string =>

@@ -15,7 +15,7 @@ import {
 } from '../../domain/node.ts';
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { getMemoryPercent } from '../../domain/steady.ts';
-import { memoize, selectVerdict } from '../../state/selectors.ts';
+import { memoize, selectNodeVerdict } from '../../state/selectors.ts';
 import { truncateMiddle } from '../../text/width.ts';
 
 interface ConfigTexts {
@@ -88,7 +88,7 @@ function silenceText({ contact }: NodeRecord): string {
 
 /** Returns the health state, or the most severe reason if there is a problem. */
 export function healthText(node: NodeRecord): string {
-  const { health, reasons } = selectVerdict(node);
+  const { health, reasons } = selectNodeVerdict(node);
   if (node.contact.failures >= failureThreshold) return silenceText(node);
   // A single failure proves nothing yet.
   if (node.contact.state === 'failing' && reasons.length === 0) return 'retrying';
@@ -175,7 +175,7 @@ const getNodeOnlyCells = memoize((node: NodeRecord): Own => {
     name: getHostname(node) ?? node.remembered?.hostname ?? node.address,
     address: node.address,
     role: roleText(getNodeRole(node) ?? getCachedNodeInfo(node)?.role ?? null),
-    health: `${glyphs[selectVerdict(node).health]} ${healthText(node)}`,
+    health: `${glyphs[selectNodeVerdict(node).health]} ${healthText(node)}`,
     stage: loadedText(facts.machineStatus, (status) => status.stage),
     talos: loadedText(facts.version, (version) => version.talosVersion),
     kubernetesVersion: loadedText(facts.kubernetesVersion, (version) => version ?? unknownCell),

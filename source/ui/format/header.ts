@@ -4,18 +4,18 @@ import type { Health } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { type ReleaseNotice, releaseBadgeVariants, shouldShowNotice } from '../../domain/releases/notices.ts';
 import { pluralize } from '../../domain/words.ts';
-import type { ClusterState, Jump } from '../../state/cluster.ts';
+import type { ClusterState, JumpHostConnection } from '../../state/cluster.ts';
 import { selectClusterVerdict } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
-  memoizeSteady,
+  memoizeStable,
+  selectClusterDataAge,
   selectEtcd,
-  selectIsVirtual,
+  selectIsVirtualEndpoint,
   selectKubernetesVersions,
-  selectLateness,
   selectNodes,
+  selectNodeVerdict,
   selectTalosVersions,
-  selectVerdict,
 } from '../../state/selectors.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { glyphs } from './cells.ts';
@@ -136,7 +136,7 @@ function etcdPart(etcd: EtcdSummary): HeaderPart[] {
 function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {
-    const own = selectVerdict(node).health;
+    const own = selectNodeVerdict(node).health;
     counts.set(own, (counts.get(own) ?? 0) + 1);
   }
   const count = (kind: Health): string =>
@@ -150,7 +150,7 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
 }
 
 /** Shows e.g. "through kim@host, 23 ms". An unreachable jump host gets a part with a higher priority. */
-function jumpPart({ destination, state }: Jump): HeaderPart[] {
+function jumpPart({ destination, state }: JumpHostConnection): HeaderPart[] {
   if (state.kind === 'lost') return part('jump host lost', 'right', '✖ jump host lost');
   if (state.kind === 'connecting') return part('jump host lost', 'right', '… jump host');
   const time = state.roundTripMs === null ? '' : `, ${state.roundTripMs} ms`;
@@ -165,9 +165,9 @@ function roleText(roles: readonly string[] | null): string | null {
 function buildHeaderParts(state: ClusterState, isAsking: boolean, health: Health): readonly HeaderPart[] {
   const count = state.nodes.ids.length;
   const name = getLastValue(state.clusterName) ?? state.context;
-  const late = selectLateness(state);
+  const late = selectClusterDataAge(state);
   const expiry = describeExpiry(state.certificateNotAfter, state.clock);
-  const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtual(state) ? ' (virtual)' : ''}`;
+  const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtualEndpoint(state) ? ' (virtual)' : ''}`;
   const { jump } = state;
   const notices = selectReleaseNotices(state);
   return [
@@ -194,7 +194,7 @@ export function headerTexts(state: ClusterState): readonly string[] {
   return buildHeaderParts(state, false, selectClusterVerdict(state).health).map(({ text }) => text);
 }
 
-export const selectHeader: (state: ClusterState) => HeaderContent = memoizeSteady((state) => {
+export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStable((state) => {
   const nodes = selectNodes(state.nodes);
   const { jump, answeredAt } = state;
   const isAsking =

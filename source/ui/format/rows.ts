@@ -6,7 +6,7 @@ import { getBootMarker, getHostname, getNodeRole, type NodeRecord } from '../../
 import { compareNames, sortByKey } from '../../domain/order.ts';
 import { getMemoryPercent } from '../../domain/steady.ts';
 import { compareVersions } from '../../domain/versions.ts';
-import { memoize, selectNodes, selectVerdict } from '../../state/selectors.ts';
+import { memoize, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
 import { healthText, roleText } from './cells.ts';
 
 /** The table sorts by one of these columns. `listed` is the order of the inventory. */
@@ -55,7 +55,7 @@ const rules: Readonly<Record<SortColumn, Rule>> = {
     largestFirst: false,
     order: (nodes, descending) => (descending ? nodes.toReversed() : nodes),
   },
-  health: rule('by health', 'largest', (node) => getHealthSeverity(selectVerdict(node).health), byNumber),
+  health: rule('by health', 'largest', (node) => getHealthSeverity(selectNodeVerdict(node).health), byNumber),
   name: rule('by name', 'smallest', (node) => getHostname(node) ?? node.address, compareNames),
   talos: rule(
     'by Talos version',
@@ -112,7 +112,7 @@ export interface RowChoice {
 }
 
 const searchText = memoize((node: NodeRecord): string => {
-  const { health, reasons } = selectVerdict(node);
+  const { health, reasons } = selectNodeVerdict(node);
   const name = getHostname(node) ?? '';
   const words = [name, node.address, roleText(getNodeRole(node)), health, healthText(node), ...reasons];
   return words.join(' ').toLowerCase();

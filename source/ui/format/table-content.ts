@@ -2,7 +2,7 @@ import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getHostname, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { memoizeSteady, selectEtcd, selectLate, selectNodes } from '../../state/selectors.ts';
+import { memoizeStable, selectEtcd, selectNodes, selectStaleNodeAges } from '../../state/selectors.ts';
 import { displayWidth } from '../../text/width.ts';
 import { configTexts, fitNames, hasAmbiguousNames, type NodeCells, nodeCells, type Surroundings } from './cells.ts';
 import { type NodeColumn, placeNodeColumns, wishedName } from './columns.ts';
@@ -35,7 +35,7 @@ const sameItems = <T>(a: readonly T[], b: readonly T[]): boolean =>
 let last: Remembered | null = null;
 
 /** All nodes are measured, so that filtering does not move any column. */
-const measureNodeNames = memoizeSteady((nodes: ClusterState['nodes']) => {
+const measureNodeNames = memoizeStable((nodes: ClusterState['nodes']) => {
   const all = selectNodes(nodes);
   const names = all.map((node) => getHostname(node) ?? node.remembered?.hostname ?? node.address);
   const maxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
@@ -47,7 +47,7 @@ const measureNodeNames = memoizeSteady((nodes: ClusterState['nodes']) => {
   };
 });
 
-const steady = memoizeSteady((placed: readonly NodeColumn[]) => placed);
+const steady = memoizeStable((placed: readonly NodeColumn[]) => placed);
 
 function layoutTableColumns(
   { nodes }: ClusterState,
@@ -88,7 +88,7 @@ export function tableContent(state: ClusterState, choice: RowChoice, columns: nu
   const shown = shownNodes(state.nodes, choice);
   const etcd = selectEtcd(state);
   const members = getLastValue(state.etcdMembers);
-  const late = selectLate(state);
+  const late = selectStaleNodeAges(state);
   const { clock } = state;
   const configs = configTexts(drift);
   const isLast = last?.content.shown === shown && last.columns === columns && last.sort === sort;

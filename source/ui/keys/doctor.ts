@@ -7,7 +7,7 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
-import { selectNodeNames } from '../../state/selectors.ts';
+import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import { beginAction, findRunningActionBlocker } from '../actions/commands.ts';
@@ -108,7 +108,7 @@ const muteAtCursor = planned((screen) => {
   const address = nodeAtCursor(screen, 'doctor');
   const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
   if (finding.cannotBeMuted) return 'a kernel oops cannot be muted';
-  const place = finding.node === null ? '' : ` on ${selectNodeNames(screen.cluster())(finding.node)}`;
+  const place = finding.node === null ? '' : ` on ${selectNodeNameLookup(screen.cluster())(finding.node)}`;
   return () => saveMuted(screen, getMuteId(finding), `muted${place}; ${actionKeyLabel('unmute', 'M')} unmutes all`);
 });
 

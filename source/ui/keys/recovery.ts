@@ -4,7 +4,7 @@ import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { RecoveryTask } from '../../domain/recovery/guide.ts';
 import { emptyReplacementHistory, nextReplacementStep } from '../../domain/recovery/replacement.ts';
 import { recoveryNounByTask } from '../../domain/recovery/session.ts';
-import { remainsIn, selectEtcd } from '../../state/selectors.ts';
+import { findNodeRemains, selectEtcd } from '../../state/selectors.ts';
 import { findRunningActionBlocker } from '../actions/commands.ts';
 import { onlyTarget } from '../actions/marks.ts';
 import { type Binding, planned, type Screen } from '../core/screen.ts';
@@ -52,7 +52,7 @@ function planReplacement(screen: Screen, node: NodeRecord | string): string | ((
   if (typeof node === 'string') return node;
   const name = nodeName(node);
   const step = nextReplacementStep(
-    remainsIn(cluster, node, screen.sources.actions.plan),
+    findNodeRemains(cluster, node, screen.sources.actions.plan),
     emptyReplacementHistory,
     cluster.clock,
   );

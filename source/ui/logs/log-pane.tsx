@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useMemo } from 'react';
 import type { LogLinePosition } from '../../domain/logs/order.ts';
-import { selectNodeNames } from '../../state/selectors.ts';
+import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { stepOfSilence } from '../../views/words.ts';
 import { PaneLines, type PaneProps, Rule } from '../components/lines.tsx';
@@ -26,7 +26,7 @@ interface LinesProps {
 
 function Lines({ page, format, view, focused }: LinesProps): ReactElement {
   const reader = useReader();
-  const nodeNames = useCluster(selectNodeNames);
+  const nodeNames = useCluster(selectNodeNameLookup);
   const draw = useMemo(() => createDrawer(reader, nodeNames), [reader, nodeNames]);
   const lines = draw(page.places, format);
   const ends = rangeEnds(reader, view);
@@ -93,7 +93,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
   const isWarningsOnly = isUntouched && !isBroken && log.sources.length > 0;
   const view = useMemo(() => (isWarningsOnly ? { ...chosen, level: warningLevel } : chosen), [chosen, isWarningsOnly]);
   const clock = useCluster((state) => state.clock);
-  const nodeNames = useCluster(selectNodeNames);
+  const nodeNames = useCluster(selectNodeNameLookup);
   const silence = useCluster((state) => silenceText(log.sources, state.nodes));
   const problem = describeLogErrors(log.sources, nodeNames);
   const format = logFormat(log, view, { columns, rows }, { nodeNames, clock });

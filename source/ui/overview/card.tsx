@@ -3,7 +3,7 @@ import { memo, type ReactElement } from 'react';
 import { getLastValue } from '../../domain/loaded.ts';
 import { nodeName } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
-import { selectEtcd, selectLate } from '../../state/selectors.ts';
+import { selectEtcd, selectStaleNodeAges } from '../../state/selectors.ts';
 import { PaneLines, Rule } from '../components/lines.tsx';
 import { useMouseArea } from '../components/mouse-areas.tsx';
 import { useCluster, useSelectedNode } from '../core/stores.tsx';
@@ -24,7 +24,7 @@ export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStri
   const node = useSelectedNode();
   const meters = useCluster(selectMeters);
   const etcd = useCluster(selectEtcd);
-  const late = useCluster(selectLate);
+  const late = useCluster(selectStaleNodeAges);
   const clock = useCluster((state) => state.clock);
   const members = useCluster((state) => getLastValue(state.etcdMembers));
   const area = useMouseArea({ pane: 'services', targetAt: () => null, wheelSteps: () => 0 });

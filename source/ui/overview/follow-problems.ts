@@ -3,14 +3,14 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { type LogSource, serviceLogSource } from '../../domain/logs/source.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectVerdict } from '../../state/selectors.ts';
+import { selectNodeVerdict } from '../../state/selectors.ts';
 import { cursorIndex, getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
 import { selectNodeAddresses, shownNodes } from '../format/rows.ts';
 import { isBrokenService } from '../logs/warnings-view.ts';
 
 /** Returns 0 unless the node is known to have a problem. */
 const badness = (node: NodeRecord): number =>
-  Math.max(0, getHealthSeverity(selectVerdict(node).health) - getHealthSeverity('unknown'));
+  Math.max(0, getHealthSeverity(selectNodeVerdict(node).health) - getHealthSeverity('unknown'));
 
 /** Returns the selected node unless another one is worse, or null if no node has a problem. */
 function findWorstNode(shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {

@@ -3,7 +3,7 @@ import { infoByAction } from '../../domain/run/kinds.ts';
 import type { RunAction } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
-import { memoizeSteady, selectEtcd, selectNodes, selectVerdict } from '../../state/selectors.ts';
+import { memoizeStable, selectEtcd, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 
@@ -27,7 +27,7 @@ const doings: Readonly<Partial<Record<RunAction, string>>> = {
 };
 
 /** Returns null as soon as the step has failed, so that the node's health counts again. */
-export const selectPlannedOutage = memoizeSteady((view: RunView): PlannedOutage | null => {
+export const selectPlannedOutage = memoizeStable((view: RunView): PlannedOutage | null => {
   const state = getRunProgress(view)?.state;
   if (state?.phase !== 'working') return null;
   const { plan, at, action } = state;
@@ -49,7 +49,7 @@ export function isAsPlanned(state: ClusterState, planned: PlannedOutage | null):
   const voters = members?.filter(({ learner }) => !learner).length ?? 0;
   const isEtcdFine = voters <= 1 || (quorum?.held === true && voters - (healthyVoters ?? 0) <= 1);
   const areOthersFine = selectNodes(state.nodes).every(
-    (node) => node.address === planned.address || selectVerdict(node).health === 'healthy',
+    (node) => node.address === planned.address || selectNodeVerdict(node).health === 'healthy',
   );
   return isEtcdFine && !alarms?.length && areOthersFine;
 }

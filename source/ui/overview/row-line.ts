@@ -3,7 +3,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { buildLoadGraph, type ClusterMeters, getDisplayedCpu, getNodeMeters } from '../../domain/meters/meters.ts';
 import { getCachedNodeInfo, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { getMemoryPercent } from '../../domain/steady.ts';
-import { selectVerdict } from '../../state/selectors.ts';
+import { selectNodeVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';
 import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
@@ -32,7 +32,7 @@ const graphMinutes = 120;
 function healthCell({ node, cells, placed, planned }: RowInput, width: number): Span {
   const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
   if (planned?.address === node.address) return cell(`${plannedGlyph} ${planned.doing}`, 'accent');
-  const { health } = selectVerdict(node);
+  const { health } = selectNodeVerdict(node);
   if (health === 'healthy' && cells.age !== '' && !getCachedNodeInfo(node)) {
     return cell(`${glyphs.healthy} as of ${cells.age} ago`, 'warning');
   }

@@ -7,7 +7,7 @@ import {
 } from '../../domain/recovery/session.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { parseSnapshotName } from '../../domain/snapshot-names.ts';
-import type { RecoveriesState } from '../../state/recovery/recoveries.ts';
+import type { RecoveryManagerState } from '../../state/recovery/recoveries.ts';
 import { noPromptState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getFocus } from '../core/view-state.ts';
@@ -22,7 +22,7 @@ import {
 } from '../pages/commands.ts';
 import { createSilence } from '../pages/silence.ts';
 
-export type RecoveryDraft = NonNullable<RecoveriesState['draft']>;
+export type RecoveryDraft = NonNullable<RecoveryManagerState['draft']>;
 
 export const getRecoverySession = ({ sources }: Screen): RecoverySession | null => sources.recovery.getState().session;
 

@@ -9,7 +9,7 @@ import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../doma
 import { getKubeUpgrade, getTaskAt } from '../../domain/run/turn.ts';
 import type { RunNodeState, RunPlanNode } from '../../domain/run/types.ts';
 import { describeRunNode } from '../../domain/run/words.ts';
-import type { RunProgress, TurnTimes } from '../../state/run/run-view.ts';
+import type { NodeTurnTimes, RunProgress } from '../../state/run/run-view.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { fitNames } from '../format/cells.ts';
 import { type ColumnLayout, cellText, type PlacedColumn, placeColumns } from '../text/columns.ts';
@@ -67,7 +67,7 @@ function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressP
   return { ...row, words: null, usualMs: isTimed ? usualSeconds[row.name] * 1000 : null };
 }
 
-const getTurnDurationMs = ({ startedAt, endedAt }: TurnTimes): number | null =>
+const getTurnDurationMs = ({ startedAt, endedAt }: NodeTurnTimes): number | null =>
   startedAt === null || endedAt === null ? null : endedAt - startedAt;
 
 /** Returns e.g. "last seen 20 s ago · the last node took 2 min 41 s". */
@@ -141,7 +141,7 @@ const columns: readonly ColumnLayout[] = [
   { grows: true, min: 30 },
 ];
 
-function timeText(own: RunNodeState, times: TurnTimes | undefined, now: number): string {
+function timeText(own: RunNodeState, times: NodeTurnTimes | undefined, now: number): string {
   if (!times || times.startedAt === null || own.state === 'failed') return '';
   if (times.endedAt !== null) return formatDuration(times.endedAt - times.startedAt);
   return own.state === 'working' ? formatCoarseDuration(now - times.startedAt) : '';

@@ -2,7 +2,7 @@ import { isActionInProgress } from '../../domain/actions/machine.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { describeUnfinishedWork, recoveryNounByTask } from '../../domain/recovery/session.ts';
-import type { Recoveries } from '../../state/recovery/recoveries.ts';
+import type { RecoveryManager } from '../../state/recovery/recoveries.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { wrapWords } from '../../text/width.ts';
 import { isWizardPage } from '../core/page-names.ts';
@@ -86,7 +86,7 @@ export function quitLines(screen: Screen, columns: number): readonly string[] {
 }
 
 /** Returns the text to print after quitting, or null if nothing is left unfinished. */
-export function formatExitMessage(run: RunSource, recovery: Recoveries): string | null {
+export function formatExitMessage(run: RunSource, recovery: RecoveryManager): string | null {
   const { session } = recovery.getState();
   const left = session === null ? [] : describeUnfinishedWork(session).map((text) => sanitizeLine(text));
   return [formatRunExitSummary(run.getState()) ?? [], left].flat().join('\n') || null;

@@ -2,7 +2,7 @@ import { Box, Text } from 'ink';
 import { type ReactElement, useMemo } from 'react';
 import { getLogSourceKey, kernelLogSource } from '../../domain/logs/source.ts';
 import type { RunPlanNode } from '../../domain/run/types.ts';
-import { selectNodeNames } from '../../state/selectors.ts';
+import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { Lines, LineText, Rule } from '../components/lines.tsx';
@@ -30,7 +30,7 @@ function KernelLog({ node, columns, rows }: PartProps & { readonly node: RunPlan
   const log = useLog();
   const reader = useReader();
   const clock = useCluster((state) => state.clock);
-  const nodeNames = useCluster(selectNodeNames);
+  const nodeNames = useCluster(selectNodeNameLookup);
   const draw = useMemo(() => createDrawer(reader, nodeNames), [reader, nodeNames]);
   const source = kernelLogSource(node.address);
   const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));

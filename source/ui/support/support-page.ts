@@ -3,7 +3,7 @@ import { findPermissionBlocker } from '../../domain/roles.ts';
 import { bundleContentLines, encryptionHelpText, sharingWarningText } from '../../domain/support/about.ts';
 import { describeBundle } from '../../domain/support/words.ts';
 import { pluralize } from '../../domain/words.ts';
-import type { SupportPart } from '../../state/support/support-bundle.ts';
+import type { BundleStatus } from '../../state/support/support-bundle.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { withoutRpc } from '../../views/words.ts';
@@ -98,7 +98,7 @@ function leave(screen: Screen): void {
 }
 
 /** Returns the glyph, text and tone for a node's collection status. */
-function describeNodeStatus(part: SupportPart | undefined): readonly [string, string, Tone] {
+function describeNodeStatus(part: BundleStatus | undefined): readonly [string, string, Tone] {
   if (!part) return ['', 'not collected yet', 'dim'];
   const { collected, state, progress } = part;
   if (state === 'waiting') return ['', 'waiting', 'dim'];
@@ -113,7 +113,7 @@ function describeNodeStatus(part: SupportPart | undefined): readonly [string, st
     : [statusGlyphs.warning, `${summary}; incomplete`, 'warning'];
 }
 
-function findNodeProgress(screen: Screen, address: string): SupportPart | undefined {
+function findNodeProgress(screen: Screen, address: string): BundleStatus | undefined {
   return screen.sources.files.support.getState().parts.find((part) => part.address === address);
 }
 
@@ -153,7 +153,7 @@ function aboutLines(screen: Screen, columns: number): readonly Line[] {
   ];
 }
 
-function resultLines({ collected }: SupportPart, columns: number): readonly Line[] {
+function resultLines({ collected }: BundleStatus, columns: number): readonly Line[] {
   if (!collected) return [];
   if ('problem' in collected) {
     return hanging(` ${statusGlyphs.blocked} `, sanitizeLine(collected.problem), columns, 'blocked');
@@ -185,7 +185,7 @@ function nodeLines(screen: Screen, address: string, columns: number): readonly L
 /** Returns e.g. "1 of 3 collected, 1 failed". */
 function summary(screen: Screen): string {
   const { parts, isRunning } = screen.sources.files.support.getState();
-  const count = (state: SupportPart['state']): number => parts.filter((part) => part.state === state).length;
+  const count = (state: BundleStatus['state']): number => parts.filter((part) => part.state === state).length;
   if (pageView(screen, 'support').field) return 'answer below, or press Esc';
   if (parts.length === 0)
     return `press ${actionKeyLabel('write', 'w')} to collect; takes up to a few minutes per node and changes nothing`;

@@ -1,7 +1,7 @@
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import type { WantedTab } from '../../state/tabs/tab-reader.ts';
+import type { TabReadRequest } from '../../state/tabs/tab-reader.ts';
 import { getPartReading } from '../../state/tabs/tab-store.ts';
 import { filterSheet, type Sheet, type SheetRow, type TabName } from '../../views/sheet.ts';
 import type { TabInput } from '../../views/tabs/tab.ts';
@@ -94,7 +94,7 @@ export function sheetRowAtCursor(screen: Screen, tab: TabName): SheetRow | null 
 }
 
 /** Returns what to read for the visible tab, or null if no tab is visible. */
-export function wantedTab(screen: Screen): WantedTab | null {
+export function wantedTab(screen: Screen): TabReadRequest | null {
   const { pages, dialog, node } = screen.view.getState();
   const tab = tabOfPage(pages.at(-1));
   if (tab === null || dialog !== 'none' || node.address === null) return null;

@@ -17,7 +17,7 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { formatShortList, pluralize } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectNodeNames } from '../../state/selectors.ts';
+import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth } from '../../text/width.ts';
@@ -116,7 +116,8 @@ function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detai
     return [textDetail(text, 'warning')];
   }
   const [only = ''] = addresses;
-  const who = addresses.length === 1 ? `${selectNodeNames(cluster)(only)} is` : `All ${addresses.length} nodes are`;
+  const who =
+    addresses.length === 1 ? `${selectNodeNameLookup(cluster)(only)} is` : `All ${addresses.length} nodes are`;
   return [textDetail(`✔ ${who} in sync with the folder.`, 'good')];
 }
 
@@ -217,7 +218,7 @@ const maxListedNodeNames = 6;
 
 function driftRowDetails(input: DriftInput, { finding, addresses }: DriftRow): readonly Detail[] {
   const { roles } = input.cluster;
-  const names = addresses.map(selectNodeNames(input.cluster));
+  const names = addresses.map(selectNodeNameLookup(input.cluster));
   return [
     ...(finding.kind === 'difference'
       ? differenceDetails(input, addresses, finding.difference, comparedFilesText(input.own, addresses))
@@ -252,7 +253,7 @@ function nodesText(names: readonly string[]): string {
 
 function tableRow(input: DriftInput, row: DriftRow): SheetRow {
   const { finding, addresses } = row;
-  const names = addresses.map(selectNodeNames(input.cluster));
+  const names = addresses.map(selectNodeNameLookup(input.cluster));
   const isDifference = finding.kind === 'difference';
   const { folder, node } = isDifference ? finding.difference : {};
   return {
@@ -270,7 +271,7 @@ function tableRow(input: DriftInput, row: DriftRow): SheetRow {
 }
 
 const nodeNamesText = ({ cluster }: DriftInput, addresses: readonly string[]): string =>
-  formatShortList(addresses.map(selectNodeNames(cluster)), 30);
+  formatShortList(addresses.map(selectNodeNameLookup(cluster)), 30);
 
 /** Groups the differences under the names of the nodes that share them, for the printed report. */
 function groupedRows(input: DriftInput): readonly SheetRow[] {

@@ -16,7 +16,7 @@ import {
   sortConnections,
 } from '../../domain/tabs/connections.ts';
 import { formatNameList, joinFirst } from '../../domain/words.ts';
-import { selectNodeNames } from '../../state/selectors.ts';
+import { selectNodeNameLookup } from '../../state/selectors.ts';
 import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
 import { unknown } from '../words.ts';
 import type { TabChoices, TabInput } from './tab.ts';
@@ -39,7 +39,7 @@ const listProgramNames = (connections: readonly Connection[]): readonly string[]
 type Naming = (address: string) => string;
 
 function createNameResolver({ cluster, node }: TabInput): Naming {
-  const getNodeName = selectNodeNames(cluster);
+  const getNodeName = selectNodeNameLookup(cluster);
   return (address) => (isLoopback(address) || address === node.address ? 'this node' : getNodeName(address));
 }
 

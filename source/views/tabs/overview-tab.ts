@@ -15,7 +15,7 @@ import {
 import type { DeviceRate, NetworkLink } from '../../domain/tabs/network.ts';
 import { computeDeviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectVerdict } from '../../state/selectors.ts';
+import { selectNodeVerdict } from '../../state/selectors.ts';
 import type { Detail, Section, SheetRow } from '../sheet.ts';
 import {
   clockTime,
@@ -49,7 +49,7 @@ const glyphs = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '�
 
 /** Shows the node's health with one reason per row, problems first. */
 function conditionRows(node: NodeRecord): readonly SheetRow[] {
-  const { health, reasons } = selectVerdict(node);
+  const { health, reasons } = selectNodeVerdict(node);
   const contact = contactText(node);
   const cordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   const words = contact === null ? reasons : [contact];
@@ -298,7 +298,7 @@ export const overviewTab: TabDefinition = {
     ['get', 'extensions'],
   ],
   sheet: (input) => ({
-    summary: `${input.node.address}, ${selectVerdict(input.node).health}`,
+    summary: `${input.node.address}, ${selectNodeVerdict(input.node).health}`,
     sections: [stateSection(input), loadSection(input), linksSection(input), hardwareSection(input)],
     notes: [],
   }),

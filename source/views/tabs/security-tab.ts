@@ -3,7 +3,7 @@ import { isAtLeastMinor } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import { pluralize } from '../../domain/words.ts';
-import { nodeReleaseNotices } from '../../state/release-notices.ts';
+import { getNodeReleaseNotices } from '../../state/release-notices.ts';
 import { upgradeCommandText, upgradeKeyText } from '../releases.ts';
 import type { Detail, Section } from '../sheet.ts';
 import { accessSection, mayDo, rolesSection } from './security-access.ts';
@@ -62,7 +62,7 @@ function releaseLine(notice: ReleaseNotice): SecurityLine {
 }
 
 function releasesSections({ cluster, node }: TabInput): readonly Section[] {
-  const rows = nodeReleaseNotices(cluster, node).map((one) => lineRow(releaseLine(one), node));
+  const rows = getNodeReleaseNotices(cluster, node).map((one) => lineRow(releaseLine(one), node));
   return rows.length === 0
     ? []
     : [{ key: 'releases', title: 'Releases', columns: lineColumns, rows, from: [], none: '' }];
@@ -108,7 +108,7 @@ export const securityTab: TabDefinition = {
       securityState: getSecurityState(input),
       kernelArguments: getLastValue(protection.loaded),
       volumes: getVolumeEncryptions(input),
-      releases: nodeReleaseNotices(input.cluster, input.node),
+      releases: getNodeReleaseNotices(input.cluster, input.node),
     };
   },
 };

@@ -1,4 +1,4 @@
-import { partKey } from '../../state/tabs/tab-store.ts';
+import { getPartKey } from '../../state/tabs/tab-store.ts';
 import { getPartCommand, type PartName, type PartRequest } from '../../talosctl/tabs/parts.ts';
 
 export { getPart, getPartCommand, type PartRequest } from '../../talosctl/tabs/parts.ts';
@@ -8,7 +8,7 @@ export function want(part: PartName, ...args: readonly string[]): PartRequest {
 }
 
 /** Returns the key by which `Section.from` refers to a part. */
-export const wantedKey = (part: PartName, ...args: readonly string[]): string => partKey(want(part, ...args));
+export const wantedKey = (part: PartName, ...args: readonly string[]): string => getPartKey(want(part, ...args));
 
 /** Returns the talosctl command of the part with this key, e.g. "get links" or "read /proc/loadavg". */
 export function partCommandText(key: string): string {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { explainedChannel } from '../../../source/commands/logs/cluster.ts';
-import { createChannel } from '../../../source/state/channel.ts';
-import { createEndpoints } from '../../../source/state/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/channel.ts';
+import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
 
@@ -17,7 +17,7 @@ async function errorWithout(address: string) {
     stop: () => Promise.resolve(),
   };
   const unheard = { onAnswer: () => {}, onFailure: () => {} };
-  const channel = createChannel(createTalosClient(runner), createEndpoints([endpoint]), unheard);
+  const channel = createFailoverChannel(createTalosClient(runner), createEndpointSelector([endpoint]), unheard);
   const explained = explainedChannel(channel, [endpoint], [{ sources: ['talosconfig'] }]);
   return (await explained.readFact('hostname', [node])).errors.get(node);
 }

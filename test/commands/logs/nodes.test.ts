@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
 import { resolveNodes } from '../../../source/commands/logs/nodes.ts';
 import type { Settings } from '../../../source/config/settings.ts';
-import { createChannel } from '../../../source/state/channel.ts';
-import { createEndpoints } from '../../../source/state/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/channel.ts';
+import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from '../../../source/talosctl/runner.ts';
 
@@ -49,7 +49,7 @@ function open(answer: (call: RunnerCall) => Partial<CallResult>) {
   };
   const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
-  const channel = createChannel(client, createEndpoints(settings.endpoints), events);
+  const channel = createFailoverChannel(client, createEndpointSelector(settings.endpoints), events);
   const cluster: LoggedCluster = { client, channel, stop: runner.stop };
   const warnings: string[] = [];
   return {

@@ -3,8 +3,8 @@ import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
 import { readLog } from '../../../source/commands/logs/read-log.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
-import { createChannel } from '../../../source/state/channel.ts';
-import { createEndpoints } from '../../../source/state/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/channel.ts';
+import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { StreamCall, TalosctlRunner } from '../../../source/talosctl/runner.ts';
 import { ended, shownOf } from '../../helpers/log-lab.ts';
@@ -33,7 +33,7 @@ function openCluster(say: (call: StreamCall) => Said): { cluster: LoggedCluster;
   };
   const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
-  const channel = createChannel(client, createEndpoints([first, second]), events);
+  const channel = createFailoverChannel(client, createEndpointSelector([first, second]), events);
   return { cluster: { client, channel, stop: runner.stop }, calls };
 }
 

@@ -7,8 +7,8 @@ import { readWanted } from '../../../source/commands/logs/wanted.ts';
 import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { table } from '../../../source/simulator/go-format.ts';
-import { createChannel } from '../../../source/state/channel.ts';
-import { createEndpoints } from '../../../source/state/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/channel.ts';
+import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
 
@@ -33,7 +33,10 @@ const runner: TalosctlRunner = {
   stop: () => Promise.resolve(),
 };
 const client = createTalosClient(runner);
-const channel = createChannel(client, createEndpoints(['a']), { onAnswer: () => {}, onFailure: () => {} });
+const channel = createFailoverChannel(client, createEndpointSelector(['a']), {
+  onAnswer: () => {},
+  onFailure: () => {},
+});
 const cluster: LoggedCluster = { client, channel, stop: runner.stop };
 
 async function chosen(roles: Readonly<Record<string, Role>>, ...argv: readonly string[]) {

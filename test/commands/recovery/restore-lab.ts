@@ -11,8 +11,8 @@ import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
 import { openSnapshot } from '../../../source/program/recovery/snapshots.ts';
 import type { Scenario } from '../../../source/simulator/practice.ts';
-import { openAudit } from '../../../source/state/audit.ts';
-import { createSurvey } from '../../../source/state/preflight/survey.ts';
+import { openAuditLog } from '../../../source/state/audit.ts';
+import { createSurveyReader } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { createAuditedRunner } from '../../../source/talosctl/audited-runner.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -96,13 +96,13 @@ export async function openRestoreLab(
 
   function openEngine() {
     const first: (() => Promise<void>)[] = [];
-    const audit = openAudit(folder);
+    const audit = openAuditLog(folder);
     const run: typeof runner.run = (call) => intercept?.(call, () => runner.run(call)) ?? runner.run(call);
     const client = createTalosClient(
       createAuditedRunner({ ...runner, run }, (call) => audit.note({ cluster: 'homelab', ...call })),
     );
     const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
-    const survey = createSurvey({
+    const survey = createSurveyReader({
       readApiServers: async () => [],
       survey: surveyStore,
       cluster: store,

@@ -11,7 +11,7 @@ import { reportJson, reportText } from '../../../source/commands/views/run.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { selectTalosChecks } from '../../../source/state/health/select-checks.ts';
-import { selectNodeNames } from '../../../source/state/selectors.ts';
+import { selectNodeNameLookup } from '../../../source/state/selectors.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { servicesReport } from '../../../source/views/tabs/services-tab.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -100,7 +100,7 @@ describe('health', () => {
   };
 
   it('names what failed, with the command that tells more', () => {
-    expect(talos.flatMap((check) => checkLines(check, selectNodeNames(degraded)))).toMatchInlineSnapshot(`
+    expect(talos.flatMap((check) => checkLines(check, selectNodeNameLookup(degraded)))).toMatchInlineSnapshot(`
       [
         "✔ passed       talosconfig certificate: until 2027-11-23",
         "✔ passed       nodes respond: 3 of 3",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PodWarning } from '../../../source/domain/doctor/kubernetes.ts';
-import { logsWanted } from '../../../source/state/doctor/select-diagnosis.ts';
+import { selectLogsToRead } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import { ago, causesOf, every, iso, noticesOf, talos } from '../../helpers/doctor-findings.ts';
@@ -112,7 +112,7 @@ describe('the logs of a node that looks healthy', () => {
   it('show why the installer failed, which only machined logs', () => {
     const kernelLog = [talos(1, 'upgrade failed: exit_code=1')];
     const { cluster, own } = doctorInput({ read: { ryzen: { kernelLog } } });
-    expect(logsWanted(cluster, own, 0).map(({ name }) => name)).toEqual(['machined']);
+    expect(selectLogsToRead(cluster, own, 0).map(({ name }) => name)).toEqual(['machined']);
     const message = JSON.stringify('Error: unsupported board: "rpi_4"\n');
     const line = `${iso(1.01)} INFO upgrade progress {"service": "lifecycle", "message": ${message}}`;
     expect(causesOf({ read: { ryzen: { kernelLog, 'serviceLog machined': [line] } as never } })).toMatchObject([
@@ -156,12 +156,12 @@ describe('a system pod that runs', () => {
 
   const podLogs = (wanted: Case, round: number) => {
     const { cluster, own: known } = doctorInput(wanted);
-    return logsWanted(cluster, known, round).flatMap(({ part, name }) => (part === 'containerLog' ? name : []));
+    return selectLogsToRead(cluster, known, round).flatMap(({ part, name }) => (part === 'containerLog' ? name : []));
   };
 
   it('has its log read, unlike an application', () => {
     const { cluster, own: read } = doctorInput(logged([]));
-    expect(logsWanted(cluster, read, 0).map(({ name }) => name)).toEqual([dns]);
+    expect(selectLogsToRead(cluster, read, 0).map(({ name }) => name)).toEqual([dns]);
   });
 
   it('has its log read first on a node with a problem', () => {

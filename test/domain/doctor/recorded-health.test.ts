@@ -1,9 +1,9 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { NodeDetailName } from '../../../source/domain/doctor/patient.ts';
 import type { FactName } from '../../../source/domain/node.ts';
-import { nothingExamined } from '../../../source/state/doctor/doctor.ts';
+import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { partKey } from '../../../source/state/tabs/tab-store.ts';
+import { getPartKey } from '../../../source/state/tabs/tab-store.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { parseEtcdMembers } from '../../../source/talosctl/parsers.ts';
 import type { PartName } from '../../../source/talosctl/tabs/parts.ts';
@@ -63,14 +63,14 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
     parts.map(async (part) => {
       const { values } = await client.readPart({ part, words: [] }, [first], via);
       expect(values.has(first)).toBe(true);
-      return [partKey({ part, words: [] }), { loaded: ok(values.get(first)), at: clock, previous: null }];
+      return [getPartKey({ part, words: [] }), { loaded: ok(values.get(first)), at: clock, previous: null }];
     }),
   );
   const members = parseEtcdMembers(recorded(['etcd', 'members']).stdout, [first], () => true, clock);
   const etcdMembers = ok(members.values.get(first) ?? expect.unreachable());
   const read = new Map([[first, { address: first, readings: Object.fromEntries(readings) }]]);
   const cluster = clusterOf(nodes, { clock, etcdMembers, certificateNotAfter: null });
-  return selectDiagnosis(cluster, { ...nothingExamined, nodes: read });
+  return selectDiagnosis(cluster, { ...initialDoctorState, nodes: read });
 }
 
 it('healthy real machines show nothing', async () => {

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { PodWarning } from '../../../source/domain/doctor/kubernetes.ts';
 import type { Container, StaticPod } from '../../../source/domain/tabs/containers.ts';
-import { logsWanted, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { noReadings, partKey, withPart } from '../../../source/state/tabs/tab-store.ts';
+import { selectDiagnosis, selectLogsToRead } from '../../../source/state/doctor/select-diagnosis.ts';
+import { emptyTabsState, getPartKey, withPartResult } from '../../../source/state/tabs/tab-store.ts';
 import { parseContainerRows } from '../../../source/talosctl/parsers.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -15,14 +15,14 @@ const others = homelabNodes.slice(1);
 /** @param logs - of the first node, by service or container */
 function examine(wanted: Case, logs: Readonly<Record<string, readonly string[]>> = {}) {
   const { cluster, own } = doctorInput(wanted);
-  let read = own.nodes.get(addresses.ryzen) ?? noReadings;
+  let read = own.nodes.get(addresses.ryzen) ?? emptyTabsState;
   for (const [name, value] of Object.entries(logs)) {
-    const key = partKey({ part: name.includes('/') ? 'containerLog' : 'serviceLog', words: [name] });
-    read = withPart(read, addresses.ryzen, key, { value }, readAt);
+    const key = getPartKey({ part: name.includes('/') ? 'containerLog' : 'serviceLog', words: [name] });
+    read = withPartResult(read, addresses.ryzen, key, { value }, readAt);
   }
   const state = { ...own, nodes: new Map([...own.nodes, [addresses.ryzen, read]]) };
   const { groups } = selectDiagnosis(cluster, state);
-  const asked = (round: number) => logsWanted(cluster, state, round).map(({ name }) => name);
+  const asked = (round: number) => selectLogsToRead(cluster, state, round).map(({ name }) => name);
   return { groups, first: groups[0]?.cause, asked };
 }
 

@@ -10,8 +10,8 @@ import {
   type ReplacementStep,
   recordReplacementStep,
 } from '../../../source/domain/recovery/replacement.ts';
-import { planInput } from '../../../source/state/preflight/plan-input.ts';
-import { remainsIn } from '../../../source/state/selectors.ts';
+import { buildPlanInput } from '../../../source/state/preflight/plan-input.ts';
+import { findNodeRemains } from '../../../source/state/selectors.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import {
   answeringContact,
@@ -73,8 +73,8 @@ function seen(world: World, moment: Moment, now: number) {
     kubernetesNodes: moment.kubernetes === 'read' ? ok(objectsWith(moment.isReady)) : unread,
     readOnly: moment.isReadOnly,
   });
-  const input = planInput(state, survey, defaultUpgradeChoices, releases, now);
-  return remainsIn(state, node, (request) => planAction(request, input));
+  const input = buildPlanInput(state, survey, defaultUpgradeChoices, releases, now);
+  return findNodeRemains(state, node, (request) => planAction(request, input));
 }
 
 /** What the onlooker has seen since talos-tui was started. */

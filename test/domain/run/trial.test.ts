@@ -6,7 +6,7 @@ import {
   isTrialChanged,
 } from '../../../source/domain/run/trial.ts';
 import type { ConfigReplacement, RunAction } from '../../../source/domain/run/types.ts';
-import { replayTrack } from '../../../source/state/run/run-progress.ts';
+import { replayJournal } from '../../../source/state/run/run-progress.ts';
 import { beforeApply } from './apply-lab.ts';
 import type { Recorder } from './recorder.ts';
 import { silent } from './run-lab.ts';
@@ -17,7 +17,7 @@ const second = 1000;
 /** How long the trial lasts after the last event, in seconds; null if nothing is on trial. */
 function leftOf(run: Recorder): number | null {
   const entries = run.entries();
-  const { state, appliedAt } = replayTrack(applyPlan, entries);
+  const { state, appliedAt } = replayJournal(applyPlan, entries);
   const end = getTrialDeadline(state, appliedAt);
   return end === null ? null : (end - (entries.at(-1)?.at ?? 0)) / second;
 }
@@ -35,7 +35,7 @@ describe('the time that a trial has left', () => {
     const last = run.entries().at(-1);
     if (last?.event.type !== 'step ended') throw new Error('talosctl has not ended');
     const entries = [...run.entries().slice(0, -1), { ...last, event: { ...last.event, ago: 20 * second } }];
-    const { state, appliedAt } = replayTrack(applyPlan, entries);
+    const { state, appliedAt } = replayJournal(applyPlan, entries);
     expect(getTrialDeadline(state, appliedAt)).toBe(last.at + 40 * second);
   });
 

@@ -13,9 +13,9 @@ import {
   openSnapshots,
 } from '../../../source/program/recovery/snapshots.ts';
 import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
-import { createChannel } from '../../../source/state/channel.ts';
+import { createFailoverChannel } from '../../../source/state/channel.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { createEndpoints } from '../../../source/state/endpoints.ts';
+import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
@@ -43,7 +43,7 @@ it('a disk that takes no snapshot is no trouble of the cluster', async () => {
   };
   const onFailure = vi.fn();
   const client = createTalosClient(runner);
-  const feed = createChannel(client, createEndpoints([node]), { onAnswer: () => {}, onFailure });
+  const feed = createFailoverChannel(client, createEndpointSelector([node]), { onAnswer: () => {}, onFailure });
   const store = createClusterStore(clusterOf([]));
   const engine = { store, feed, client, beforeStop: () => {} } as unknown as Engine;
   const snapshots = openSnapshots(engine, { stateFolder: folder } as ClusterSetup);

@@ -4,7 +4,7 @@ import { failureThreshold } from '../../../source/domain/node.ts';
 import { defaultUpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import { typedChoices } from '../../../source/program/upgrade/choices.ts';
-import { isSettled } from '../../../source/state/settled.ts';
+import { isClusterFullyRead } from '../../../source/state/settled.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
 const target = { version: 'v1.13.9', image: null };
@@ -21,7 +21,7 @@ const nodes = homelabNodes.map((node) => ({
 function setUp() {
   const store = createStore(() => clusterOf(nodes.slice(0, 2)));
   const read = vi.fn(async () => void store.setState(clusterOf(nodes), true));
-  expect(isSettled(store.getState())).toBe(true);
+  expect(isClusterFullyRead(store.getState())).toBe(true);
   return { engine: { store, kubernetesNodes: { read } } as unknown as Engine, read };
 }
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { deathUnconfirmedMessage, stillReadyMessage } from '../../../source/domain/actions/dead-machine.ts';
-import { update } from '../../../source/state/store.ts';
+import { updateStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { intel, m1mac, ryzen } from '../../domain/actions/lab.ts';
 import { createAddresses } from '../../helpers/addresses.ts';
@@ -34,7 +34,7 @@ it('is planned once for what is known, however often a page asks; what is at wor
   lab.getBusyReason = (address) => (address === intel ? 'a run is at work on it' : null);
   expect(lab.actions.plan(all).steps.map(({ blocked }) => blocked.length)).toContain(1);
   lab.getBusyReason = () => null;
-  update(lab.store, (state) => ({ ...state, readOnly: true }));
+  updateStore(lab.store, (state) => ({ ...state, readOnly: true }));
   expect(lab.actions.plan(all).steps.every(({ blocked }) => blocked.length === 1)).toBe(true);
 });
 
@@ -231,11 +231,11 @@ describe('remove a member', () => {
     const { etcdMembers } = lab.state();
     const stop = lab.store.subscribe(({ etcdMembers: now }) => {
       if (now.status === 'ok') {
-        update(lab.store, (state) => ({ ...state, etcdMembers: { ...now, status: 'stale', error } }));
+        updateStore(lab.store, (state) => ({ ...state, etcdMembers: { ...now, status: 'stale', error } }));
       }
     });
     if (etcdMembers.status === 'ok') {
-      update(lab.store, (state) => ({ ...state, etcdMembers: { ...etcdMembers, status: 'stale', error } }));
+      updateStore(lab.store, (state) => ({ ...state, etcdMembers: { ...etcdMembers, status: 'stale', error } }));
     }
     lab.actions.begin(defragment(intel));
     expect((await lab.until('failed')).progress[0]?.words).toBe('the etcd member list cannot be read: no response');

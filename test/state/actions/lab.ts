@@ -1,11 +1,11 @@
 import { onTestFinished, vi } from 'vitest';
 import type { ActionRequest, ActionState, ActionStepProgress } from '../../../source/domain/actions/types.ts';
 import type { UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
-import { type Actions, createActions } from '../../../source/state/actions/actions.ts';
-import { type ActionOptions, actionLimits } from '../../../source/state/actions/options.ts';
+import { type ActionRunner, createActionRunner } from '../../../source/state/actions/actions.ts';
+import { type ActionDependencies, defaultActionTimings } from '../../../source/state/actions/options.ts';
 import type { AuditEntry } from '../../../source/state/audit.ts';
-import { planInput } from '../../../source/state/preflight/plan-input.ts';
-import { createSurvey } from '../../../source/state/preflight/survey.ts';
+import { buildPlanInput } from '../../../source/state/preflight/plan-input.ts';
+import { createSurveyReader } from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { createAuditedRunner } from '../../../source/talosctl/audited-runner.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -27,17 +27,17 @@ const choices: UpgradeChoices = {
 const noReport = { nodes: [], evictable: {}, blocked: [] };
 
 export interface ActionsLab extends FeedLab {
-  readonly actions: Actions;
+  readonly actions: ActionRunner;
   readonly surveyStore: SurveyStore;
   /** The audit log: node, words of the command as one text, outcome. */
   readonly notes: (readonly [node: string | null, what: string, outcome: string])[];
   /** Commands through the engine of the actions that are no readings, as `callText` has them. */
   readonly changes: string[];
-  readonly listNodes: ReturnType<typeof vi.fn<ActionOptions['listNodes']>>;
-  readonly deleteNode: ReturnType<typeof vi.fn<ActionOptions['deleteNode']>>;
-  readonly setCordon: ReturnType<typeof vi.fn<ActionOptions['setCordon']>>;
-  readonly readKubernetes: ReturnType<typeof vi.fn<ActionOptions['readKubernetes']>>;
-  readonly evictPods: ReturnType<typeof vi.fn<ActionOptions['evictPods']>>;
+  readonly listNodes: ReturnType<typeof vi.fn<ActionDependencies['listNodes']>>;
+  readonly deleteNode: ReturnType<typeof vi.fn<ActionDependencies['deleteNode']>>;
+  readonly setCordon: ReturnType<typeof vi.fn<ActionDependencies['setCordon']>>;
+  readonly readKubernetes: ReturnType<typeof vi.fn<ActionDependencies['readKubernetes']>>;
+  readonly evictPods: ReturnType<typeof vi.fn<ActionDependencies['evictPods']>>;
   /** Takes the place of single answers; `answer` has the simulated talosctl give its own. */
   intercept: (call: RunnerCall, answer: () => Promise<CallResult>) => Promise<CallResult>;
   /** Keeps the audit log from being written. */
@@ -75,7 +75,7 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     ),
   );
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
-  const survey = createSurvey({
+  const survey = createSurveyReader({
     readApiServers: async () => [],
     survey: surveyStore,
     cluster: feedLab.store,
@@ -84,18 +84,18 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     readProgramVersion: async () => ({ value: 'v1.13.3' }),
     readKubernetes: async () => noReport,
   });
-  const listNodes = vi.fn<ActionOptions['listNodes']>(async () => []);
-  const deleteNode = vi.fn<ActionOptions['deleteNode']>(async () => {});
-  const setCordon = vi.fn<ActionOptions['setCordon']>(async () => {});
-  const readKubernetes = vi.fn<ActionOptions['readKubernetes']>(async () => noReport);
-  const evictPods = vi.fn<ActionOptions['evictPods']>(async () => []);
-  const actions = createActions({
+  const listNodes = vi.fn<ActionDependencies['listNodes']>(async () => []);
+  const deleteNode = vi.fn<ActionDependencies['deleteNode']>(async () => {});
+  const setCordon = vi.fn<ActionDependencies['setCordon']>(async () => {});
+  const readKubernetes = vi.fn<ActionDependencies['readKubernetes']>(async () => noReport);
+  const evictPods = vi.fn<ActionDependencies['evictPods']>(async () => []);
+  const actions = createActionRunner({
     cluster: feedLab.store,
     feed: feedLab.feed,
     client,
     survey,
     surveyStore,
-    input: () => planInput(feedLab.state(), surveyStore.getState(), choices, releases, Date.now()),
+    input: () => buildPlanInput(feedLab.state(), surveyStore.getState(), choices, releases, Date.now()),
     listNodes,
     deleteNode,
     setCordon,
@@ -103,7 +103,7 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
     evictPods,
     note,
     getBusyReason: (address) => lab.getBusyReason(address),
-    limits: actionLimits,
+    limits: defaultActionTimings,
     now: Date.now,
   });
 

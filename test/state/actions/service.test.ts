@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { homelab } from '../../../source/simulator/practice.ts';
-import { update } from '../../../source/state/store.ts';
+import { updateStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { intel, m1mac, ryzen, serviceRequest } from '../../domain/actions/lab.ts';
 import { createAddresses } from '../../helpers/addresses.ts';
@@ -269,13 +269,13 @@ describe('refused', () => {
 
   it('before it begins: a role, read-only, nothing chosen, a run at work', async () => {
     const lab = await startActionsLab();
-    update(lab.store, (state) => ({ ...state, roles: ['os:reader'] }));
+    updateStore(lab.store, (state) => ({ ...state, roles: ['os:reader'] }));
     expect(lab.actions.begin(restart)).toBe(
       'the talosconfig has os:reader, starting or stopping a service needs os:operator or os:admin',
     );
-    update(lab.store, (state) => ({ ...state, roles: ['os:admin'], readOnly: true }));
+    updateStore(lab.store, (state) => ({ ...state, roles: ['os:admin'], readOnly: true }));
     expect(lab.actions.begin(restart)).toBe('this context is read-only');
-    update(lab.store, (state) => ({ ...state, readOnly: false }));
+    updateStore(lab.store, (state) => ({ ...state, readOnly: false }));
     expect(lab.actions.begin(serviceRequest('kubelet', 'restart'))).toBe('nothing is selected');
     lab.getBusyReason = (address) => (address === intel ? 'intel is being upgraded' : null);
     expect(lab.actions.begin(restart)).toBe('intel is being upgraded');
@@ -288,7 +288,7 @@ describe('refused', () => {
     const lab = await startActionsLab();
     lab.actions.begin(restart);
     const asked = await lab.until('confirming');
-    update(lab.store, (state) => ({ ...state, readOnly: true }));
+    updateStore(lab.store, (state) => ({ ...state, readOnly: true }));
     expect(lab.actions.confirm(asked.ticket, 'intel')).toBe(false);
     expect((await lab.until('failed')).progress[0]?.words).toContain('read-only');
     expect(lab.changes).toEqual([]);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { createCheck } from '../../../source/state/apply/make-change.ts';
-import { remedyFor } from '../../../source/state/apply/new-configurations.ts';
+import { createConfigValidator } from '../../../source/state/apply/make-change.ts';
+import { suggestRejectionRemedy } from '../../../source/state/apply/new-configurations.ts';
 import type { ProgramRunner } from '../../../source/talosctl/child.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { makeNode } from '../../helpers/nodes.ts';
@@ -19,7 +19,7 @@ function open(says: Readonly<Record<string, string>>, version: string | null = '
     return answer({ stderr, exitCode: stderr === '' ? 0 : 1 });
   };
   const talosctl = { file: 'talosctl', leadingArguments: [], environment: {} };
-  const check = createCheck({ run, programFor: () => ({ talosctl, version }) });
+  const check = createConfigValidator({ run, programFor: () => ({ talosctl, version }) });
   const { signal } = new AbortController();
   const node = (name: string) => makeNode(`10.0.0.${name.length}`, { hostname: name });
   return {
@@ -37,12 +37,12 @@ it('says why Talos would refuse a configuration', async () => {
     problem: 'static hostname is already set in v1alpha1 config',
   });
   const words = 'static hostname is already set in v1alpha1 config';
-  expect(remedyFor(words, [])).toContain('talos-tui convert');
-  expect(remedyFor(words, ['machine.network.hostname'])).toContain('--remove');
-  expect(remedyFor('install disk is missing', [])).toBeNull();
+  expect(suggestRejectionRemedy(words, [])).toContain('talos-tui convert');
+  expect(suggestRejectionRemedy(words, ['machine.network.hostname'])).toContain('--remove');
+  expect(suggestRejectionRemedy('install disk is missing', [])).toBeNull();
   const kubelet = 'kubelet config is already set in v1alpha1 config (.machine.kubelet)';
-  expect(remedyFor(kubelet, ['machine.nodeLabels.rack'])).toContain('talos-tui convert');
-  expect(remedyFor(kubelet, ['machine.kubelet.image'])).toContain('--remove');
+  expect(suggestRejectionRemedy(kubelet, ['machine.nodeLabels.rack'])).toContain('talos-tui convert');
+  expect(suggestRejectionRemedy(kubelet, ['machine.kubelet.image'])).toContain('--remove');
 });
 
 it('leaves out what is wrong on the node already', async () => {

@@ -2,14 +2,19 @@ import { describe, expect, it } from 'vitest';
 import type { ConfigDeletion, ConfigDifference } from '../../../source/domain/drift/difference.ts';
 import type { FolderReading } from '../../../source/domain/drift/drift-state.ts';
 import { getConfigurationFacts } from '../../../source/domain/drift/facts-of.ts';
-import { type Kept, matchFolder, type NewText, textFromFolder } from '../../../source/state/apply/from-folder.ts';
-import { makeChange } from '../../../source/state/apply/make-change.ts';
+import {
+  buildConfigFromFolder,
+  type CurrentNodeConfig,
+  matchFolderToNodes,
+  type ProposedConfig,
+} from '../../../source/state/apply/from-folder.ts';
+import { prepareConfigChange } from '../../../source/state/apply/make-change.ts';
 import { findPendingConfigBlocker } from '../../../source/state/apply/node-has.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 
 const has = (text: string, updatedAt = 0) => ({ text, updatedAt, documents: documentsOf(text) });
-const kept = (text: string): Kept => ({ active: has(text), disk: has(text), kept: text });
+const kept = (text: string): CurrentNodeConfig => ({ active: has(text), disk: has(text), kept: text });
 
 const own = `machine:
     type: controlplane # as installed
@@ -34,8 +39,8 @@ const folder = (...entries: Read['entries']): Read => ({
 
 const node = makeNode('192.168.1.101', { hostname: 'ryzen' });
 const from = (reading: FolderReading, task = { kubernetes: false, removes: false }) =>
-  textFromFolder({
-    folder: matchFolder(reading, [node]),
+  buildConfigFromFolder({
+    folder: matchFolderToNodes(reading, [node]),
     ...{ node, there: kept(own), task, publicKeyOf },
   });
 
@@ -50,8 +55,8 @@ describe('the configuration of the folder for a node', () => {
     const version = { talosVersion: 'v1.14.2', architecture: 'amd64', platform: 'metal' };
     const modern = makeNode('192.168.1.101', { hostname: 'ryzen', version });
     const make = (one: typeof node) =>
-      textFromFolder({
-        folder: matchFolder(folder(entry(wanted)), [one]),
+      buildConfigFromFolder({
+        folder: matchFolderToNodes(folder(entry(wanted)), [one]),
         ...{ node: one, there: kept(own), task: { kubernetes: false, removes: false }, publicKeyOf },
       });
     const old = '    sysctls:\n        vm.swappiness: "60"\n';
@@ -61,7 +66,7 @@ describe('the configuration of the folder for a node', () => {
     expect(make(node)).toMatchObject({ text: expect.stringContaining(old) });
     // What only changes its form is no removal.
     const there = { kept: documentsOf(own), talosVersion: 'v1.14.2', publicKeyOf };
-    expect(makeChange({ ...(make(modern) as NewText), ...there })).toMatchObject({
+    expect(prepareConfigChange({ ...(make(modern) as ProposedConfig), ...there })).toMatchObject({
       standing: {
         change: {
           lines: [
@@ -78,8 +83,8 @@ describe('the configuration of the folder for a node', () => {
     const labelled = own.replace('    sysctls:', '    nodeLabels:\n        gpu: i915\n    sysctls:');
     const reading = folder(entry(wanted));
     const make = (removes: boolean, deletes: ConfigDeletion[] = []) =>
-      textFromFolder({
-        folder: matchFolder({ ...reading, entries: [{ ...entry(wanted), deletes }] }, [node]),
+      buildConfigFromFolder({
+        folder: matchFolderToNodes({ ...reading, entries: [{ ...entry(wanted), deletes }] }, [node]),
         ...{ node, there: kept(labelled), task: { kubernetes: false, removes }, publicKeyOf },
       });
     expect(make(false)).toMatchObject({
@@ -103,8 +108,8 @@ describe('the configuration of the folder for a node', () => {
     const locate = ({ path }: ConfigDifference) =>
       path.includes('sysctls') ? { file: 'patches/all.yaml', line: 1 } : null;
     const make = (removes: boolean) =>
-      textFromFolder({
-        folder: matchFolder(folder({ ...wanted, hasDefaults: true, locate }), [node]),
+      buildConfigFromFolder({
+        folder: matchFolderToNodes(folder({ ...wanted, hasDefaults: true, locate }), [node]),
         ...{ node, there, task: { kubernetes: false, removes }, publicKeyOf },
       });
     expect(make(false)).toMatchObject({
@@ -121,9 +126,9 @@ describe('the configuration of the folder for a node', () => {
     const there = kept(`${own.replace('cluster:', `${time}cluster:`)}${subnets}            - fd00::/56\n`);
     const deletes = [{ kind: 'v1alpha1', name: null, path: ['machine', 'time'] }];
     const wanted = { ...entry(`${own}${subnets}`), hasDefaults: true, locate: () => null, deletes } as const;
-    const matched = matchFolder(folder(wanted), [node]);
+    const matched = matchFolderToNodes(folder(wanted), [node]);
     const task = { kubernetes: false, removes: false };
-    expect(textFromFolder({ folder: matched, node, there, task, publicKeyOf })).toMatchObject({
+    expect(buildConfigFromFolder({ folder: matched, node, there, task, publicKeyOf })).toMatchObject({
       text: there.kept.replace(time, ''),
     });
   });
@@ -131,8 +136,8 @@ describe('the configuration of the folder for a node', () => {
   it('stays as it is if only an upgrade can bring the rest', () => {
     const install = '    install:\n        image: ghcr.io/siderolabs/installer:';
     const there = kept(`${own.replace('cluster:', `${install}v1.14.0\ncluster:`)}`);
-    const matched = matchFolder(folder(entry(there.kept)), [node]);
-    expect(textFromFolder({ folder: matched, node, there, task: { kubernetes: false }, publicKeyOf })).toEqual({
+    const matched = matchFolderToNodes(folder(entry(there.kept)), [node]);
+    expect(buildConfigFromFolder({ folder: matched, node, there, task: { kubernetes: false }, publicKeyOf })).toEqual({
       text: there.kept,
       notes: [expect.stringMatching(/^needs an upgrade \(Talos v1\.13\.1 → v1\.14\.0\): press u/)],
       stays: [],
@@ -201,8 +206,8 @@ describe('the Kubernetes images of a node', () => {
   const withProxy = `${old}    proxy:\n        image: registry.k8s.io/kube-proxy:v1.34.1\n`;
   const modern = `${own}---\napiVersion: v1alpha1\nkind: KubeletConfig\nimage: ${image}\n`;
   const make = (wanted: string, text: string, removes: boolean, kubernetes = false) =>
-    textFromFolder({
-      folder: matchFolder(folder(entry(wanted)), [node]),
+    buildConfigFromFolder({
+      folder: matchFolderToNodes(folder(entry(wanted)), [node]),
       ...{ node, there: kept(text), task: { kubernetes, removes }, publicKeyOf },
     });
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { builtInReleases } from '../../../source/domain/releases.ts';
 import type { KubernetesUpgrade } from '../../../source/domain/upgrade-k8s/images.ts';
-import { textFromUpgrade } from '../../../source/state/apply/from-upgrade.ts';
+import { buildConfigForUpgrade } from '../../../source/state/apply/from-upgrade.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 
@@ -24,7 +24,7 @@ const made = (upgrade: KubernetesUpgrade, talosVersion = 'v1.14.8', kubernetesVe
   const facts = { machineType: 'controlplane', kubernetesVersion, version } as const;
   const configuration = { documents: documentsOf(kept), updatedAt: 0 };
   const there = { active: configuration, disk: configuration, kept };
-  return textFromUpgrade(upgrade, makeNode('192.168.1.101', facts as never), there, builtInReleases);
+  return buildConfigForUpgrade(upgrade, makeNode('192.168.1.101', facts as never), there, builtInReleases);
 };
 
 it('a component that would not start with its flags is not upgraded', () => {

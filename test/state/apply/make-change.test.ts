@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { listAffectedStaticPods } from '../../../source/domain/apply/derived.ts';
-import { makeChange } from '../../../source/state/apply/make-change.ts';
+import { prepareConfigChange } from '../../../source/state/apply/make-change.ts';
 import { computeConfigDigest } from '../../../source/talosctl/parse/configuration-digest.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
 const node = 'machine:\n  type: worker\n  token: FAKE-SECRET.a\n  sysctls: {vm.swappiness: "60"}\n';
 const make = (text: string, { talosVersion = 'v1.13.3', notes = [] as string[] } = {}) =>
-  makeChange({ text, kept: documentsOf(node), talosVersion, notes, publicKeyOf });
+  prepareConfigChange({ text, kept: documentsOf(node), talosVersion, notes, publicKeyOf });
 
 describe('a new configuration', () => {
   it('is ready, with a line for each change and the digests of both', () => {
@@ -39,7 +39,7 @@ describe('a new configuration', () => {
     ['with the next upgrade', 'machine: {install: {wipe: true}}', 'v1.13.3', 'written'],
   ])('takes effect %s', (_, added, talosVersion, method) => {
     const kept = documentsOf('machine: {}');
-    expect(makeChange({ text: added, kept, talosVersion, notes: [], publicKeyOf })).toMatchObject({
+    expect(prepareConfigChange({ text: added, kept, talosVersion, notes: [], publicKeyOf })).toMatchObject({
       standing: { change: { method } },
     });
   });
@@ -47,7 +47,7 @@ describe('a new configuration', () => {
   it('names first what goes: what is removed, and entries that others replace', () => {
     const there = documentsOf(`${node}  time: {servers: [a, own]}\n`);
     const text = 'machine:\n  type: worker\n  sysctls: {vm.swappiness: "10"}\n  time: {servers: [a, b]}\n';
-    expect(makeChange({ text, kept: there, talosVersion: 'v1.13.3', notes: [], publicKeyOf })).toMatchObject({
+    expect(prepareConfigChange({ text, kept: there, talosVersion: 'v1.13.3', notes: [], publicKeyOf })).toMatchObject({
       standing: {
         change: {
           lines: [
@@ -101,7 +101,7 @@ describe('a new configuration', () => {
     const hidden = node.replace('FAKE-SECRET.a', 'REDACTED');
     const text = hidden.replace('"60"', '"10"');
     expect(
-      makeChange({ text, kept: documentsOf(hidden), talosVersion: 'v1.15.0', notes: [], publicKeyOf }),
+      prepareConfigChange({ text, kept: documentsOf(hidden), talosVersion: 'v1.15.0', notes: [], publicKeyOf }),
     ).toMatchObject({
       kind: 'blocked',
       reason: expect.stringContaining('its secrets are hidden'),
@@ -138,7 +138,7 @@ it.each([
 ])('a trial that only moves %s waits for the pods that restart', (old, moved, pods) => {
   const text = `machine: {type: controlplane}\ncluster: {}\n---\napiVersion: v1alpha1\n${moved}\n`;
   const [kept, inForm] = [documentsOf(`machine: {type: controlplane}\n${old}`), documentsOf(text)];
-  const made = makeChange({ text, kept, inForm, talosVersion: 'v1.14.0', notes: [], publicKeyOf });
+  const made = prepareConfigChange({ text, kept, inForm, talosVersion: 'v1.14.0', notes: [], publicKeyOf });
   const change = 'standing' in made ? made.standing.change : null;
   expect(change?.differences).toEqual([]);
   expect(change && listAffectedStaticPods(change, 'controlplane')).toEqual(pods);

@@ -1,9 +1,6 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import {
-  createNewConfigurations,
-  type NewConfigurationsOptions,
-} from '../../../source/state/apply/new-configurations.ts';
+import { type ConfigPreparerOptions, createConfigPreparer } from '../../../source/state/apply/new-configurations.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
@@ -14,7 +11,7 @@ const own = 'machine: {type: worker, sysctls: {a: "1"}}\n';
 const task = { kind: 'apply', source: 'edit', trial: 60, kubernetes: false } as const;
 const [answering, silent, slow] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 
-function open(options: Partial<NewConfigurationsOptions> = {}, source: 'edit' | 'folder' = 'edit') {
+function open(options: Partial<ConfigPreparerOptions> = {}, source: 'edit' | 'folder' = 'edit') {
   const nodes = [
     makeNode(answering, { hostname: 'one' }),
     makeNode(silent, { hostname: 'two' }, { contact: failingContact(3) }),
@@ -28,7 +25,7 @@ function open(options: Partial<NewConfigurationsOptions> = {}, source: 'edit' | 
     return { values, errors: new Map(), endpointFailure: null };
   };
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
-  const configurations = createNewConfigurations({
+  const configurations = createConfigPreparer({
     cluster: createStore(() => clusterOf(nodes)),
     surveyStore,
     client: { readConfigurations: () => Promise.reject(new Error('only the channel asks')) },

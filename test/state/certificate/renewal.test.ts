@@ -5,7 +5,7 @@ import path from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { withNewCertificate } from '../../../source/config/edit-talosconfig.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../../source/config/private-file.ts';
-import { createRenewal, type RenewalOptions } from '../../../source/state/certificate/renewal.ts';
+import { createCertificateRenewer, type RenewalOptions } from '../../../source/state/certificate/renewal.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import type { Reading, RequestOptions } from '../../../source/talosctl/reading.ts';
 import { AppError } from '../../../source/text/errors.ts';
@@ -27,7 +27,7 @@ async function setUp(options: Partial<RenewalOptions> = {}) {
   const talosconfig = path.join(folder, 'config');
   writeFileSync(talosconfig, before, { mode: 0o644 });
   const asked: string[] = [];
-  const renewal = createRenewal({
+  const renewal = createCertificateRenewer({
     cluster: createClusterStore(clusterOf(homelabNodes)),
     channel: {
       readFromNodes: (nodes, read, { signal, timeoutMs = 1 }) => read(nodes, { endpoint: 'e', signal, timeoutMs }),

@@ -3,7 +3,7 @@ import { createStore } from 'zustand/vanilla';
 import type { ActionState } from '../../../source/domain/actions/types.ts';
 import { initRunState } from '../../../source/domain/run/machine.ts';
 import type { RunState, RunTask } from '../../../source/domain/run/types.ts';
-import { followOwnWork } from '../../../source/state/changes/own-work.ts';
+import { trackUserChanges } from '../../../source/state/changes/own-work.ts';
 import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 
 const m1mac = '192.168.1.103';
@@ -12,7 +12,7 @@ const intel = '192.168.1.102';
 function openLab(task: RunTask = { kind: 'upgrade' }) {
   const { store } = fakeRun();
   const clock = { now: 0 };
-  const own = followOwnWork({ run: store, actions: null, now: () => clock.now });
+  const own = trackUserChanges({ run: store, actions: null, now: () => clock.now });
   const { state } = initRunState({ ...homelabPlan, task });
   const [first, ...others] = state.nodes;
   if (!first) throw new Error('the plan has no node');
@@ -49,7 +49,7 @@ describe('what the user does to a node', () => {
       isOver: false,
     } as unknown as ActionState;
     const actions = createStore<ActionState | null>()(() => null);
-    const own = followOwnWork({ run: fakeRun().store, actions, now: () => 0 });
+    const own = trackUserChanges({ run: fakeRun().store, actions, now: () => 0 });
     actions.setState(state, true);
     expect(own.decideReport(intel)).toBe('wait');
   });

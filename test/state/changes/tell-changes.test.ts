@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NoticedChange } from '../../../source/domain/changes/looks.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { type ChangesOptions, reportHealthChanges } from '../../../source/state/changes/tell-changes.ts';
+import { type ChangeReporterOptions, reportHealthChanges } from '../../../source/state/changes/tell-changes.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode } from '../../helpers/nodes.ts';
@@ -13,7 +13,7 @@ afterEach(() => vi.useRealTimers());
 const [ryzen, intel, m1mac] = homelabNodes;
 const down = (node: NodeRecord): NodeRecord => ({ ...node, contact: failingContact(2) });
 
-function openLab(options: Partial<ChangesOptions> = {}) {
+function openLab(options: Partial<ChangeReporterOptions> = {}) {
   const cluster = createClusterStore(clusterOf(homelabNodes));
   const reported: (readonly NoticedChange[])[] = [];
   const stop = reportHealthChanges({

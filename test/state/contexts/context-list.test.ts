@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ContextCheck, ContextEntry } from '../../../source/domain/contexts/types.ts';
-import { type ContextFinder, createContextList } from '../../../source/state/contexts/context-list.ts';
+import { type ContextResolver, createContextList } from '../../../source/state/contexts/context-list.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -33,7 +33,7 @@ function clusters(count: number) {
     problem: null,
     check: { kind: 'checking' },
   }));
-  const finder: ContextFinder = { list: async () => entries, find: async (entry) => ({ entry, ask }) };
+  const finder: ContextResolver = { list: async () => entries, find: async (entry) => ({ entry, ask }) };
   return { asked, entries, finder };
 }
 
@@ -69,7 +69,7 @@ describe('the list of contexts', () => {
 
   it('keeps the list, and says why, if the talosconfig cannot be read any more', async () => {
     const { entries, finder } = clusters(1);
-    const read = vi.fn<ContextFinder['list']>();
+    const read = vi.fn<ContextResolver['list']>();
     read.mockResolvedValueOnce(entries).mockRejectedValue(new Error('The talosconfig is not valid YAML.'));
     const list = createContextList({ ...finder, list: read });
     list.start();

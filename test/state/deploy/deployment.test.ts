@@ -3,7 +3,7 @@ import { buildDefaultChoices } from '../../../source/domain/deploy/choices.ts';
 import type { InsecureProbeResult } from '../../../source/domain/machine.ts';
 import { builtInReleases } from '../../../source/domain/releases.ts';
 import type { MemberObservation } from '../../../source/state/deploy/deploy-state.ts';
-import { createDeployment, type DeployTools } from '../../../source/state/deploy/deployment.ts';
+import { createDeployment, type DeployDependencies } from '../../../source/state/deploy/deployment.ts';
 import type { DeployRecord } from '../../../source/state/deploy/record.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { machineOf } from '../../helpers/machines.ts';
@@ -36,10 +36,10 @@ const record: DeployRecord = {
 };
 
 /** One machine that does as it is told. */
-function openLab(change: Partial<DeployTools> = {}) {
+function openLab(change: Partial<DeployDependencies> = {}) {
   const events: string[] = [];
   const world = { without: 'answers' as InsecureProbeResult, member: unknown };
-  const tools: DeployTools = {
+  const tools: DeployDependencies = {
     now: Date.now,
     maintenance: {
       look: async () => world.without,

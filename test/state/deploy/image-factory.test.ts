@@ -4,7 +4,11 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, it } from 'vitest';
 import { downloader } from '../../../source/program/releases/download.ts';
-import { missingExtensions, registerImages, registerSchematic } from '../../../source/state/deploy/register-images.ts';
+import {
+  findUnavailableExtensions,
+  registerImageSchematics,
+  registerSchematic,
+} from '../../../source/state/deploy/register-images.ts';
 import { imageOf } from '../../helpers/machines.ts';
 
 const servers: ReturnType<typeof createServer>[] = [];
@@ -47,7 +51,7 @@ it.each([
 ])('finds the extensions that the factory does not have: %s', async (answer, missing) => {
   const { url, asked } = await factory(200, answer);
   const wanted = ['siderolabs/i915', 'siderolabs/i916'];
-  expect(await missingExtensions(at(url), 'v1.13.13', wanted)).toEqual(missing);
+  expect(await findUnavailableExtensions(at(url), 'v1.13.13', wanted)).toEqual(missing);
   expect(asked).toEqual(['GET /version/v1.13.13/extensions/official ']);
 });
 
@@ -63,16 +67,16 @@ it('registers only images that the factory does not know', async () => {
   const { url, asked } = await factory(201, '{"id":"abc"}');
   const { host } = new URL(url);
   const known = imageFor({ schematic: 'abc', factory: host });
-  await registerImages(at(url), 'v1.13.13', [known]);
+  await registerImageSchematics(at(url), 'v1.13.13', [known]);
   expect(asked).toEqual([]);
-  await registerImages(at(url), 'v1.13.13', [imageFor({ schematic: 'abc', factory: 'other' })]);
+  await registerImageSchematics(at(url), 'v1.13.13', [imageFor({ schematic: 'abc', factory: 'other' })]);
   expect(asked).toEqual(['POST /schematics customization: {}\n']);
 });
 
 it('refuses an image that only another factory can sign', async () => {
   const { url, asked } = await factory(200, '');
   const signed = imageFor({ schematic: 'abc', factory: 'factory.lan', isSigned: true });
-  await expect(registerImages(at(url), 'v1.13.13', [signed])).rejects.toMatchObject({
+  await expect(registerImageSchematics(at(url), 'v1.13.13', [signed])).rejects.toMatchObject({
     message: expect.stringContaining('ryzen was booted from an image of factory.lan'),
     hint: expect.stringContaining('upgrade.imageFactory'),
   });
@@ -82,7 +86,7 @@ it('refuses an image that only another factory can sign', async () => {
 it('says which extensions to leave out if the factory does not accept them', async () => {
   const { url } = await factory(500, '');
   const image = imageFor({ extensions: ['siderolabs/a'] }, ['siderolabs/a', 'siderolabs/i915']);
-  await expect(registerImages(at(url), 'v1.13.13', [image])).rejects.toMatchObject({
+  await expect(registerImageSchematics(at(url), 'v1.13.13', [image])).rejects.toMatchObject({
     hint: expect.stringContaining('remove what the images do not have yet: i915 (ryzen).'),
   });
 });
@@ -102,7 +106,7 @@ it('asks the factory through HTTPS_PROXY', async () => {
     socket.end('HTTP/1.1 403 No\r\n\r\n');
   });
   const proxied = at('https://factory.invalid', { HTTPS_PROXY: url });
-  await expect(registerImages(proxied, 'v1.13.13', [imageFor({}, ['siderolabs/i915'])])).rejects.toThrow(
+  await expect(registerImageSchematics(proxied, 'v1.13.13', [imageFor({}, ['siderolabs/i915'])])).rejects.toThrow(
     `the proxy at ${new URL(url).host} returned 403`,
   );
   expect(wanted).toEqual(['factory.invalid:443', 'factory.invalid:443']);

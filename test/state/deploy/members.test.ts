@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { createMembers } from '../../../source/state/deploy/members.ts';
+import { createMemberClient } from '../../../source/state/deploy/members.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { replayRunner } from '../../helpers/fake-runner.ts';
 
@@ -16,7 +16,7 @@ it.each([
   const act = vi.fn(async () => ({ kind: 'taken' }) as const);
   const values = new Map(says === undefined ? [] : [[address, says]]);
   const readFact = async () => ({ values, errors: new Map() }) as never;
-  const end = await createMembers({ readFact, act }).bootstrap(address, AbortSignal.timeout(1000), ['cp-2']);
+  const end = await createMemberClient({ readFact, act }).bootstrap(address, AbortSignal.timeout(1000), ['cp-2']);
   expect(act).toHaveBeenCalledTimes(isRun ? 1 : 0);
   expect(end).toMatchObject(
     isRun ? { kind: 'taken' } : { failure: { message: '192.168.1.50 now points to cp-2.home.lan' } },
@@ -24,7 +24,7 @@ it.each([
 });
 
 it('notices that etcd on a real machine has stopped waiting for the bootstrap', async () => {
-  const members = createMembers(createTalosClient(replayRunner('v1.13.3/real-vm-bootstrap-late')));
+  const members = createMemberClient(createTalosClient(replayRunner('v1.13.3/real-vm-bootstrap-late')));
   expect(await members.look('10.77.0.11', AbortSignal.timeout(5000))).toMatchObject({
     stage: 'booting',
     etcd: 'timed out',

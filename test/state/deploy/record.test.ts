@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { openDeployRecords } from '../../../source/state/deploy/record.ts';
+import { openDeployRecordFile } from '../../../source/state/deploy/record.ts';
 import { openSandbox } from '../../helpers/sandbox.ts';
 
 /** As an earlier version has written it. */
@@ -12,7 +12,7 @@ it('resumes a deployment that an earlier version has stored', () => {
   const { put } = openSandbox();
   const name = createHash('sha256').update('/home/kim/talos').digest('hex').slice(0, 16);
   const state = path.dirname(path.dirname(put(`state/deployments/${name}.json`, stored)));
-  const records = openDeployRecords(state, '/home/kim/talos');
+  const records = openDeployRecordFile(state, '/home/kim/talos');
   const record = records.unfinished();
   expect(record).toMatchObject({
     name: 'homelab',

@@ -4,14 +4,14 @@ import { reportText } from '../../../source/commands/views/run.ts';
 import { type DriftState, getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
 import { getConfigurationFacts } from '../../../source/domain/drift/facts-of.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
-import { compareNodes } from '../../../source/state/drift/compare-nodes.ts';
+import { compareNodesWithFolder } from '../../../source/state/drift/compare-nodes.ts';
 import { driftView } from '../../../source/views/drift/drift.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { failingContact, makeNode, readAt } from '../../helpers/nodes.ts';
 
 const documents = documentsOf('machine: {type: controlplane}');
-const forAll: Parameters<typeof compareNodes>[0] = {
+const forAll: Parameters<typeof compareNodesWithFolder>[0] = {
   kind: 'read',
   path: '/talos',
   entries: [{ ...getConfigurationFacts(documents), file: 'controlplane.yaml', documents }],
@@ -27,7 +27,7 @@ it('a role that may not read configurations is said once, and no node is asked',
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const readFromNodes = () => Promise.reject(new Error('nobody is to be asked'));
   const options = { cluster, client, channel: { readFromNodes }, publicKeyOf: () => null };
-  await compareNodes(forAll, options, store, new AbortController().signal);
+  await compareNodesWithFolder(forAll, options, store, new AbortController().signal);
   const { ids } = cluster.getState().nodes;
   const input = { cluster: cluster.getState(), own: store.getState(), nodes: ids, now: readAt };
   const { text, exitCode } = reportText(driftView, input);
@@ -45,7 +45,7 @@ it('200 nodes are read with a few calls', async () => {
   };
   const cluster = createStore(() => clusterOf(fleet(200)));
   const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
-  await compareNodes(forAll, options, store, new AbortController().signal);
+  await compareNodesWithFolder(forAll, options, store, new AbortController().signal);
   expect(calls).toEqual(Array(8).fill(25));
   expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(Array(200).fill('in step'));
 });
@@ -62,7 +62,7 @@ it('a node that has never answered is not read, and its file is not called one f
   const silent = makeNode('10.0.0.7', { hostname: loadingState }, { contact: failingContact(3) });
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const never = () => Promise.reject(new Error('nobody is to be asked'));
-  await compareNodes(
+  await compareNodesWithFolder(
     reading,
     {
       cluster: createStore(() => clusterOf([silent])),
@@ -97,7 +97,7 @@ it('settings in new documents are compared with those of a node that has them in
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const cluster = createStore(() => clusterOf(nodes));
   const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
-  await compareNodes(reading, options, store, new AbortController().signal);
+  await compareNodesWithFolder(reading, options, store, new AbortController().signal);
   const input = {
     cluster: cluster.getState(),
     own: store.getState(),
@@ -130,6 +130,6 @@ it('a new form that is staged is not in step yet, though all values are the same
   const cluster = createStore(() => clusterOf(fleet(1)));
   const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
   const reading = { ...forAll, entries: [{ ...getConfigurationFacts(documents), file: 'worker.yaml', documents }] };
-  await compareNodes(reading, options, store, new AbortController().signal);
+  await compareNodesWithFolder(reading, options, store, new AbortController().signal);
   expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(['staged']);
 });

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ReadyzResult } from '../../../source/domain/upgrade-k8s/serving.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
-import { whenSettled } from '../../../source/state/settled.ts';
+import { waitUntilFullyRead } from '../../../source/state/settled.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { startLab } from '../../helpers/feed-lab.ts';
 
@@ -49,7 +49,7 @@ async function watched(options: Watched = {}) {
   const seen = [health()];
   lab.store.subscribe(() => seen.at(-1) !== health() && seen.push(health()));
   if (!fixedNodes && list !== 'hangs') {
-    void whenSettled(lab.store, minute).then(() =>
+    void waitUntilFullyRead(lab.store, minute).then(() =>
       setTimeout(() => lab.feed.saveKubernetesNodes(list === 'listed' ? { value: [] } : refused), 500),
     );
   }

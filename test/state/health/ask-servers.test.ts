@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { createServerAsker, type ServerAskerOptions } from '../../../source/state/health/ask-servers.ts';
+import { type ApiServerProberOptions, createApiServerProber } from '../../../source/state/health/ask-servers.ts';
 
 const address = '192.168.1.101';
 
@@ -9,9 +9,9 @@ function openServer(port: number) {
   const readFromNodes = vi.fn(async () => ({
     values: new Map(server.isReadable ? [[address, { apiServerPort: server.port }]] : []),
   }));
-  const asker = createServerAsker({
+  const asker = createApiServerProber({
     client: { readSurvey: vi.fn() },
-    readFromNodes: readFromNodes as unknown as ServerAskerOptions['readFromNodes'],
+    readFromNodes: readFromNodes as unknown as ApiServerProberOptions['readFromNodes'],
     readKubeconfig: async () => ({ value: 'kubeconfig' }),
     requestReadyz: async (_, at) =>
       server.isReachable && at.port === server.port ? { kind: 'serving' } : { kind: 'silent', problem: 'refused' },

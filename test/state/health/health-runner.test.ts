@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Stream } from '../../../source/state/channel.ts';
+import type { StreamRequest } from '../../../source/state/channel.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { createHealthRunner } from '../../../source/state/health/health-runner.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
@@ -21,7 +21,7 @@ const cancelled = end({ exitCode: null, failure: { kind: 'cancelled', message: '
 /** A child, as it is told what to print and how to end. */
 interface Child {
   readonly nodes: readonly string[];
-  readonly stream: Stream;
+  readonly stream: StreamRequest;
   print(text: string): void;
   end(parts: Partial<StreamResult>): Promise<void>;
 }

@@ -17,8 +17,8 @@ import { createFileAtomically, replaceFileAtomically } from '../../../source/con
 import { createNodeRecord } from '../../../source/domain/node.ts';
 import { parseClusterKubeconfig } from '../../../source/kubernetes/kubeconfig-merge.ts';
 import {
-  createKubeconfigFiles,
-  type KubeconfigOptions,
+  createKubeconfigExporter,
+  type KubeconfigExporterOptions,
   type KubeconfigRequest,
 } from '../../../source/state/kubeconfig/kubeconfig.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
@@ -42,8 +42,8 @@ const at = (name: string): string => path.join(folder, name);
 const read = (name: string): string => readFileSync(at(name), 'utf8');
 const modeOf = (name: string): number => statSync(at(name)).mode & 0o777;
 
-function filesWith(changes: Partial<KubeconfigOptions> = {}) {
-  return createKubeconfigFiles({
+function filesWith(changes: Partial<KubeconfigExporterOptions> = {}) {
+  return createKubeconfigExporter({
     cluster: createClusterStore(clusterOf(homelabNodes)),
     survey: { programVersion: async () => 'v1.13.3', readKubeconfig: async () => ({ value: text }) },
     openOffer: parseClusterKubeconfig,
@@ -61,7 +61,11 @@ function request(name: string, wishes: Partial<KubeconfigRequest> = {}): Kubecon
 }
 
 /** Read, looked at and written. */
-async function write(name: string, wishes: Partial<KubeconfigRequest> = {}, changes: Partial<KubeconfigOptions> = {}) {
+async function write(
+  name: string,
+  wishes: Partial<KubeconfigRequest> = {},
+  changes: Partial<KubeconfigExporterOptions> = {},
+) {
   const files = filesWith(changes);
   await files.open();
   await files.look(request(name, wishes));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { eventLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
-import { describeEnd, parseNodeLogError } from '../../../source/state/logs/follow-end.ts';
+import { explainLogStreamEnd, parseNodeLogError } from '../../../source/state/logs/follow-end.ts';
 import { ended } from '../../helpers/log-lab.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
@@ -18,14 +18,16 @@ describe('what an end means', () => {
       const failed = readRecordings(version, scenario).find(
         ({ argv, exitCode }) => argv[0] === 'logs' && argv[1] === service && exitCode === 1,
       );
-      expect(describeEnd(ended(failed?.stderr), kubelet)?.error).toBe(error);
+      expect(explainLogStreamEnd(ended(failed?.stderr), kubelet)?.error).toBe(error);
     }
   });
 
   it('of kernel messages of a node that is down, as recorded', () => {
     for (const version of versions) {
       const failed = readRecordings(version, 'node-down').find(({ argv }) => argv[0] === 'dmesg');
-      expect(describeEnd(ended(failed?.stderr), kubelet)?.error).toBe('no response from 192.168.1.103; trying again');
+      expect(explainLogStreamEnd(ended(failed?.stderr), kubelet)?.error).toBe(
+        'no response from 192.168.1.103; trying again',
+      );
     }
   });
 
@@ -38,12 +40,14 @@ describe('what an end means', () => {
       true,
     ],
   ])('%j is told as it is', (stderr, error, slow) => {
-    expect(describeEnd(ended(stderr, 0), kubelet)).toEqual({ error, slow });
+    expect(explainLogStreamEnd(ended(stderr, 0), kubelet)).toEqual({ error, slow });
   });
 
   it('of events that may not be heard is said so', () => {
     const stderr = 'rpc error: code = PermissionDenied desc = not authorized\n';
-    expect(describeEnd(ended(stderr), eventLogSource('a'))?.error).toContain('is not allowed to receive events');
+    expect(explainLogStreamEnd(ended(stderr), eventLogSource('a'))?.error).toContain(
+      'is not allowed to receive events',
+    );
   });
 
   it('says when talosctl itself cannot be started, and nothing when we have ended it', () => {
@@ -52,9 +56,9 @@ describe('what an end means', () => {
       message: 'cannot start talosctl',
       hint: 'install it',
     } as const;
-    expect(describeEnd({ ...ended(), failure }, kubelet)?.error).toBe('cannot start talosctl; trying again');
+    expect(explainLogStreamEnd({ ...ended(), failure }, kubelet)?.error).toBe('cannot start talosctl; trying again');
     const cancelled = { kind: 'cancelled', message: 'ended', hint: null } as const;
-    expect(describeEnd({ ...ended(), failure: cancelled }, kubelet)).toBeNull();
+    expect(explainLogStreamEnd({ ...ended(), failure: cancelled }, kubelet)).toBeNull();
   });
 });
 

@@ -1,20 +1,25 @@
 import { describe, expect, it } from 'vitest';
-import { createJoin, type JoinLine, type JoinOptions, type JoinVerdict } from '../../../source/state/logs/join.ts';
+import {
+  createOverlapFinder,
+  type LogLineKey,
+  type OverlapFinderOptions,
+  type OverlapResult,
+} from '../../../source/state/logs/join.ts';
 
 /** `a1` is a line that tells the time 1 s; `a` tells none. */
-function line(text: string): JoinLine {
+function line(text: string): LogLineKey {
   const [, seconds] = /(\d+)$/.exec(text) ?? [];
   return { key: text, at: seconds === undefined ? null : Number(seconds) * 1000 };
 }
 
 const lines = (text: string) => text.split(' ').filter(Boolean).map(line);
 
-function read(known: string, tail: string, options: Partial<JoinOptions> = {}): JoinVerdict[] {
-  const join = createJoin({ known: lines(known), history: 1000, tolerance: null, ...options });
+function read(known: string, tail: string, options: Partial<OverlapFinderOptions> = {}): OverlapResult[] {
+  const join = createOverlapFinder({ known: lines(known), history: 1000, tolerance: null, ...options });
   return lines(tail).map((one) => join.push(one));
 }
 
-const last = (known: string, tail: string, options: Partial<JoinOptions> = {}) =>
+const last = (known: string, tail: string, options: Partial<OverlapFinderOptions> = {}) =>
   read(known, tail, { history: lines(known).length, ...options }).at(-1);
 
 describe('a log that is read again', () => {
@@ -53,29 +58,29 @@ describe('a log that is read again', () => {
   });
 
   it('is another log when it is silent without having joined up', () => {
-    const join = createJoin({ known: lines('a1 b2'), history: 50, tolerance: null });
+    const join = createOverlapFinder({ known: lines('a1 b2'), history: 50, tolerance: null });
     expect(join.silent()).toBe('undecided');
     expect(join.push(line('x3'))).toBe('undecided');
     expect(join.silent()).toBe('apart');
   });
 
   it('goes on waiting in silence where it is a part of what is known', () => {
-    const join = createJoin({ known: lines('a1 b2 c3'), history: 3, tolerance: null });
+    const join = createOverlapFinder({ known: lines('a1 b2 c3'), history: 3, tolerance: null });
     join.push(line('a1'));
     expect(join.silent()).toBe('undecided');
   });
 });
 
 describe('a log whose times differ from one reading to the next', () => {
-  const message = (key: string, at: number): JoinLine => ({ key, at });
+  const message = (key: string, at: number): LogLineKey => ({ key, at });
   const options = { history: Number.POSITIVE_INFINITY, tolerance: 1500 };
 
   it.each([0, 0.4, 300, -300, 900])('joins up at the line whose time is nearest (%d ms)', (shift) => {
     // Two messages in turn, all 2 s: the same text is there again and again.
     const all = Array.from({ length: 30 }, (_, index) => message(index % 2 ? 'up' : 'down', index * 2000));
     const known = all.slice(5, 25);
-    const join = createJoin({ known, ...options });
-    let verdict: JoinVerdict = 'undecided';
+    const join = createOverlapFinder({ known, ...options });
+    let verdict: OverlapResult = 'undecided';
     for (const one of all) {
       verdict = join.push({ ...one, at: (one.at ?? 0) + shift });
       if (verdict !== 'undecided') break;
@@ -85,13 +90,13 @@ describe('a log whose times differ from one reading to the next', () => {
 
   it('joins up where a message is written every 250 ms', () => {
     const all = Array.from({ length: 400 }, (_, index) => message(index % 2 ? 'up' : 'down', index * 250));
-    const join = createJoin({ known: all.slice(0, 300), ...options });
+    const join = createOverlapFinder({ known: all.slice(0, 300), ...options });
     const verdicts = all.slice(100).map((one) => join.push(one));
     expect(verdicts.find((verdict) => verdict !== 'undecided')).toEqual({ known: 200 });
   });
 
   it('is another one after a reboot', () => {
-    const join = createJoin({ known: [message('up', 1000)], ...options });
+    const join = createOverlapFinder({ known: [message('up', 1000)], ...options });
     expect(join.push(message('up', 60_000))).toBe('undecided');
     expect(join.silent()).toBe('apart');
   });

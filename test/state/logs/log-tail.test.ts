@@ -5,7 +5,7 @@ import {
   kernelLogSource,
   serviceLogSource,
 } from '../../../source/domain/logs/source.ts';
-import type { LogTailOptions } from '../../../source/state/logs/log-tail.ts';
+import type { LogTailerOptions } from '../../../source/state/logs/log-tail.ts';
 import { ended, marksOf, openSpokenTail, shownOf } from '../../helpers/log-lab.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] }));
@@ -20,7 +20,7 @@ const numbered = (from: number, to: number) =>
   Array.from({ length: to - from }, (_, index) => `2026-11-23T05:00:00.${String(from + index).padStart(6, '0')}Z line`);
 
 /** A tail whose first child follows and has printed these lines. */
-async function openFollowing(lines: readonly string[], changes: Partial<LogTailOptions> = {}) {
+async function openFollowing(lines: readonly string[], changes: Partial<LogTailerOptions> = {}) {
   const lab = openSpokenTail(changes);
   lab.tail.show([kubelet]);
   await pass(250);

@@ -6,14 +6,14 @@ import {
   type LogSource,
   serviceLogSource,
 } from '../../../source/domain/logs/source.ts';
-import { planChildren } from '../../../source/state/logs/commands.ts';
+import { planLogProcesses } from '../../../source/state/logs/commands.ts';
 
 const node = (index: number) => `10.0.0.${index}`;
 const on = (count: number, log: (address: string) => LogSource) =>
   Array.from({ length: count }, (_, index) => log(node(index)));
 
 const plan = (sources: readonly LogSource[], alone: readonly LogSource[] = []) =>
-  planChildren(sources, 16, (source) => alone.some((one) => getLogSourceKey(one) === getLogSourceKey(source)));
+  planLogProcesses(sources, 16, (source) => alone.some((one) => getLogSourceKey(one) === getLogSourceKey(source)));
 const sizes = (sources: readonly LogSource[], alone?: readonly LogSource[]) =>
   plan(sources, alone).children.map(({ length }) => length);
 

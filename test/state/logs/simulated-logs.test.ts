@@ -8,7 +8,7 @@ import {
 } from '../../../source/domain/logs/source.ts';
 import type { Scenario } from '../../../source/simulator/scenario.ts';
 import { seeded } from '../../../source/simulator/seeded.ts';
-import { safeLogLine } from '../../../source/state/logs/intake.ts';
+import { sanitizeLogLine } from '../../../source/state/logs/intake.ts';
 import type { StreamCall } from '../../../source/talosctl/runner.ts';
 import { followThrough, marksOf, openTail, shownOf } from '../../helpers/log-lab.ts';
 import { simulatedRunner } from '../../helpers/simulated-runner.ts';
@@ -61,7 +61,7 @@ function openLab(cutAfter?: (call: StreamCall) => number | null, changes: Partia
     return stdout
       .split('\n')
       .slice(0, -1)
-      .map((line) => safeLogLine(line.replace(`${address}: `, '')));
+      .map((line) => sanitizeLogLine(line.replace(`${address}: `, '')));
   };
   const lines = (source: LogSource) => shownOf(lab.archive, source).filter((text) => !text.startsWith('<'));
   const marks = (source: LogSource) => marksOf(lab.archive, source).map(({ kind }) => kind);

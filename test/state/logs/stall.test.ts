@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { serviceLogSource } from '../../../source/domain/logs/source.ts';
-import type { Channel } from '../../../source/state/channel.ts';
-import type { LogTailOptions } from '../../../source/state/logs/log-tail.ts';
+import type { FailoverChannel } from '../../../source/state/channel.ts';
+import type { LogTailerOptions } from '../../../source/state/logs/log-tail.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
 import { ended, openTail, shownOf } from '../../helpers/log-lab.ts';
 
@@ -19,7 +19,7 @@ const giant = 'a line of 64 KiB';
  *
  * @param beginMs - what a follower takes to begin
  */
-function openLog(beginMs = 100, changes: Partial<LogTailOptions> = {}) {
+function openLog(beginMs = 100, changes: Partial<LogTailerOptions> = {}) {
   let followerMs = beginMs;
   const written: string[] = [];
   const followers = new Set<(line: string) => void>();
@@ -28,7 +28,7 @@ function openLog(beginMs = 100, changes: Partial<LogTailOptions> = {}) {
   let way = Promise.withResolvers<void>();
   way.resolve();
 
-  const follow: Channel['follow'] = (_, { command, signal, onBytes }) => {
+  const follow: FailoverChannel['follow'] = (_, { command, signal, onBytes }) => {
     const text = command.join(' ');
     asked.push(text);
     const { promise, resolve } = Promise.withResolvers<StreamResult>();

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { HealthReport } from '../../../source/domain/health/types.ts';
-import { healthCommand, runHealth } from '../../../source/state/preflight/health-run.ts';
+import { buildHealthCommand, runTalosctlHealth } from '../../../source/state/preflight/health-run.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { makeNode, ok } from '../../helpers/nodes.ts';
@@ -21,7 +21,7 @@ const cancelled = ended({ exitCode: null, failure: { kind: 'cancelled', message:
 /** Prints this and ends so; null: goes on until it is not wanted any more. */
 async function run(stderr: string, end: Partial<StreamResult> | null) {
   const reports: HealthReport[] = [];
-  const result = await runHealth({
+  const result = await runTalosctlHealth({
     node: 'n',
     command: ['health'],
     signal: new AbortController().signal,
@@ -100,20 +100,20 @@ describe('the command', () => {
       { nodeId: 'b', hostname: 'b', role: 'worker' as const, addresses: ['10.0.0.2'] },
       { nodeId: 'c', hostname: 'c', role: 'worker' as const, addresses: ['10.0.0.3'] },
     ]);
-    expect(healthCommand(clusterOf(homelabNodes, { members }))).toEqual(
+    expect(buildHealthCommand(clusterOf(homelabNodes, { members }))).toEqual(
       named('--control-plane-nodes', '10.0.0.1', '--worker-nodes', '10.0.0.2,10.0.0.3'),
     );
   });
 
   it('names the nodes there are where discovery is off', () => {
-    expect(healthCommand(clusterOf(homelabNodes, { members: ok([]) }))).toEqual(
+    expect(buildHealthCommand(clusterOf(homelabNodes, { members: ok([]) }))).toEqual(
       named('--control-plane-nodes', '192.168.1.101,192.168.1.102,192.168.1.103'),
     );
   });
 
   it('names none where not each can be named', () => {
-    expect(healthCommand(clusterOf([...homelabNodes, makeNode('host.example')]))).toEqual(named());
-    expect(healthCommand(clusterOf([]))).toEqual(named());
+    expect(buildHealthCommand(clusterOf([...homelabNodes, makeNode('host.example')]))).toEqual(named());
+    expect(buildHealthCommand(clusterOf([]))).toEqual(named());
   });
 });
 

@@ -1,7 +1,10 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
 import { fleetScenario } from '../../../source/simulator/clusters.ts';
-import { createKubernetesNodes, type KubernetesNodes } from '../../../source/state/preflight/kubernetes-nodes.ts';
+import {
+  createKubernetesNodePoller,
+  type KubernetesNodePoller,
+} from '../../../source/state/preflight/kubernetes-nodes.ts';
 import { selectNodes, selectUncertainReason } from '../../../source/state/selectors.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { type Addresses, createAddresses } from '../../helpers/addresses.ts';
@@ -22,7 +25,7 @@ const machines = scenario.nodes.map(
 );
 
 let lab: FeedLab;
-let kubernetesNodes: KubernetesNodes;
+let kubernetesNodes: KubernetesNodePoller;
 let asked: number;
 let odd: Addresses;
 afterEach(() => {
@@ -38,7 +41,7 @@ function start(list: () => readonly KubernetesMachine[], roles = ['os:admin']): 
   lab = startLab({ scenario, endpoints, nodes: endpoints, source: 'endpoint', addresses: odd });
   lab.store.setState({ roles });
   asked = 0;
-  kubernetesNodes = createKubernetesNodes({
+  kubernetesNodes = createKubernetesNodePoller({
     cluster: lab.store,
     feed: lab.feed,
     readKubeconfig: async () => ({ value: 'kubeconfig' }),

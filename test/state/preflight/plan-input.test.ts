@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';
 import { createEmptySurvey } from '../../../source/domain/preflight/survey.ts';
-import { planInput } from '../../../source/state/preflight/plan-input.ts';
+import { buildPlanInput } from '../../../source/state/preflight/plan-input.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { releases } from '../../helpers/releases.ts';
@@ -11,7 +11,7 @@ const survey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
 
 it('what a plan follows from is the cluster as it is known', () => {
   const members = ok([{ nodeId: 'a', hostname: 'a', role: 'worker' as const, addresses: ['10.0.0.1'] }]);
-  const input = planInput(clusterOf(homelabNodes, { members }), survey, choices, releases, readAt);
+  const input = buildPlanInput(clusterOf(homelabNodes, { members }), survey, choices, releases, readAt);
   expect(input).toMatchObject({
     now: readAt,
     clusterName: 'homelab',
@@ -29,7 +29,7 @@ it('what a plan follows from is the cluster as it is known', () => {
 it('what is not known stands for nothing', () => {
   const trouble = { kind: 'no-route', message: 'no endpoint answers', hint: 'look at the network' } as const;
   const cluster = clusterOf([], { clusterName: loadingState, trouble, context: 'prod', roles: null });
-  expect(planInput(cluster, survey, choices, releases, readAt)).toMatchObject({
+  expect(buildPlanInput(cluster, survey, choices, releases, readAt)).toMatchObject({
     clusterName: 'prod',
     memberAddresses: [],
     nodes: [],
@@ -43,7 +43,7 @@ it("a cordon that an interrupted run has left is not an administrator's", () => 
   const nodes = [homelabNode('ryzen'), homelabNode('intel', { kubernetes })];
   const addresses = nodes.map(({ address }) => address);
   const inputWith = (ownCordons: readonly string[]) =>
-    planInput(clusterOf(nodes), { ...survey, ownCordons }, choices, releases, readAt);
+    buildPlanInput(clusterOf(nodes), { ...survey, ownCordons }, choices, releases, readAt);
   const cordons = ({ nodes: now }: ReturnType<typeof inputWith>) =>
     now.map(({ facts }) => getLastValue(facts.kubernetes)?.cordoned);
   expect(cordons(inputWith([]))).toEqual([false, true]);
@@ -58,7 +58,7 @@ it('a machine that hangs counts as silent after 5 seconds, long before its reque
   const contactAfter = (since: number) => {
     const contact = { state: 'waiting', failures: 0, error, since } as const;
     const cluster = clusterOf([homelabNode('ryzen'), { ...homelabNode('intel'), contact }]);
-    const { nodes } = planInput(cluster, survey, choices, releases, readAt);
+    const { nodes } = buildPlanInput(cluster, survey, choices, releases, readAt);
     return nodes.map((node) => node.contact.failures);
   };
   expect(contactAfter(readAt - 4000)).toEqual([0, 0]);

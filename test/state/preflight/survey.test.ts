@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { emptyNodeSurvey, getNodeSurvey } from '../../../source/domain/preflight/survey.ts';
-import { whenSurveyed } from '../../../source/state/preflight/survey.ts';
-import { update } from '../../../source/state/store.ts';
+import { waitForCompleteSurvey } from '../../../source/state/preflight/survey.ts';
+import { updateStore } from '../../../source/state/store.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -31,13 +31,13 @@ function begin(options: SurveyLabOptions = {}): SurveyLab {
 }
 
 async function complete(lab: SurveyLab): Promise<void> {
-  const done = whenSurveyed(lab.reader, 120_000);
+  const done = waitForCompleteSurvey(lab.reader, 120_000);
   await vi.advanceTimersByTimeAsync(1000);
   expect(await done).toBe(true);
 }
 
 function setNodes(lab: SurveyLab, nodes: readonly NodeRecord[]): void {
-  update(lab.cluster, (state) => ({ ...state, nodes: clusterOf(nodes).nodes }));
+  updateStore(lab.cluster, (state) => ({ ...state, nodes: clusterOf(nodes).nodes }));
 }
 
 const statusesOf = (lab: SurveyLab, address: string): readonly string[] =>
@@ -54,7 +54,7 @@ describe('a survey', () => {
     await vi.advanceTimersByTimeAsync(60_000);
     expect(lab.calls).toEqual([]);
     expect(lab.reader.isComplete()).toBe(false);
-    const waiting = whenSurveyed(lab.reader, 10);
+    const waiting = waitForCompleteSurvey(lab.reader, 10);
     await vi.advanceTimersByTimeAsync(10);
     expect(await waiting).toBe(false);
   });
@@ -207,7 +207,7 @@ describe('a survey', () => {
     const error = { kind: 'timeout', message: 'no response yet', hint: null } as const;
     const contact = { state: 'waiting', failures: 0, error, since: Date.now() } as const;
     setNodes(lab, [homelabNode('ryzen'), homelabNode('intel'), { ...homelabNode('m1mac'), contact }]);
-    const done = whenSurveyed(lab.reader, 120_000);
+    const done = waitForCompleteSurvey(lab.reader, 120_000);
     await vi.advanceTimersByTimeAsync(6000);
     expect(await done).toBe(true);
     expect(statusesOf(lab, ryzen).every((status) => status === 'ok')).toBe(true);
@@ -406,7 +406,7 @@ describe('pulling', () => {
     const lab = begin({ cluster: clusterOf(homelabNodes, { readOnly: true }) });
     lab.reader.pull({ [ryzen]: image });
     expect(pullOf(lab, ryzen)?.pull).toEqual({ state: 'failed', message: 'refused: read only' });
-    update(lab.cluster, (state) => ({ ...state, readOnly: false }));
+    updateStore(lab.cluster, (state) => ({ ...state, readOnly: false }));
     lab.reader.pull({ [ryzen]: '--insecure' });
     expect(pullOf(lab, ryzen)?.pull.state).toBe('failed');
     await complete(lab);

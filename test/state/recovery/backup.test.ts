@@ -8,7 +8,12 @@ import {
   buildPreChangeFileName,
   buildUnfinishedFileName,
 } from '../../../source/domain/snapshot-names.ts';
-import { type BackupJob, findNewest, noteNewest, takeBackup } from '../../../source/state/recovery/backup.ts';
+import {
+  type BackupJob,
+  findNewestBackup,
+  saveNewestBackupNote,
+  takeBackup,
+} from '../../../source/state/recovery/backup.ts';
 import type { Reading } from '../../../source/talosctl/reading.ts';
 import type { SavedSnapshot } from '../../../source/talosctl/run-client.ts';
 import { snapshotFile } from '../../helpers/etcd-snapshot.ts';
@@ -235,17 +240,17 @@ describe('the newest one', () => {
   });
 
   it('is unknown before one was saved, and once it is deleted', async () => {
-    expect(await findNewest(job, later)).toBeNull();
-    noteNewest(job, { path: path.join(folder, 'gone.db'), at: now });
-    expect(await findNewest(job, later)).toBeNull();
-    expect(await findNewest({ ...job, cluster: { ...cluster, key: '0000000000000000' } }, later)).toBeNull();
+    expect(await findNewestBackup(job, later)).toBeNull();
+    saveNewestBackupNote(job, { path: path.join(folder, 'gone.db'), at: now });
+    expect(await findNewestBackup(job, later)).toBeNull();
+    expect(await findNewestBackup({ ...job, cluster: { ...cluster, key: '0000000000000000' } }, later)).toBeNull();
   });
 
   it('may be that of a run, but is never one from the future', async () => {
     const ofRun = path.join(job.privateFolder, 'etcd-homelab-apply-2026-12-21T02-30-00.000Z-3fa91c07.db');
     mkdirSync(job.privateFolder);
     for (const file of [ofRun, path.join(job.privateFolder, nameOf(-400, 1))]) writeFileSync(file, '');
-    expect(await findNewest(job, later)).toEqual({ path: ofRun, at: now });
+    expect(await findNewestBackup(job, later)).toEqual({ path: ofRun, at: now });
   });
 
   it('is found by the note of an earlier version', async () => {
@@ -253,17 +258,17 @@ describe('the newest one', () => {
     mkdirSync(job.privateFolder);
     writeFileSync(saved.path, '');
     writeFileSync(path.join(job.privateFolder, 'newest-homelab.json'), JSON.stringify(saved));
-    expect(await findNewest(job, later)).toEqual(saved);
+    expect(await findNewestBackup(job, later)).toEqual(saved);
   });
 
   it('is the one that was saved last, or a newer one that another machine wrote there', async () => {
     const saved = { path: path.join(folder, 'mine.db'), at: now };
     writeFileSync(saved.path, '');
     writeFileSync(path.join(folder, nameOf(1, 5)), '');
-    noteNewest(job, saved);
-    expect(await findNewest(job, later)).toEqual(saved);
+    saveNewestBackupNote(job, saved);
+    expect(await findNewestBackup(job, later)).toEqual(saved);
     writeFileSync(path.join(folder, nameOf(-1, 9)), '');
-    expect(await findNewest(job, later)).toEqual({ path: path.join(folder, nameOf(-1, 9)), at: now + day });
+    expect(await findNewestBackup(job, later)).toEqual({ path: path.join(folder, nameOf(-1, 9)), at: now + day });
   });
 });
 

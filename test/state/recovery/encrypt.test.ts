@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { decryptFile, encryptFile, recipientProblem } from '../../../source/state/recovery/encrypt.ts';
+import { decryptFile, encryptFile, validateAgeRecipient } from '../../../source/state/recovery/encrypt.ts';
 
 const { signal } = new AbortController();
 let folder = '';
@@ -18,7 +18,7 @@ it.each([0, 100, 300_000])('each recipient can decrypt a file of %i bytes', asyn
   writeFileSync(from, data);
   const keys = await Promise.all([generateX25519Identity(), generateX25519Identity()]);
   const recipients = await Promise.all(keys.map(identityToRecipient));
-  expect(recipients.map(recipientProblem)).toEqual([null, null]);
+  expect(recipients.map(validateAgeRecipient)).toEqual([null, null]);
   const written = await encryptFile(recipients, from, to, signal);
   expect(written).toMatchObject({ path: to, bytes: statSync(to).size });
   for (const key of keys) {
@@ -30,10 +30,10 @@ it.each([0, 100, 300_000])('each recipient can decrypt a file of %i bytes', asyn
 
 it('a recipient with a typing mistake is noticed', () => {
   const recipient = 'age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj';
-  expect(recipientProblem(recipient)).toBeNull();
-  expect(recipientProblem(recipient.replace('zvk', 'zvl'))).toContain('is mistyped');
-  expect(recipientProblem(recipient.replace('zvk', 'zv1'))).toContain('is mistyped');
-  expect(recipientProblem(`age1yubikey1${recipient.slice(4)}`)).toContain('plugins such as yubikey');
+  expect(validateAgeRecipient(recipient)).toBeNull();
+  expect(validateAgeRecipient(recipient.replace('zvk', 'zvl'))).toContain('is mistyped');
+  expect(validateAgeRecipient(recipient.replace('zvk', 'zv1'))).toContain('is mistyped');
+  expect(validateAgeRecipient(`age1yubikey1${recipient.slice(4)}`)).toContain('plugins such as yubikey');
 });
 
 it('an encrypted file is decrypted by its key file alone', async () => {

@@ -16,7 +16,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   createJournal,
   type Journal,
-  journalFiles,
+  listJournalFiles,
   readJournal,
   reopenJournal,
 } from '../../../source/state/run/journal.ts';
@@ -92,8 +92,8 @@ describe('a journal', () => {
   it('is found again, the newest first', () => {
     const later = createJournal(folder, plan, begunAt + 1000);
     later.close();
-    expect(journalFiles(folder)).toEqual([later.path, journal.path]);
-    expect(journalFiles(path.join(folder, 'nowhere'))).toEqual([]);
+    expect(listJournalFiles(folder)).toEqual([later.path, journal.path]);
+    expect(listJournalFiles(path.join(folder, 'nowhere'))).toEqual([]);
   });
 
   it('does not follow a symbolic link', () => {
@@ -218,6 +218,6 @@ describe('on a full disk', () => {
     disk.free = 30;
     expect(() => createJournal(folder, plan, begunAt + 1)).toThrow(/runs\/.*: the disk is full/);
     disk.free = Number.POSITIVE_INFINITY;
-    expect(readJournal(journalFiles(folder)[0] ?? '')).toBeNull();
+    expect(readJournal(listJournalFiles(folder)[0] ?? '')).toBeNull();
   });
 });

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { withDrainFirst } from '../../../source/domain/run/drain-first.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
 import type { RunNodeObservation, RunPlan } from '../../../source/domain/run/types.ts';
-import { pause } from '../../../source/state/pause.ts';
-import { ownCordons } from '../../../source/state/run/own-cordons.ts';
+import { abortableDelay } from '../../../source/state/pause.ts';
+import { listOwnCordons } from '../../../source/state/run/own-cordons.ts';
 import { powerPlan, reboot, reset, shutdown } from '../../domain/run/power-lab.ts';
 import { foundAt, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 import { clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
@@ -30,11 +30,11 @@ beforeEach(() => {
     deeds.push('drain');
     change({ cordoned: true });
     notify('waiting for volumes');
-    await pause(60_000, signal);
+    await abortableDelay(60_000, signal);
     return null;
   };
   lab.handlers.setCordon = async (_node, cordoned, signal) => {
-    await pause(1000, signal);
+    await abortableDelay(1000, signal);
     if (signal.aborted) return 'too late';
     deeds.push(cordoned ? 'cordon' : 'uncordon');
     change({ cordoned });
@@ -108,7 +108,7 @@ it('uncordons the node before the report of an aborted run', async () => {
   expect(describeRunLeftovers(stateOf(runner))).toEqual([
     'the drain stops, unless talosctl upgrade of m1mac has just started; if the node stays cordoned: kubectl uncordon m1mac',
   ]);
-  expect([runOf(runner).alsoLeft, ownCordons(lab.folder, clusterId)]).toEqual([[], []]);
+  expect([runOf(runner).alsoLeft, listOwnCordons(lab.folder, clusterId)]).toEqual([[], []]);
 });
 
 it('uncordons the node when a killed run is resumed, even if that is killed too', async () => {

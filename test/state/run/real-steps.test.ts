@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StepCommand } from '../../../source/run-step/step-state.ts';
-import { openAudit } from '../../../source/state/audit.ts';
-import { createRunner, type RunDriver } from '../../../source/state/run/runner.ts';
+import { openAuditLog } from '../../../source/state/audit.ts';
+import { createRunDriver, type RunDriver } from '../../../source/state/run/runner.ts';
 import { openStepLab, type StepLab } from '../../helpers/step-lab.ts';
 import { clusterId, createHands, plan, runOf, stateOf } from './runner-lab.ts';
 import { createWorld } from './step-world.ts';
@@ -26,12 +26,12 @@ afterEach(async () => {
 
 function opened(stepCommand: StepCommand): RunDriver {
   const world = createWorld(plan.nodes.map(({ address }) => address));
-  const runner = createRunner({
+  const runner = createRunDriver({
     stateFolder: folder,
     handlers: createHands(world, new Set()),
     stepCommandOf: () => stepCommand,
     isReadOnly: false,
-    audit: openAudit(folder),
+    audit: openAuditLog(folder),
     now: Date.now,
   });
   runners.push(runner);

@@ -5,11 +5,11 @@ import { vi } from 'vitest';
 import { getConfirmationWord, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { getCurrentStep } from '../../../source/domain/run/turn.ts';
 import type { RunPlanNode, RunState } from '../../../source/domain/run/types.ts';
-import { openAudit } from '../../../source/state/audit.ts';
+import { openAuditLog } from '../../../source/state/audit.ts';
 import type { EffectHandlers } from '../../../source/state/run/hands.ts';
-import { type JournalEntry, journalFiles, readJournal } from '../../../source/state/run/journal.ts';
+import { type JournalEntry, listJournalFiles, readJournal } from '../../../source/state/run/journal.ts';
 import type { RunProgress } from '../../../source/state/run/run-view.ts';
-import { createRunner, type RunDriver } from '../../../source/state/run/runner.ts';
+import { createRunDriver, type RunDriver } from '../../../source/state/run/runner.ts';
 import { foundAt, runPlan } from '../../domain/run/run-lab.ts';
 import { createWorld, type World } from './step-world.ts';
 
@@ -132,7 +132,7 @@ export function openLab(): Lab {
       for (const watch of watches) watch(reasons);
     },
     open(isReadOnly = false) {
-      const runner = createRunner({
+      const runner = createRunDriver({
         stateFolder: folder,
         handlers,
         stepCommandOf: ({ program, command, node }) => ({
@@ -141,7 +141,7 @@ export function openLab(): Lab {
           environment: {},
           isElsewhere: world.isElsewhere,
         }),
-        audit: openAudit(folder),
+        audit: openAuditLog(folder),
         isReadOnly,
         now: Date.now,
         steps: world.steps,
@@ -149,8 +149,8 @@ export function openLab(): Lab {
       runners.push(runner);
       return runner;
     },
-    journal: () => journalFiles(folder)[0] ?? '',
-    entries: () => readJournal(journalFiles(folder)[0] ?? '')?.entries ?? [],
+    journal: () => listJournalFiles(folder)[0] ?? '',
+    entries: () => readJournal(listJournalFiles(folder)[0] ?? '')?.entries ?? [],
     audit: () =>
       readFileSync(path.join(folder, 'audit.jsonl'), 'utf8')
         .trim()

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getCurrentStep } from '../../../source/domain/run/turn.ts';
-import { noteOwnCordons, ownCordons } from '../../../source/state/run/own-cordons.ts';
+import { listOwnCordons, saveOwnCordons } from '../../../source/state/run/own-cordons.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { rolledBack, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 import { attendToEnd, beginning, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
@@ -124,20 +124,20 @@ describe('a cordon', () => {
     };
     const runner = await confirmed();
     await pass(5 * second);
-    expect(ownCordons(lab.folder, clusterId)).toEqual([]);
+    expect(listOwnCordons(lab.folder, clusterId)).toEqual([]);
     runner.choose('abort');
     await pass(second);
-    expect(ownCordons(lab.folder, clusterId)).toEqual([address]);
-    expect(ownCordons(lab.folder, 'another')).toEqual([]);
+    expect(listOwnCordons(lab.folder, clusterId)).toEqual([address]);
+    expect(listOwnCordons(lab.folder, 'another')).toEqual([]);
     expect(runOf(runner).report).toContain('stays cordoned: kubectl uncordon m1mac');
-    noteOwnCordons(lab.folder, clusterId, { [address]: false });
-    expect(ownCordons(lab.folder, clusterId)).toEqual([]);
+    saveOwnCordons(lab.folder, clusterId, { [address]: false });
+    expect(listOwnCordons(lab.folder, clusterId)).toEqual([]);
   });
 
   it('of any node of the cluster is in the report, with whose it is', async () => {
     const cordoned = [address, '10.0.0.8', '10.0.0.9'].map((one) => ({ address: one, name: `node-${one}` }));
     lab.handlers.listCordons = async () => cordoned;
-    noteOwnCordons(lab.folder, clusterId, { '10.0.0.8': true });
+    saveOwnCordons(lab.folder, clusterId, { '10.0.0.8': true });
     const runner = await confirmed();
     runner.choose('abort');
     await pass(second);

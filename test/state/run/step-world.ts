@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { RunNodeObservation, RunPlanNode } from '../../../source/domain/run/types.ts';
 import type { StepListener } from '../../../source/run-step/follow-step.ts';
 import type { StepCommand, StepState } from '../../../source/run-step/step-state.ts';
-import type { Steps } from '../../../source/state/run/run-tools.ts';
+import type { StepSupervisorApi } from '../../../source/state/run/run-tools.ts';
 import { newVersion, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
 
 /** One talosctl, as its supervisor keeps it: it outlives every runner. */
@@ -18,7 +18,7 @@ export interface WorldStep {
 
 /** The cluster and the supervisors: what goes on while a runner is killed and another comes. */
 export interface World {
-  readonly steps: Steps;
+  readonly steps: StepSupervisorApi;
   /** What was started, in order: the folders, and the nodes. */
   readonly started: readonly WorldStep[];
   readonly ended: readonly string[];

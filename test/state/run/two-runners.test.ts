@@ -2,7 +2,7 @@ import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getProcessIdentity } from '../../../source/run-step/process-identity.ts';
-import { journalFiles } from '../../../source/state/run/journal.ts';
+import { listJournalFiles } from '../../../source/state/run/journal.ts';
 import type { RunDriver } from '../../../source/state/run/runner.ts';
 import { powerPlan, reboot } from '../../domain/run/power-lab.ts';
 import { runPlan } from '../../domain/run/run-lab.ts';
@@ -190,7 +190,7 @@ describe('a journal that cannot be read', () => {
     next.choose('abort');
     await pass(1000);
     writeFileSync(file, 'nothing of ours\n');
-    expect(journalFiles(lab.folder)).toHaveLength(2);
+    expect(listJournalFiles(lab.folder)).toHaveLength(2);
     expect(opened().getState()).toEqual({ kind: 'none' });
   });
 });

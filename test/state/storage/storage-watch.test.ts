@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
-import { selectUnavailable } from '../../../source/state/findings.ts';
+import { selectUnavailableData } from '../../../source/state/findings.ts';
 import { watchStorage } from '../../../source/state/storage/storage-watch.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
@@ -18,7 +18,7 @@ async function start(first: readonly StorageReading[]) {
   const watch = watchStorage(store, read);
   void watch.read('kubeconfig', 1000);
   await watch.whenRead();
-  return { read, watch, unavailable: () => selectUnavailable(store.getState()), store };
+  return { read, watch, unavailable: () => selectUnavailableData(store.getState()), store };
 }
 
 it('does not ask again if no storage system is installed', async () => {

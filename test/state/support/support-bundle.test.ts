@@ -3,9 +3,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createZipArchive } from '../../../source/simulator/checksums.ts';
-import { createChannel } from '../../../source/state/channel.ts';
-import { createEndpoints } from '../../../source/state/endpoints.ts';
-import { collectBundle, createSupportFiles, encryptsBundles } from '../../../source/state/support/support-bundle.ts';
+import { createFailoverChannel } from '../../../source/state/channel.ts';
+import { createEndpointSelector } from '../../../source/state/endpoints.ts';
+import {
+  canEncryptBundles,
+  collectBundle,
+  createBundleCollector,
+} from '../../../source/state/support/support-bundle.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall } from '../../../source/talosctl/runner.ts';
 import { answer } from '../../helpers/fake-runner.ts';
@@ -41,7 +45,7 @@ function talosctl(run: (call: RunnerCall) => CallResult | Promise<CallResult>, e
     stop: async () => {},
   });
   const unheard = { onAnswer: () => {}, onFailure: () => {} };
-  const channel = createChannel(client, createEndpoints(endpoints), unheard);
+  const channel = createFailoverChannel(client, createEndpointSelector(endpoints), unheard);
   return { calls, options: { client, channel } };
 }
 
@@ -199,7 +203,7 @@ describe('a bundle', () => {
   });
 
   it('is told to be plain where that is known to talosctl', async () => {
-    expect([null, 'v1.13.9', 'v1.14.0'].map(encryptsBundles)).toEqual([false, false, true]);
+    expect([null, 'v1.13.9', 'v1.14.0'].map(canEncryptBundles)).toEqual([false, false, true]);
     const { calls, options } = talosctl(() => answer({}));
     await collectBundle(options, job({ isPlain: true }));
     expect(calls[0]?.command).toEqual(['support', '-O', at('b.zip'), '-w', '4', '--no-encryption']);
@@ -227,7 +231,7 @@ describe('bundles of several nodes', () => {
       running -= 1;
       return call.nodes[0] === intel ? answer({}) : answer({ exitCode: 1, stderr: 'error: away\n' });
     });
-    const files = createSupportFiles({ ...options, survey: survey('v1.14.0') });
+    const files = createBundleCollector({ ...options, survey: survey('v1.14.0') });
     const states: string[] = [];
     files.subscribe(() =>
       states.push(
@@ -257,7 +261,7 @@ describe('bundles of several nodes', () => {
 
   it('are encrypted as this talosctl does, unless that is asked for otherwise', async () => {
     const { calls, options } = talosctl(() => answer({}));
-    const files = createSupportFiles({ ...options, survey: survey('v1.14.0') });
+    const files = createBundleCollector({ ...options, survey: survey('v1.14.0') });
     await files.start({ targets: withFiles(), encrypts: true });
     expect(calls.some(({ command }) => command.includes('--no-encryption'))).toBe(false);
   });
@@ -270,7 +274,7 @@ describe('bundles of several nodes', () => {
       await new Promise<void>((resolve) => call.signal?.addEventListener('abort', () => resolve()));
       return answer({ exitCode: null, failure: { kind: 'cancelled', message: 'ended', hint: null } });
     });
-    const files = createSupportFiles({ ...options, survey: survey(null) });
+    const files = createBundleCollector({ ...options, survey: survey(null) });
     const work = files.start({ targets: withFiles(), encrypts: false });
     await begun.promise;
     await files.close();

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { zipEntries } from '../../../source/state/support/zip-names.ts';
+import { readZipEntries } from '../../../source/state/support/zip-names.ts';
 
 /** Of Python's zipfile: a folder, three files, one with an escape in its name, and a comment with a signature in it. */
 const archive = Buffer.from(
@@ -16,10 +16,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function entriesOf(bytes: Uint8Array): ReturnType<typeof zipEntries> {
+function entriesOf(bytes: Uint8Array): ReturnType<typeof readZipEntries> {
   const file = path.join(folder, 'a.zip');
   writeFileSync(file, bytes);
-  return zipEntries(file);
+  return readZipEntries(file);
 }
 
 it('tells the files of an archive, harmlessly', async () => {

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Failure } from '../../../source/domain/failure.ts';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import { createTabReader, type WantedTab } from '../../../source/state/tabs/tab-reader.ts';
+import { createTabReader, type TabReadRequest } from '../../../source/state/tabs/tab-reader.ts';
 import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
 import type { NodeFailure, Reading } from '../../../source/talosctl/reading.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
@@ -70,7 +70,7 @@ function lab(answer: (part: PartRequest, call: number) => Told | Promise<Told>) 
   return { reader, calls, follows, streams, value };
 }
 
-const processes = (address: string = ryzen, everyMs: number | null = 5000): WantedTab => ({
+const processes = (address: string = ryzen, everyMs: number | null = 5000): TabReadRequest => ({
   address,
   parts: [{ part: 'processes', words: [] }],
   everyMs,

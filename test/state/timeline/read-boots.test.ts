@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Channel } from '../../../source/state/channel.ts';
-import { readBoots } from '../../../source/state/timeline/read-boots.ts';
+import type { FailoverChannel } from '../../../source/state/channel.ts';
+import { readBootHistory } from '../../../source/state/timeline/read-boots.ts';
 import { bootStart, talosLine } from '../../helpers/kept-log.ts';
 
 const start = Date.UTC(2026, 10, 23);
@@ -9,7 +9,7 @@ const rebooted = talosLine(start + 60_000, 'reboot sequence: 10 phase(s)') + boo
 
 async function read(files: Record<string, string>, talosVersion = 'v1.13.3', error?: string) {
   const asked: string[] = [];
-  const follow: Channel['follow'] = async (_, { command: [, file = ''], onBytes }) => {
+  const follow: FailoverChannel['follow'] = async (_, { command: [, file = ''], onBytes }) => {
     asked.push(file);
     const text = files[file];
     if (text !== undefined) onBytes(Buffer.from(text));
@@ -18,7 +18,7 @@ async function read(files: Record<string, string>, talosVersion = 'v1.13.3', err
     return { stderr, exitCode: stderr === '' ? 0 : 1, durationMs: 1, failure: null };
   };
   const { signal } = new AbortController();
-  return { ...(await readBoots(follow, '10.0.0.1', { talosVersion, signal })), asked };
+  return { ...(await readBootHistory(follow, '10.0.0.1', { talosVersion, signal })), asked };
 }
 
 it('reads one file if it was never rotated', async () => {

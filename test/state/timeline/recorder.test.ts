@@ -6,7 +6,7 @@ import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { readNoteFiles, writeNotes } from '../../../source/state/timeline/note-files.ts';
-import { createRecorder, type RecorderOptions } from '../../../source/state/timeline/recorder.ts';
+import { createTimelineRecorder, type TimelineRecorderOptions } from '../../../source/state/timeline/recorder.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { fleet } from '../../helpers/states.ts';
@@ -42,10 +42,14 @@ function rebootedAt(at: number): NodeRecord {
 }
 
 /** A program. @param parts - what every machine answers, by the name of the part */
-function open(nodes: readonly NodeRecord[], more: Partial<RecorderOptions> = {}, parts: Record<string, unknown> = {}) {
+function open(
+  nodes: readonly NodeRecord[],
+  more: Partial<TimelineRecorderOptions> = {},
+  parts: Record<string, unknown> = {},
+) {
   const cluster = createClusterStore(clusterOf(nodes));
   const calls: string[] = [];
-  const recorder = createRecorder({
+  const recorder = createTimelineRecorder({
     cluster,
     folder,
     client: {
@@ -266,7 +270,7 @@ it('does not count watching some nodes as watching the others', async () => {
   partial.keepUpdated();
   await vi.advanceTimersByTimeAsync(2000);
   partial.stop();
-  const lastLooked = async (more: Partial<RecorderOptions>) =>
+  const lastLooked = async (more: Partial<TimelineRecorderOptions>) =>
     (await open(homelabNodes, more).read(new AbortController().signal)).lastLookedAt;
   expect(await lastLooked({})).toBeNull();
   expect(await lastLooked({ only: ['10.0.0.3'] })).toBeNull();

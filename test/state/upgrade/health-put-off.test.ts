@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { getLastValue, getLoadError, loadingState } from '../../../source/domain/loaded.ts';
 import { selectEtcd, selectMembers } from '../../../source/state/selectors.ts';
-import { update } from '../../../source/state/store.ts';
+import { updateStore } from '../../../source/state/store.ts';
 import type { StreamCall, StreamResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { type FactOverrides, failingContact, homelabNode } from '../../helpers/nodes.ts';
@@ -22,7 +22,7 @@ it('does not run talosctl health while a node is silent, and does so as soon as 
     const report = getLastValue(cluster.health);
     seen.push(report === null ? cluster.health.status : report.isOver ? 'over' : 'under way');
   });
-  update(lab.cluster, () => clusterOf(nodes));
+  updateStore(lab.cluster, () => clusterOf(nodes));
   await expect.poll(() => getLastValue(lab.survey.getState().cluster.health)?.isOver).toBe(true);
   // A plan that was ready with a warning is not "reading" again meanwhile.
   expect(seen).not.toContain('under way');
@@ -36,7 +36,7 @@ it('ends talosctl health when a node goes silent meanwhile: it would wait for th
   });
   lab.reader.start();
   await expect.poll(() => lab.calls.some((call) => call.startsWith('health'))).toBe(true);
-  update(lab.cluster, () => clusterOf([nodes[0], nodes[1], silent]));
+  updateStore(lab.cluster, () => clusterOf([nodes[0], nodes[1], silent]));
   await lab.reader.whenComplete();
   const { health } = lab.survey.getState().cluster;
   expect(getLoadError(health)?.message).toBe('not run, because it would wait for m1mac');
@@ -64,7 +64,7 @@ it('does not wait for a cluster that nobody has bootstrapped, and says so', asyn
   const lab = startSurveyLab({ cluster: fresh(loadingState) });
   lab.reader.start();
   // Whether it waits for that is known only once the services are.
-  update(lab.cluster, () => fresh([etcd]));
+  updateStore(lab.cluster, () => fresh([etcd]));
   await lab.reader.whenComplete();
   expect(getLoadError(lab.survey.getState().cluster.health)?.message).toContain('waits for `talosctl bootstrap`');
   expect(lab.calls.filter((call) => call.startsWith('health'))).toEqual([]);

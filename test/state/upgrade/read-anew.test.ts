@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue, getLoadError } from '../../../source/domain/loaded.ts';
-import { update } from '../../../source/state/store.ts';
+import { updateStore } from '../../../source/state/store.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { answer } from '../../helpers/fake-runner.ts';
@@ -68,7 +68,7 @@ describe('reading again', () => {
     await second();
     expect(lab.reader.isComplete()).toBe(true);
     const away = homelabNodes.map((node) => ({ ...node, contact: failingContact(1) }));
-    update(lab.cluster, (state) => ({ ...state, nodes: clusterOf(away).nodes }));
+    updateStore(lab.cluster, (state) => ({ ...state, nodes: clusterOf(away).nodes }));
     const health = callsOf(lab, 'health');
     let isOver = false;
     void lab.reader.readFresh().then(() => {
@@ -76,7 +76,7 @@ describe('reading again', () => {
     });
     await second();
     expect(isOver).toBe(false);
-    update(lab.cluster, (state) => ({ ...state, nodes: clusterOf(homelabNodes).nodes }));
+    updateStore(lab.cluster, (state) => ({ ...state, nodes: clusterOf(homelabNodes).nodes }));
     await second();
     expect(isOver).toBe(true);
     expect(callsOf(lab, 'health')).toBe(health + 1);
@@ -87,7 +87,7 @@ describe('reading again', () => {
     lab.reader.start();
     await second();
     const away = homelabNodes.map((node) => ({ ...node, contact: failingContact(4) }));
-    update(lab.cluster, (state) => ({ ...state, nodes: clusterOf(away).nodes }));
+    updateStore(lab.cluster, (state) => ({ ...state, nodes: clusterOf(away).nodes }));
     const work = lab.reader.readFresh();
     await second();
     await work;

@@ -1,7 +1,11 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import { emptyNodeSurvey } from '../../../source/domain/preflight/survey.ts';
-import { createSurvey, type SurveyReader, whenSurveyed } from '../../../source/state/preflight/survey.ts';
+import {
+  createSurveyReader,
+  type SurveyReader,
+  waitForCompleteSurvey,
+} from '../../../source/state/preflight/survey.ts';
 import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { type FeedLab, standardPoll, startLab } from '../../helpers/feed-lab.ts';
@@ -22,7 +26,7 @@ it('the whole survey of the practice cluster, one node of which goes down and co
   lab = startLab();
   await vi.advanceTimersByTimeAsync(5000);
   const survey = createSurveyStore([{ path: 'talosctl', minor: null }]);
-  reader = createSurvey({
+  reader = createSurveyReader({
     readApiServers: async () => [],
     survey,
     cluster: lab.store,
@@ -32,7 +36,7 @@ it('the whole survey of the practice cluster, one node of which goes down and co
     readKubernetes: async () => noPods,
   });
   reader.start();
-  const done = whenSurveyed(reader, 120_000);
+  const done = waitForCompleteSurvey(reader, 120_000);
   await vi.advanceTimersByTimeAsync(90_000);
   expect(await done).toBe(true);
   const { nodes, cluster } = survey.getState();
@@ -58,7 +62,7 @@ it('reads nothing again while nothing changes, and has few plans made', async ()
   lab = startLab({ poll: standardPoll });
   await vi.advanceTimersByTimeAsync(60_000);
   const survey = createSurveyStore([{ path: 'talosctl', minor: null }]);
-  reader = createSurvey({
+  reader = createSurveyReader({
     readApiServers: async () => [],
     survey,
     cluster: lab.store,

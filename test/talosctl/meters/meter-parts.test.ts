@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findSensor, type ReadOfNode } from '../../../source/state/meters/read-sensor.ts';
+import { findCpuSensor, type NodePartReader } from '../../../source/state/meters/read-sensor.ts';
 import { parseProcStatCpu } from '../../../source/talosctl/meters/meter-parts.ts';
 
 /** The beginning of what `talosctl read /proc/stat` printed for a kernel with two cores. */
@@ -20,6 +20,6 @@ it.each([
   ['refused', 'none'],
   ['failed', 'failed'],
 ] as const)('takes a list of sensors that is %s for %s', async (answer, result) => {
-  const read: ReadOfNode = async () => answer;
-  expect(await findSensor(read)).toBe(result);
+  const read: NodePartReader = async () => answer;
+  expect(await findCpuSensor(read)).toBe(result);
 });

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { ContextEntry } from '../../../source/domain/contexts/types.ts';
-import type { ContextsState } from '../../../source/state/contexts/context-list.ts';
+import type { ContextListState } from '../../../source/state/contexts/context-list.ts';
 import type { ContextsSource } from '../../../source/ui/core/data-sources.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../../helpers/app.tsx';
@@ -58,10 +58,10 @@ interface Opened extends AppFrame {
 
 async function openContexts(
   options: AppFrameOptions = {},
-  state: ContextsState = { entries, failure: null },
+  state: ContextListState = { entries, failure: null },
 ): Promise<Opened> {
   const reported: string[] = [];
-  const store = createStore<ContextsState>()(() => state);
+  const store = createStore<ContextListState>()(() => state);
   const contexts: ContextsSource = {
     getState: store.getState,
     subscribe: store.subscribe,

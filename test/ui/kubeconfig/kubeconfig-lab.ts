@@ -1,7 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import { planKubeconfig } from '../../../source/domain/kubeconfig/plan-kubeconfig.ts';
 import type { AdminKubeconfigInfo, KubeconfigSummary } from '../../../source/domain/kubeconfig/types.ts';
-import type { KubeconfigState, KubeconfigWritten } from '../../../source/state/kubeconfig/kubeconfig.ts';
+import type { KubeconfigState, KubeconfigWriteResult } from '../../../source/state/kubeconfig/kubeconfig.ts';
 import type { KubeconfigSource, KubeconfigWanted } from '../../../source/ui/core/data-sources.ts';
 
 export const offered: AdminKubeconfigInfo = {
@@ -33,7 +33,7 @@ export interface KubeconfigLab extends KubeconfigSource {
   readonly asked: readonly string[];
   set(state: Partial<KubeconfigState>): void;
   /** What the next writing comes to, where it is not what was looked at. */
-  result: KubeconfigWritten | null;
+  result: KubeconfigWriteResult | null;
 }
 
 /** The source as the page sees it: plans are real, files are not. */

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { RecoveryChange, RecoveryResult, RecoveryUi } from '../../../source/domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../../source/domain/recovery/session.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { createRecoveries } from '../../../source/state/recovery/recoveries.ts';
+import { createRecoveryManager } from '../../../source/state/recovery/recoveries.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { handleKey, handlePaste } from '../../../source/ui/keys/handle-key.ts';
 import { formatExitMessage } from '../../../source/ui/run/quit.ts';
@@ -41,7 +41,7 @@ async function open(cluster: ClusterState = clusterOf(homelabNodes), options: Ap
     }
     return { kind: 'complete', lines: ['etcd is restored.', { command: 'kubectl rollout restart' }] };
   }
-  const recovery = createRecoveries({ blocker: () => null, work });
+  const recovery = createRecoveryManager({ blocker: () => null, work });
   const app = await renderApp(cluster, { columns: 80, rows: 24, ...options, sources: { recovery } });
   async function type(...keys: readonly string[]): Promise<void> {
     for (const key of keys) await app.press(key);

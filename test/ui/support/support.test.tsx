@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { SupportPart, SupportState } from '../../../source/state/support/support-bundle.ts';
+import type { BundleCollectorState, BundleStatus } from '../../../source/state/support/support-bundle.ts';
 import type { SupportSource, SupportWanted } from '../../../source/ui/core/data-sources.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -16,11 +16,11 @@ const [ryzen, intel] = ['192.168.1.101', '192.168.1.102'] as const;
 
 interface Lab extends SupportSource {
   readonly asked: readonly string[];
-  set(state: Partial<SupportState>): void;
+  set(state: Partial<BundleCollectorState>): void;
 }
 
 function lab(canEncrypt: boolean | null = false): Lab {
-  const store = createStore<SupportState>()(() => ({ version: null, parts: [], isRunning: false }));
+  const store = createStore<BundleCollectorState>()(() => ({ version: null, parts: [], isRunning: false }));
   const asked: string[] = [];
   return {
     asked,
@@ -47,7 +47,7 @@ function lab(canEncrypt: boolean | null = false): Lab {
   };
 }
 
-const part = (address: string, more: Partial<SupportPart>): SupportPart => ({
+const part = (address: string, more: Partial<BundleStatus>): BundleStatus => ({
   address,
   name: address,
   file: `/s/support-${address}.zip`,
@@ -87,7 +87,9 @@ const failed = part('192.168.1.103', {
   collected: { problem: 'no route to 192.168.1.103' },
 });
 
-const cases: Readonly<Record<string, { readonly canEncrypt?: boolean; readonly state: Partial<SupportState> }>> = {
+const cases: Readonly<
+  Record<string, { readonly canEncrypt?: boolean; readonly state: Partial<BundleCollectorState> }>
+> = {
   'before it is begun': { state: {} },
   'where it could be encrypted': { canEncrypt: true, state: {} },
   'while it is collected': {

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { planInput } from '../../../source/state/preflight/plan-input.ts';
+import { buildPlanInput } from '../../../source/state/preflight/plan-input.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
@@ -21,7 +21,7 @@ const aged = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
 /** The wizard with the plans that the rules make of a cluster of which nothing more was read than the live view shows. */
 async function openWizard(nodes: readonly NodeRecord[], version: string | null, keys = ''): Promise<AppFrame> {
   const state = clusterOf(nodes);
-  const upgrade = fakeUpgrade((chosen, survey) => makePlan(planInput(state, survey, chosen, releases, readAt)), {
+  const upgrade = fakeUpgrade((chosen, survey) => makePlan(buildPlanInput(state, survey, chosen, releases, readAt)), {
     ...choices,
     target: { version, image: null },
   });

@@ -2,7 +2,7 @@ import { getLastValue } from '../../../domain/loaded.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../../../domain/node.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
-import { whenIs } from '../../../state/pause.ts';
+import { waitForState } from '../../../state/pause.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
@@ -107,7 +107,7 @@ const heardMs = 30_000;
 async function whenHeard({ cluster }: PlainOptions): Promise<void> {
   const isHeard = (node: NodeRecord): boolean => isSilent(node) || node.facts.version.status !== 'loading';
   const isOver = ({ nodes }: ClusterState): boolean => selectNodes(nodes).every(isHeard);
-  await whenIs(cluster, isOver, AbortSignal.timeout(heardMs));
+  await waitForState(cluster, isOver, AbortSignal.timeout(heardMs));
 }
 
 /**

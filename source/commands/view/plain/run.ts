@@ -7,10 +7,10 @@ import { showReleases } from '../../../program/releases/show-releases.ts';
 import { openTimeline } from '../../../program/timeline/timeline.ts';
 import { reportHealthChanges, selectHealthByKey } from '../../../state/changes/tell-changes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
-import { problemText, selectOtherProblems, selectUnavailable } from '../../../state/findings.ts';
+import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../../state/findings.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
 import { selectIncompleteReason } from '../../../state/selectors.ts';
-import { whenSettled } from '../../../state/settled.ts';
+import { waitUntilFullyRead } from '../../../state/settled.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { exitCodes } from '../../../text/errors.ts';
 import { headerTexts } from '../../../ui/format/header.ts';
@@ -36,7 +36,7 @@ function isHealthKnown(state: ClusterState): boolean {
 
 /** Lists data that became unavailable or available again. An unreadable storage system proves no recovery. */
 export function dataLines(before: ClusterState | null, now: ClusterState): readonly string[] {
-  const [old, current] = [before ? selectUnavailable(before) : [], selectUnavailable(now)];
+  const [old, current] = [before ? selectUnavailableData(before) : [], selectUnavailableData(now)];
   const isRead =
     now.storage?.status === 'ok' && now.storage.value.every((system) => getStorageReadProblem(system) === null);
   return [
@@ -55,7 +55,7 @@ export function summaryLines(state: ClusterState): readonly string[] {
     headerTexts(state).join(', '),
     ...unhealthyLines(observations),
     ...dataLines(null, state),
-    ...selectOtherProblems(state).map((one) => problemText(state, one)),
+    ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
     ...releaseLines(selectReleaseNotices(state)),
     ...(incomplete === null ? [] : [`nodes may be missing: ${incomplete}`]),
     'Changes follow. Ctrl+C quits.',
@@ -100,7 +100,7 @@ export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown):
   showReleases(store, setup);
   openTimeline(engine, setup).keepUpdated();
   await printLines([`connecting to ${getLastValue(store.getState().clusterName) ?? store.getState().context}`]);
-  if (!(await whenSettled(store, readDeadlineMs, isHealthKnown))) warn('some requests timed out');
+  if (!(await waitUntilFullyRead(store, readDeadlineMs, isHealthKnown))) warn('some requests timed out');
   void printLines(summaryLines(store.getState()));
   const stop = reportHealthChanges({
     cluster: store,

@@ -22,20 +22,20 @@ import { type KubernetesUpgrade, shouldDrainForStep, withUpgradeRemedy } from '.
 import { listOtherDownApiServers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { formatNameList } from '../../../domain/words.ts';
 import type { RequestOptions } from '../../../talosctl/reading.ts';
-import type { NotReady } from '../../apply/from-folder.ts';
-import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
-import type { CheckResult, HandlerOptions, StatusReporter } from '../hands.ts';
-import { blockedBy, check } from './check.ts';
+import type { UnreadyChangeStatus } from '../../apply/from-folder.ts';
+import type { ControlPlaneReader } from '../../upgrade-k8s/control-planes.ts';
+import type { HandlerOptions, StatusReporter, StepCheckResult } from '../hands.ts';
+import { runStepCheck, toBlockedResult } from './check.ts';
 import { findImageUpgradeBlockers } from './kubernetes-parts.ts';
-import { observe } from './observe.ts';
+import { observeRunNode } from './observe.ts';
 import type { PodWatch } from './pod-watch.ts';
-import { inputNow } from './read.ts';
+import { getCurrentPlanInput } from './read.ts';
 
 /** This applies to reading the derived resources, and to the node's own validation. */
-const readMs = 30_000;
+const readTimeoutMs = 30_000;
 
 /** A node is read twice before its trial, to find out which values change by themselves. */
-interface Baseline {
+interface TrialBaseline {
   readonly types: readonly string[];
   readonly derived: readonly [DerivedValuesByPath, DerivedValuesByPath] | null;
   readonly ailments: readonly string[];
@@ -55,19 +55,19 @@ export type ConfigurationCheck = (
   node: RunPlanNode,
   report: StatusReporter,
   signal: AbortSignal,
-) => Promise<CheckResult>;
+) => Promise<StepCheckResult>;
 
 const effectsHeadingText = 'Effects on the node:';
 
 export function createConfigurationChecks(
   options: HandlerOptions,
-  planes: ControlPlanes,
+  planes: ControlPlaneReader,
   watch: PodWatch,
 ): ConfigurationChecks {
   const { client, configurations } = options;
   /** Baselines are stored by address, and are lost when talos-tui restarts. */
-  const baselines = new Map<string, Baseline>();
-  const places = new Map<string, readonly string[]>();
+  const baselines = new Map<string, TrialBaseline>();
+  const changedPathsByAddress = new Map<string, readonly string[]>();
 
   /** Runs the extra checks that are needed before an image or a static pod changes. */
   async function checkPods(
@@ -95,52 +95,52 @@ export function createConfigurationChecks(
   }
 
   return {
-    changedPaths: ({ address }) => places.get(address) ?? [],
+    changedPaths: ({ address }) => changedPathsByAddress.get(address) ?? [],
     async beforeApply(state, node, report, signal) {
       const task = getTaskAt(state.plan, state.at);
       if (task.kind !== 'apply') throw new RangeError('no configuration is applied');
       report('generating the new configuration');
-      const made = await configurations.prepare(task, node.address, signal);
-      if (!('standing' in made)) return blockedBy(`${node.name}: ${explainNotReady(made)}`);
-      const result = await check(options, state, node, 'apply', report, signal);
+      const prepared = await configurations.prepare(task, node.address, signal);
+      if (!('standing' in prepared)) return toBlockedResult(`${node.name}: ${explainNotReady(prepared)}`);
+      const result = await runStepCheck(options, state, node, 'apply', report, signal);
       if (result.blocked.length > 0 || !result.found) return result;
-      const { change } = made.standing;
-      places.set(node.address, change.differences.map(formatConfigLocation));
+      const { change } = prepared.standing;
+      changedPathsByAddress.set(node.address, change.differences.map(formatConfigLocation));
       const pods = task.upgrade ? [] : listAffectedStaticPods(change, node.role);
       const { blocked, warnings } = await checkPods(task.upgrade, pods, node, report, signal);
       if (blocked.length > 0) return { ...result, blocked };
       report(`${node.name} is validating its new configuration`);
       const { found } = result;
-      const via = { endpoint: found.command.endpoint, timeoutMs: readMs, signal };
-      const types = typesFor(options, node, change.withMoves ?? change.differences);
-      const first = await readDerived(options, types, node, via);
+      const via = { endpoint: found.command.endpoint, timeoutMs: readTimeoutMs, signal };
+      const types = getAffectedResourceTypes(options, node, change.withMoves ?? change.differences);
+      const first = await readDerivedResources(options, types, node, via);
       const refusal = await validateOnNode(node, via);
       if (refusal !== null) return { ...result, blocked: [withUpgradeRemedy(`${node.name} refuses it: ${refusal}`)] };
-      const problems = findNodeProblems(state, node, await observe(options, state, node, signal));
-      const last = await readDerived(options, types, node, via);
+      const problems = findNodeProblems(state, node, await observeRunNode(options, state, node, signal));
+      const last = await readDerivedResources(options, types, node, via);
       baselines.set(node.address, { types, derived: first && last && [first, last], ailments: problems });
       const warned = { ...found, warnings: [...found.warnings, ...warnings] };
-      return { ...result, found: withConfiguration(warned, withPods(made.replacement, pods), task.upgrade) };
+      return { ...result, found: withConfiguration(warned, withChangedPods(prepared.replacement, pods), task.upgrade) };
     },
     async beforeKeep(state, node, report, signal) {
       const { before } = state.nodes[state.at] ?? {};
-      if (!before?.configuration) return blockedBy('it is unknown what is on trial');
+      if (!before?.configuration) return toBlockedResult('it is unknown what is on trial');
       report('comparing the node with its previous state');
       const problem = await configurations.takeActive(node.address, before.configuration, signal);
-      if (problem !== null) return blockedBy(problem);
-      const observation = await watch.complete(state, node, await observe(options, state, node, signal), signal);
-      const input = inputNow(options, state.plan.choices);
+      if (problem !== null) return toBlockedResult(problem);
+      const observation = await watch.complete(state, node, await observeRunNode(options, state, node, signal), signal);
+      const input = getCurrentPlanInput(options, state.plan.choices);
       const record = input.nodes.find(({ address }) => address === node.address);
       const command = record ? planCommandOnNode(input, record, makePermanentCommand) : null;
-      if (!command) return blockedBy(`no endpoint reaches ${node.name}`);
-      const via = { endpoint: command.endpoint, timeoutMs: readMs, signal };
+      if (!command) return toBlockedResult(`no endpoint reaches ${node.name}`);
+      const via = { endpoint: command.endpoint, timeoutMs: readTimeoutMs, signal };
       const baseline = baselines.get(node.address);
-      const changes = await changesSince(options, baseline, node, via);
+      const changes = await findChangesSince(options, baseline, node, via);
       const problems = findNodeProblems(state, node, observation).filter((one) => !baseline?.ailments.includes(one));
-      const worse = [...new Set([...problems, ...(observation.lacks ?? [])])];
+      const newProblems = [...new Set([...problems, ...(observation.lacks ?? [])])];
       // The user is not asked during a Kubernetes upgrade: the node is rechecked until it is healthy or reverts.
       const isUserAsked = getKubeUpgrade(getTaskAt(state.plan, state.at)) === null;
-      if (!isUserAsked && worse.length > 0) return blockedBy(worse.join('; '));
+      if (!isUserAsked && newProblems.length > 0) return toBlockedResult(newProblems.join('; '));
       return {
         blocked: [],
         checks: [],
@@ -149,7 +149,7 @@ export function createConfigurationChecks(
           command,
           does: describeEffects(changes),
           meanwhile: [],
-          warnings: worse.map((one) => `since the trial began: ${one}`),
+          warnings: newProblems.map((one) => `since the trial began: ${one}`),
         },
       };
     },
@@ -169,13 +169,13 @@ function findNodeProblems(
 }
 
 /** Explains why there is no configuration to apply, and adds the remedy if there is one. */
-function explainNotReady(made: NotReady): string {
-  if (!('reason' in made)) return 'still reading';
-  const remedy = 'remedy' in made ? made.remedy : null;
-  return remedy === null ? made.reason : `${made.reason}: ${remedy}`;
+function explainNotReady(prepared: UnreadyChangeStatus): string {
+  if (!('reason' in prepared)) return 'still reading';
+  const remedy = 'remedy' in prepared ? prepared.remedy : null;
+  return remedy === null ? prepared.reason : `${prepared.reason}: ${remedy}`;
 }
 
-const withPods = (replacement: ConfigReplacement, pods: StaticPodGroups): ConfigReplacement =>
+const withChangedPods = (replacement: ConfigReplacement, pods: StaticPodGroups): ConfigReplacement =>
   pods.length > 0 ? { ...replacement, pods } : replacement;
 
 /** Adds the new configuration to the details that the user confirms. */
@@ -188,7 +188,7 @@ function withConfiguration(
   return { ...found, does: [...evicted, ...found.does], before: { ...found.before, configuration } };
 }
 
-function typesFor(
+function getAffectedResourceTypes(
   { cluster }: HandlerOptions,
   { address }: RunPlanNode,
   differences: readonly ConfigDifference[],
@@ -205,7 +205,7 @@ function describeEffects(changes: readonly string[] | null): readonly string[] {
 }
 
 /** Returns null if the resources cannot be read. */
-async function readDerived(
+async function readDerivedResources(
   { client }: HandlerOptions,
   types: readonly string[],
   { address }: RunPlanNode,
@@ -216,13 +216,13 @@ async function readDerived(
 }
 
 /** Returns null if the current state cannot be compared with the baseline. */
-async function changesSince(
+async function findChangesSince(
   options: HandlerOptions,
-  baseline: Baseline | undefined,
+  baseline: TrialBaseline | undefined,
   node: RunPlanNode,
   via: RequestOptions,
 ): Promise<readonly string[] | null> {
   if (!baseline?.derived) return null;
-  const now = await readDerived(options, baseline.types, node, via);
+  const now = await readDerivedResources(options, baseline.types, node, via);
   return now && describeDerivedChanges(baseline.derived, now);
 }

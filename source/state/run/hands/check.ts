@@ -6,21 +6,27 @@ import { infoByAction } from '../../../domain/run/kinds.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { recheckStep } from '../../../domain/run/recheck.ts';
 import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
-import { aimCommand, findMachine } from '../../find-machine.ts';
-import { within } from '../../pause.ts';
-import { findStaleEtcdListBlocker, readLive } from '../../preflight/read-live.ts';
-import { updateSurvey, withFact } from '../../preflight/survey-store.ts';
+import { resolveCommandTarget, verifyMachineIdentity } from '../../find-machine.ts';
+import { runWithTimeout } from '../../pause.ts';
+import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
+import { updateSurvey, withNodeFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
-import type { CheckResult, HandlerOptions, StatusReporter } from '../hands.ts';
-import { pullImages } from './prepare.ts';
-import { awaitKubernetes, hasClusterFacts, inputNow, readSurvey, refreshSurvey } from './read.ts';
+import type { HandlerOptions, StatusReporter, StepCheckResult } from '../hands.ts';
+import { pullNodeImages } from './prepare.ts';
+import {
+  getCurrentPlanInput,
+  hasClusterFacts,
+  refreshClusterFacts,
+  rereadSurvey,
+  waitForKubernetesFacts,
+} from './read.ts';
 
-const bootIdMs = 30_000;
+const bootReadTimeoutMs = 30_000;
 
-export const blockedBy = (reason: string): CheckResult => ({ blocked: [reason], found: null, checks: [] });
+export const toBlockedResult = (reason: string): StepCheckResult => ({ blocked: [reason], found: null, checks: [] });
 
 /** The image is missing if its pull did not succeed, or if Talos has since removed it as unused. */
-function isImageWanted({ surveyStore }: HandlerOptions, { address, image }: RunPlanNode): boolean {
+function isImagePullNeeded({ surveyStore }: HandlerOptions, { address, image }: RunPlanNode): boolean {
   const survey = surveyStore.getState();
   const entry = survey.pulls[address];
   if (entry?.image === image && entry.pull.state !== 'pulled') return true;
@@ -33,7 +39,7 @@ async function readBootId(
   { address }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<{ readonly id: string } | { readonly problem: string }> {
-  const result = await within(bootIdMs, signal, () => feed.ask(address, client.readBootId));
+  const result = await runWithTimeout(bootReadTimeoutMs, signal, () => feed.ask(address, client.readBootId));
   const id = result?.values.get(address);
   if (id !== undefined) return { id };
   return { problem: result?.errors.get(address)?.message ?? 'no response' };
@@ -45,19 +51,19 @@ async function readDefaultVersion(
   { address }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<void> {
-  const result = await within(bootIdMs, signal, () =>
+  const result = await runWithTimeout(bootReadTimeoutMs, signal, () =>
     feed.ask(address, (node, via) => client.readSurvey('defaultVersion', [node], via)),
   );
   if (signal.aborted) return;
   const results = new Map([[address, { value: result?.values.get(address) ?? null }]]);
-  updateSurvey(surveyStore, (survey) => withFact(survey, 'defaultVersion', results, now()));
+  updateSurvey(surveyStore, (survey) => withNodeFact(survey, 'defaultVersion', results, now()));
 }
 
 /** Reads have no side effects, so a timeout pauses the run only if it repeats. */
 const maxReadAttempts = 3;
 
 /** Reads the data needed to check a step. Returns an error message, or null on success. */
-async function readFor(
+async function readCheckData(
   options: HandlerOptions,
   node: RunPlanNode,
   action: RunAction,
@@ -65,60 +71,64 @@ async function readFor(
   signal: AbortSignal,
 ): Promise<string | null> {
   report('reading all nodes again');
-  let unread = await readLive(options, signal);
-  for (let attempt = 1; unread !== null && attempt < maxReadAttempts && !signal.aborted; attempt++) {
-    report(`${unread}; trying again`);
-    unread = await readLive(options, signal);
+  let readError = await refreshLiveData(options, signal);
+  for (let attempt = 1; readError !== null && attempt < maxReadAttempts && !signal.aborted; attempt++) {
+    report(`${readError}; trying again`);
+    readError = await refreshLiveData(options, signal);
   }
-  if (unread !== null) return unread;
+  if (readError !== null) return readError;
   if (action !== 'upgrade') {
     // Pods are listed only if the node goes down, because listing them is slow in a large cluster.
-    const ofPods = infoByAction[action].takesDown ? (['kubernetes'] as const) : [];
-    await refreshSurvey(options, [...ofPods, ...(node.role === 'worker' ? [] : (['apiServers'] as const))], signal);
+    const podFacts = infoByAction[action].takesDown ? (['kubernetes'] as const) : [];
+    await refreshClusterFacts(
+      options,
+      [...podFacts, ...(node.role === 'worker' ? [] : (['apiServers'] as const))],
+      signal,
+    );
   }
   if (action === 'rollback') {
     // The configuration is needed to check that the previous Talos version supports all of it.
     const isRead = (survey: PlanSurvey): boolean =>
       getNodeSurvey(survey, node.address).configuration.status !== 'loading';
-    return awaitKubernetes(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
+    return waitForKubernetesFacts(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
   }
   // Repairing an unhealthy node should not wait for the upgrade preflight, which may take a minute.
-  if (action !== 'upgrade') return awaitKubernetes(options, signal);
+  if (action !== 'upgrade') return waitForKubernetesFacts(options, signal);
   report('refreshing the data for the plan');
-  const unsurveyed = await readSurvey(options, signal);
-  if (unsurveyed !== null) return unsurveyed;
-  if (isImageWanted(options, node) && !options.cluster.getState().readOnly) {
+  const surveyError = await rereadSurvey(options, signal);
+  if (surveyError !== null) return surveyError;
+  if (isImagePullNeeded(options, node) && !options.cluster.getState().readOnly) {
     report(`pulling the image on ${node.name}`);
     // Pull errors are ignored here, because the image check reports them.
-    await pullImages(options, [node], { isAgain: true, notify: () => {}, signal });
+    await pullNodeImages(options, [node], { isAgain: true, notify: () => {}, signal });
   }
   return null;
 }
 
-export async function check(
+export async function runStepCheck(
   options: HandlerOptions,
-  given: RunState,
+  initialState: RunState,
   planned: RunPlanNode,
   action: RunAction,
   report: StatusReporter,
   signal: AbortSignal,
-): Promise<CheckResult> {
-  const unread = await readFor(options, planned, action, report, signal);
-  if (unread !== null) return blockedBy(unread);
+): Promise<StepCheckResult> {
+  const readError = await readCheckData(options, planned, action, report, signal);
+  if (readError !== null) return toBlockedResult(readError);
   // The fresh data may show that the node's address was a virtual IP, or that it has a new address.
   const known = selectNodes(options.cluster.getState().nodes);
-  const [state, node] = [withCurrentAddresses(given, known), withCurrentAddress(planned, known)];
+  const [state, node] = [withCurrentAddresses(initialState, known), withCurrentAddress(planned, known)];
   const [boot] = await Promise.all([
     readBootId(options, node, signal),
     infoByAction[action].takesDown ? readDefaultVersion(options, node, signal) : null,
   ]);
-  const input = inputNow(options, state.plan.choices);
-  const unlisted = findStaleEtcdListBlocker(options);
+  const input = getCurrentPlanInput(options, state.plan.choices);
+  const memberListError = findStaleEtcdListBlocker(options);
   const rechecked = recheckStep(state, action, input, 'id' in boot ? boot.id : null);
-  const isBlocking = unlisted !== null && isMemberListRequired(state, node, input.etcd);
-  const blocked = isBlocking ? [...rechecked.blocked, unlisted] : rechecked.blocked;
+  const isBlocking = memberListError !== null && isMemberListRequired(state, node, input.etcd);
+  const blocked = isBlocking ? [...rechecked.blocked, memberListError] : rechecked.blocked;
   const warnings = [
-    ...(unlisted !== null && !isBlocking ? [unlisted] : []),
+    ...(memberListError !== null && !isBlocking ? [memberListError] : []),
     ...('id' in boot ? [] : [`the boot id of ${node.name} cannot be read: ${boot.problem}`]),
   ];
   const { found } = rechecked;
@@ -127,15 +137,15 @@ export async function check(
 }
 
 /** Returns the result with a command that can reach only this machine. */
-export async function aimed(
+export async function pinCommandToMachine(
   options: HandlerOptions,
   node: RunPlanNode,
-  result: CheckResult,
+  result: StepCheckResult,
   signal: AbortSignal,
-): Promise<CheckResult> {
+): Promise<StepCheckResult> {
   const { found, blocked } = result;
   if (found === null || blocked.length > 0) return result;
-  const aim = await aimCommand(options, found.command, node, signal);
+  const aim = await resolveCommandTarget(options, found.command, node, signal);
   if ('problem' in aim) return { ...result, blocked: [aim.problem] };
   // The plan may name the node by an address that the node does not keep.
   const isAimed = found.command.node === node.address;
@@ -148,6 +158,6 @@ export async function findMachineMismatch(
   command: PlannedCommand,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const found = await findMachine(options, command, node, signal);
+  const found = await verifyMachineIdentity(options, command, node, signal);
   return 'problem' in found ? found.problem : null;
 }

@@ -5,17 +5,20 @@ import { nodeName } from '../../../domain/node.ts';
 import type { CordonedNode } from '../../../domain/run/left-running.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
 import { AppError } from '../../../text/errors.ts';
-import { inGroups } from '../../batches.ts';
-import { whenIs, within } from '../../pause.ts';
+import { splitIntoChunks } from '../../batches.ts';
+import { runWithTimeout, waitForState } from '../../pause.ts';
 import { selectControlPlanesToTry } from '../../preflight/cluster-sources.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { HandlerOptions } from '../hands.ts';
-import { notWanted } from './read.ts';
+import { abortedMessage } from './read.ts';
 
-const apiMs = 20_000;
-const programMs = 30_000;
+const apiTimeoutMs = 20_000;
+const talosctlVersionTimeoutMs = 30_000;
 
-export function nameInKubernetes({ cluster, surveyStore }: HandlerOptions, { address }: RunPlanNode): string | null {
+export function findKubernetesNodeName(
+  { cluster, surveyStore }: HandlerOptions,
+  { address }: RunPlanNode,
+): string | null {
   const record = cluster.getState().nodes.byId[address];
   if (!record) return null;
   const own = getLastValue(record.facts.kubernetes)?.name;
@@ -30,18 +33,18 @@ function listKubeconfigSources({ cluster }: HandlerOptions, { address }: RunPlan
 }
 
 /** The command that fetches the kubeconfig depends on the talosctl version. */
-async function whenProgramIsKnown(
+async function waitForTalosctlVersion(
   { survey, surveyStore }: Pick<HandlerOptions, 'survey' | 'surveyStore'>,
   signal: AbortSignal,
 ): Promise<void> {
   survey.start();
-  await within(programMs, signal, async (until) => {
-    await whenIs(surveyStore, (state) => state.cluster.programs[0]?.version.status !== 'loading', until);
+  await runWithTimeout(talosctlVersionTimeoutMs, signal, async (until) => {
+    await waitForState(surveyStore, (state) => state.cluster.programs[0]?.version.status !== 'loading', until);
     return {};
   });
 }
 
-async function change(
+async function patchCordon(
   options: HandlerOptions,
   name: string,
   node: RunPlanNode,
@@ -55,7 +58,7 @@ async function change(
   const entry = { node: node.address, what };
   options.note({ ...entry, outcome: 'begun' });
   const failure = await options
-    .setCordon(kubeconfig.value, name, cordoned, { signal, timeoutMs: apiMs })
+    .setCordon(kubeconfig.value, name, cordoned, { signal, timeoutMs: apiTimeoutMs })
     .then(() => null, requireAppError);
   try {
     options.note({ ...entry, outcome: failure?.message ?? 'done' });
@@ -78,24 +81,24 @@ export async function setCordon(
   signal: AbortSignal,
 ): Promise<string | null> {
   const verb = cordoned ? 'cordon' : 'uncordon';
-  await whenProgramIsKnown(options, signal);
-  const name = nameInKubernetes(options, node);
-  const failed = (reason: string): string =>
+  await waitForTalosctlVersion(options, signal);
+  const name = findKubernetesNodeName(options, node);
+  const describeFailure = (reason: string): string =>
     `${node.name} could not be ${verb}ed: ${reason}; by hand: ${kubectlLine(verb, name ?? node.name)}`;
-  if (signal.aborted) return failed(notWanted);
-  if (options.cluster.getState().readOnly) return failed('this session is read-only');
-  if (name === null) return failed('its name in Kubernetes is unknown');
+  if (signal.aborted) return describeFailure(abortedMessage);
+  if (options.cluster.getState().readOnly) return describeFailure('this session is read-only');
+  if (name === null) return describeFailure('its name in Kubernetes is unknown');
   try {
-    await change(options, name, node, cordoned, signal);
+    await patchCordon(options, name, node, cordoned, signal);
     return null;
   } catch (error) {
-    return failed(requireAppError(error).message);
+    return describeFailure(requireAppError(error).message);
   }
 }
 
 const nodesPerCall = 50;
 /** This is short because the run's report waits for the list. */
-const callMs = 10_000;
+const listTimeoutMs = 10_000;
 
 /** Reads which nodes are cordoned now. For a node that does not respond, the last known state is used. */
 export async function listCordons(
@@ -106,13 +109,13 @@ export async function listCordons(
     .filter(({ contact }) => contact.state === 'answering')
     .map(({ address }) => address);
   await Promise.all(
-    inGroups(answering, nodesPerCall).map(async (group) => {
+    splitIntoChunks(answering, nodesPerCall).map(async (group) => {
       const { values } = await feed.readFromNodes(
         group,
         (addresses, via) => client.readFact('kubernetes', addresses, via),
         {
           signal,
-          timeoutMs: callMs,
+          timeoutMs: listTimeoutMs,
         },
       );
       feed.note('kubernetes', values);

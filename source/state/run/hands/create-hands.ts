@@ -8,31 +8,31 @@ import { findConfigChangeBlocker, isTrialChanged } from '../../../domain/run/tri
 import type { RunAction, RunPlan, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts';
 import { runGateCommand } from '../../../run-step/run-gate.ts';
-import { inGroups } from '../../batches.ts';
+import { splitIntoChunks } from '../../batches.ts';
 import { selectNodes } from '../../selectors.ts';
-import { bundleName, collectBundle, encryptsBundles } from '../../support/support-bundle.ts';
-import { createControlPlanes } from '../../upgrade-k8s/control-planes.ts';
-import { readDeployed } from '../../upgrade-k8s/deployed-images.ts';
+import { buildBundleFileName, canEncryptBundles, collectBundle } from '../../support/support-bundle.ts';
+import { createControlPlaneReader } from '../../upgrade-k8s/control-planes.ts';
+import { readDeployedImages } from '../../upgrade-k8s/deployed-images.ts';
 import type { EffectHandlers, HandlerOptions } from '../hands.ts';
-import { aimed, check, findMachineMismatch } from './check.ts';
+import { findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
-import { listCordons, nameInKubernetes, setCordon } from './cordon.ts';
-import { drain } from './drain.ts';
-import { gate } from './gate.ts';
-import { createClusterJudge } from './judge-cluster.ts';
+import { findKubernetesNodeName, listCordons, setCordon } from './cordon.ts';
+import { drainRunNode } from './drain.ts';
+import { waitForGate } from './gate.ts';
+import { createClusterChecker } from './judge-cluster.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 import { checkQuorumWithoutNode } from './members.ts';
-import { observe } from './observe.ts';
+import { observeRunNode } from './observe.ts';
 import { createPodWatch } from './pod-watch.ts';
-import { prepare } from './prepare.ts';
-import { watchCluster } from './watch-cluster.ts';
+import { prepareRun } from './prepare.ts';
+import { watchForDisturbances } from './watch-cluster.ts';
 import { createWorkloadWatch } from './workloads.ts';
 
 /** Batches are small because a machine configuration is long. */
 const nodesPerCall = 10;
 
 /** The result is keyed by each node's address in the plan, which may differ from its current address. */
-async function installImages(
+async function readInstallImages(
   { client, feed, cluster }: HandlerOptions,
   { nodes }: RunPlan,
   signal: AbortSignal,
@@ -42,7 +42,7 @@ async function installImages(
   const planned = new Map(nodes.map((node) => [withCurrentAddress(node, known).address, node.address]));
   const addresses = [...planned.keys()].filter((address) => byId[address]?.contact.state === 'answering');
   const images: Record<string, InstallImage | null> = {};
-  for (const group of inGroups(addresses, nodesPerCall)) {
+  for (const group of splitIntoChunks(addresses, nodesPerCall)) {
     const { values } = await feed.readFromNodes(group, (batch, via) => client.readSurvey('configuration', batch, via), {
       signal,
     });
@@ -54,30 +54,30 @@ async function installImages(
   return images;
 }
 
-async function collectSupport(
+async function collectSupportBundle(
   { client, feed, surveyStore, supportFolder, now }: HandlerOptions,
   { address, name }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<string> {
   const [program] = surveyStore.getState().cluster.programs;
-  const isPlain = encryptsBundles(program ? getLastValue(program.version) : null);
-  const file = path.join(supportFolder, bundleName(name, now(), false));
+  const isPlain = canEncryptBundles(program ? getLastValue(program.version) : null);
+  const file = path.join(supportFolder, buildBundleFileName(name, now(), false));
   const job = { address, file, isPlain, signal, notify: () => {} };
   const collected = await collectBundle({ client, channel: feed }, job);
   if ('problem' in collected) return `no support bundle from ${name}: ${collected.problem}`;
   const [problem] = collected.bundle.problems;
-  const lacks = problem ? `; it may be incomplete: ${problem.message}` : '';
-  return `the support bundle of ${name} is in ${file}${lacks}`;
+  const caveat = problem ? `; it may be incomplete: ${problem.message}` : '';
+  return `the support bundle of ${name} is in ${file}${caveat}`;
 }
 
 /** Creates the handlers that act through talosctl, the Kubernetes API and the gate command. */
 export function createEffectHandlers(
-  given: Omit<HandlerOptions, 'runGate'> & Partial<Pick<HandlerOptions, 'runGate'>>,
+  overrides: Omit<HandlerOptions, 'runGate'> & Partial<Pick<HandlerOptions, 'runGate'>>,
 ): EffectHandlers {
-  const options: HandlerOptions = { runGate: runGateCommand, ...given };
-  const planes = createControlPlanes(options);
+  const options: HandlerOptions = { runGate: runGateCommand, ...overrides };
+  const planes = createControlPlaneReader(options);
   const watch = createPodWatch(options, planes);
-  const { beforeApply, beforeKeep, changedPaths: changedPlaces } = createConfigurationChecks(options, planes, watch);
+  const { beforeApply, beforeKeep, changedPaths } = createConfigurationChecks(options, planes, watch);
   /** These actions have their own checks, because they do not take a node down. */
   const ownChecks: { readonly [Name in RunAction]?: ConfigurationCheck } = {
     apply: beforeApply,
@@ -85,63 +85,70 @@ export function createEffectHandlers(
   };
   const readKubernetes = createKubernetesReader(options);
   const workloads = createWorkloadWatch(options, planes, readKubernetes);
-  const { completeCheck, ...judge } = createClusterJudge(options, planes, workloads);
+  const { completeCheck, ...checker } = createClusterChecker(options, planes, workloads);
   // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => withCurrentAddresses(run, nodes());
-  const at = (node: RunPlanNode): RunPlanNode => withCurrentAddress(node, nodes());
+  const currentNode = (node: RunPlanNode): RunPlanNode => withCurrentAddress(node, nodes());
   /** Reads from the command's target, because the address in the plan may lead to another machine by now. */
-  async function digestsNow({ nodes: own, at: index, step }: RunState, node: RunPlanNode, signal: AbortSignal) {
+  async function readDigests({ nodes: own, at: index, step }: RunState, node: RunPlanNode, signal: AbortSignal) {
     const replacement = own[index]?.before?.configuration;
     if (!replacement) return null;
-    const { address } = at(node);
-    const there = address === node.address ? (step?.command.node ?? address) : address;
-    return { replacement, found: await options.configurations.digests(there, replacement, signal) };
+    const { address } = currentNode(node);
+    const target = address === node.address ? (step?.command.node ?? address) : address;
+    return { replacement, found: await options.configurations.digests(target, replacement, signal) };
   }
   return {
-    prepare: (run, ...rest) => prepare(options, now(run), ...rest),
+    prepare: (run, ...rest) => prepareRun(options, now(run), ...rest),
     async check(run, planned, action, report, signal) {
-      const [state, node] = [now(run), at(planned)];
+      const [state, node] = [now(run), currentNode(planned)];
       const checks = ownChecks[action]?.(state, node, report, signal);
-      const result = await (checks ?? check(options, state, node, action, report, signal));
-      return aimed(options, node, await completeCheck({ ...run, action }, planned, result, signal), signal);
+      const result = await (checks ?? runStepCheck(options, state, node, action, report, signal));
+      return pinCommandToMachine(
+        options,
+        node,
+        await completeCheck({ ...run, action }, planned, result, signal),
+        signal,
+      );
     },
-    ...judge,
-    checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), at(node), ...rest),
+    ...checker,
+    checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest),
     findMachineMismatch: (...rest) => findMachineMismatch(options, ...rest),
     async findConfigMismatch(run, node, action, signal) {
-      const digests = await digestsNow(run, node, signal);
+      const digests = await readDigests(run, node, signal);
       return digests && findConfigChangeBlocker(action, digests.replacement, digests.found);
     },
     async isTrialChanged(run, node, signal) {
-      const digests = await digestsNow(run, node, signal);
+      const digests = await readDigests(run, node, signal);
       return digests && isTrialChanged(digests.replacement, digests.found);
     },
-    changedPaths: (node) => changedPlaces(at(node)),
-    configurationFor: (node) => options.configurations.textFor(at(node).address),
+    changedPaths: (node) => changedPaths(currentNode(node)),
+    configurationFor: (node) => options.configurations.textFor(currentNode(node).address),
     async observe(run, planned, signal) {
-      const [state, node] = [now(run), at(planned)];
-      const observation = await watch.complete(state, node, await observe(options, state, node, signal), signal);
+      const [state, node] = [now(run), currentNode(planned)];
+      const observation = await watch.complete(state, node, await observeRunNode(options, state, node, signal), signal);
       return workloads.complete(state, node, observation, signal);
     },
-    drain: (run, node, ...rest) => drain(options, run, at(node), ...rest),
-    setCordon: (node, ...rest) => setCordon(options, at(node), ...rest),
-    gate: (...rest) => gate(options, ...rest),
+    drain: (run, node, ...rest) => drainRunNode(options, run, currentNode(node), ...rest),
+    setCordon: (node, ...rest) => setCordon(options, currentNode(node), ...rest),
+    gate: (...rest) => waitForGate(options, ...rest),
     hasStorage: () => getFreshStorageReadings(options.surveyStore.getState()).length > 0,
     async readStorage(node, signal) {
       const readings = await readKubernetes(options.readStorage, signal);
-      return 'problem' in readings ? readings : { readings, node: nameInKubernetes(options, at(node)) ?? node.name };
+      return 'problem' in readings
+        ? readings
+        : { readings, node: findKubernetesNodeName(options, currentNode(node)) ?? node.name };
     },
-    collectSupport: (node, ...rest) => collectSupport(options, at(node), ...rest),
-    installImages: (...rest) => installImages(options, ...rest),
+    collectSupport: (node, ...rest) => collectSupportBundle(options, currentNode(node), ...rest),
+    installImages: (...rest) => readInstallImages(options, ...rest),
     listCordons: (signal) => listCordons(options, signal),
     async manifestsLeft(signal) {
-      const { older } = await readDeployed(options.cluster, {
+      const { older } = await readDeployedImages(options.cluster, {
         ...{ client: options.client, readFromNodes: options.feed.readFromNodes },
         ...{ signal, now: options.now },
       });
       return manifestsReminderLines(older, nodes().map(getKubernetesVersion));
     },
-    watchCluster: (current, ...rest) => watchCluster(options, () => now(current()), ...rest),
+    watchCluster: (current, ...rest) => watchForDisturbances(options, () => now(current()), ...rest),
   };
 }

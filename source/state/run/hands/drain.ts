@@ -6,18 +6,18 @@ import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/turn.
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { formatShortList } from '../../../domain/words.ts';
 import { explainError } from '../../../text/file-words.ts';
-import { emptyNode } from '../../actions/node-objects.ts';
-import { actionLimits } from '../../actions/options.ts';
-import { pause } from '../../pause.ts';
-import { kubeconfigNow } from '../../preflight/survey.ts';
-import type { DrainProgress, HandlerOptions } from '../hands.ts';
-import { nameInKubernetes, setCordon } from './cordon.ts';
-import { notWanted } from './read.ts';
+import { evictUntilEmpty } from '../../actions/node-objects.ts';
+import { defaultActionTimings } from '../../actions/options.ts';
+import { abortableDelay } from '../../pause.ts';
+import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
+import type { DrainCallbacks, HandlerOptions } from '../hands.ts';
+import { findKubernetesNodeName, setCordon } from './cordon.ts';
+import { abortedMessage } from './read.ts';
 
-const waitMs = volumeWaitMinutes * 60_000;
+const volumeWaitTimeoutMs = volumeWaitMinutes * 60_000;
 const maxListedNames = 3;
 
-interface Job extends DrainProgress {
+interface DrainJob extends DrainCallbacks {
   readonly options: HandlerOptions;
   readonly node: RunPlanNode;
   /** This is the node's name in Kubernetes. */
@@ -26,7 +26,7 @@ interface Job extends DrainProgress {
 }
 
 /** Reports a problem on the screen and in the audit log, without stopping the step. */
-function proceedDespite({ options, node, name, warn }: Job, problem: string): void {
+function warnAndContinue({ options, node, name, warn }: DrainJob, problem: string): void {
   warn(problem);
   options.note({ node: node.address, what: ['drain', name], outcome: `continued: ${problem}` });
 }
@@ -35,37 +35,37 @@ function proceedDespite({ options, node, name, warn }: Job, problem: string): vo
  * Polls until `read` returns nothing or the time is up. A failed read counts as a remaining item. `goal` completes
  * "waiting for", as in "volumes to detach".
  */
-async function waitFor(
-  job: Job,
+async function waitUntilNoneLeft(
+  job: DrainJob,
   goal: string,
   read: (kubeconfig: string, limits: { signal: AbortSignal; timeoutMs: number }) => Promise<readonly string[]>,
 ): Promise<void> {
   const { options, notify, signal } = job;
-  const until = options.now() + waitMs;
+  const until = options.now() + volumeWaitTimeoutMs;
   let kubeconfig: string | null = null;
-  async function leftNow(): Promise<readonly string[]> {
+  async function listRemaining(): Promise<readonly string[]> {
     if (kubeconfig === null) {
-      const result = await kubeconfigNow(options.survey, options.cluster, signal);
+      const result = await fetchAdminKubeconfig(options.survey, options.cluster, signal);
       if ('problem' in result) return [`no kubeconfig: ${result.problem.message}`];
       kubeconfig = result.value;
     }
-    return read(kubeconfig, { signal, timeoutMs: actionLimits.kubernetes });
+    return read(kubeconfig, { signal, timeoutMs: defaultActionTimings.kubernetes });
   }
   while (!signal.aborted) {
-    const left = await leftNow().catch((error: unknown) => [explainError(error)]);
-    if (left.length === 0 || signal.aborted) return;
-    const names = formatShortList(left, maxListedNames);
+    const remaining = await listRemaining().catch((error: unknown) => [explainError(error)]);
+    if (remaining.length === 0 || signal.aborted) return;
+    const names = formatShortList(remaining, maxListedNames);
     if (options.now() >= until) {
-      return proceedDespite(job, `gave up waiting for ${goal} after ${formatDuration(waitMs)}: ${names}`);
+      return warnAndContinue(job, `gave up waiting for ${goal} after ${formatDuration(volumeWaitTimeoutMs)}: ${names}`);
     }
     notify(`waiting for ${goal}: ${names}`, until);
-    await pause(actionLimits.evict, signal);
+    await abortableDelay(defaultActionTimings.evict, signal);
   }
 }
 
 /** This comes before the evictions, because they stop the pods that make the backups. */
-const awaitBackups = (job: Job): Promise<void> =>
-  waitFor(job, 'backups to finish', async (kubeconfig, limits) =>
+const waitForBackups = (job: DrainJob): Promise<void> =>
+  waitUntilNoneLeft(job, 'backups to finish', async (kubeconfig, limits) =>
     (await job.options.readStorage(kubeconfig, limits))
       // An unreadable storage system is skipped, because the wait before the step has already handled it.
       .flatMap((reading) => ('state' in reading ? reading.state.busy : []))
@@ -73,45 +73,47 @@ const awaitBackups = (job: Job): Promise<void> =>
       .map(({ subject }) => subject),
   );
 
-const awaitVolumes = (job: Job): Promise<void> =>
-  waitFor(job, 'volumes to detach', (kubeconfig, limits) => job.options.listDetaching(kubeconfig, job.name, limits));
+const waitForVolumeDetach = (job: DrainJob): Promise<void> =>
+  waitUntilNoneLeft(job, 'volumes to detach', (kubeconfig, limits) =>
+    job.options.listDetaching(kubeconfig, job.name, limits),
+  );
 
 /** Returns the reason that pods remain, or null if all were evicted. */
-async function evictAll(job: Job, seconds: number, keepsUnmanaged: boolean): Promise<string | null> {
+async function evictAllPods(job: DrainJob, seconds: number, keepsUnmanaged: boolean): Promise<string | null> {
   const { options, node, name, notify, signal } = job;
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
-  const limits = { ...actionLimits, command: { ...actionLimits.command, drain: seconds * 1000 } };
+  const limits = { ...defaultActionTimings, command: { ...defaultActionTimings.command, drain: seconds * 1000 } };
   const target = {
     name,
     address: node.address,
     keepsUnmanaged,
     released: report ? listOperatorHeldPods(report, name) : [],
   };
-  const end = await emptyNode({ ...options, limits }, target, notify, signal);
+  const end = await evictUntilEmpty({ ...options, limits }, target, notify, signal);
   return end.kind === 'taken' ? null : `${node.name}: ${end.words}`;
 }
 
-export async function drain(
+export async function drainRunNode(
   options: HandlerOptions,
   state: RunState,
   node: RunPlanNode,
-  progress: DrainProgress,
+  progress: DrainCallbacks,
   signal: AbortSignal,
 ): Promise<string | null> {
   const isDrainedFirst = getCurrentStep(state)?.own.before?.isDrainedFirst === true;
   if (!isDrainedFirst && !shouldDrainForKubelet(state)) return null;
-  const job = { ...progress, options, node, name: nameInKubernetes(options, node) ?? node.name, signal };
+  const job = { ...progress, options, node, name: findKubernetesNodeName(options, node) ?? node.name, signal };
   const isByTalos = state.step !== null && isDrainedByTalos(state.step);
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
   const hasStorage = isDrainedFirst && describeDrainWaits(report, job.name).length > 0;
   if (hasStorage && report?.storage) {
-    await awaitBackups(job);
+    await waitForBackups(job);
     const reason = await progress.blocker();
     if (reason !== null) return reason;
   }
   const refused = await setCordon(options, node, true, signal);
-  const problem = refused ?? (await evictAll(job, state.plan.choices.drainTimeout, isByTalos));
+  const problem = refused ?? (await evictAllPods(job, state.plan.choices.drainTimeout, isByTalos));
   if (problem !== null) return problem;
-  if (hasStorage) await awaitVolumes(job);
-  return signal.aborted ? notWanted : null;
+  if (hasStorage) await waitForVolumeDetach(job);
+  return signal.aborted ? abortedMessage : null;
 }

@@ -9,7 +9,7 @@ import { readTabs } from '../../tabs/read-tabs.ts';
 import type { HandlerOptions } from '../hands.ts';
 
 /** Reads a node's kernel log, volumes and links for the doctor's rules. Returns null for an unknown node. */
-export async function examineNode(
+export async function readNodeForDiagnosis(
   { cluster, client, feed, now }: Pick<HandlerOptions, 'cluster' | 'client' | 'feed' | 'now'>,
   address: string,
   signal: AbortSignal,

@@ -2,12 +2,12 @@ import type { RunPlan, RunPlanNode } from '../../../domain/run/types.ts';
 import type { GateResult } from '../../../run-step/run-gate.ts';
 import { explainErrorMessage } from '../../../text/file-words.ts';
 import { sanitizeMessage } from '../../../text/sanitize.ts';
-import { pause } from '../../pause.ts';
+import { abortableDelay } from '../../pause.ts';
 import type { HandlerOptions, StatusReporter } from '../hands.ts';
-import { notWanted } from './read.ts';
+import { abortedMessage } from './read.ts';
 
-const timeLimitMs = 10 * 60_000;
-const betweenTriesMs = 15_000;
+const attemptTimeoutMs = 10 * 60_000;
+const retryDelayMs = 15_000;
 /** The command's last line of output is truncated to this many characters. */
 const maxOutputLength = 200;
 
@@ -25,11 +25,11 @@ function formatLastOutputLine(output: string): string {
 function describeGateFailure(end: GateResult): string | null {
   switch (end.kind) {
     case 'aborted':
-      return notWanted;
+      return abortedMessage;
     case 'not started':
       return `cannot be started: ${explainErrorMessage(end.reason)}`;
     case 'too long':
-      return `not finished within ${timeLimitMs / 60_000} min${formatLastOutputLine(end.lastOutput)}`;
+      return `not finished within ${attemptTimeoutMs / 60_000} min${formatLastOutputLine(end.lastOutput)}`;
     case 'code': {
       if (end.code === 0) return null;
       const how = end.code === null ? `killed by ${end.signal}` : `exit code ${end.code}`;
@@ -38,14 +38,19 @@ function describeGateFailure(end: GateResult): string | null {
   }
 }
 
-async function soak({ soak: seconds }: RunPlan, { now }: HandlerOptions, report: StatusReporter, signal: AbortSignal) {
+async function waitForSoakTime(
+  { soak: seconds }: RunPlan,
+  { now }: HandlerOptions,
+  report: StatusReporter,
+  signal: AbortSignal,
+) {
   if (seconds <= 0) return;
   const until = now() + seconds * 1000;
   report(`soaking until ${new Date(until).toTimeString().slice(0, 8)}`, until);
-  await pause(seconds * 1000, signal);
+  await abortableDelay(seconds * 1000, signal);
 }
 
-async function tryUntilPassed(
+async function retryGateCommand(
   options: HandlerOptions,
   command: readonly string[],
   { next, tries }: { readonly next: RunPlanNode; readonly tries: number },
@@ -58,30 +63,30 @@ async function tryUntilPassed(
     TALOS_TUI_NEXT_NAME: next.name,
   };
   let last = '';
-  for (let number = 1; number <= tries && !signal.aborted; number += 1) {
-    report(`gate command: try ${number} of ${tries}${last === '' ? '' : `: ${last}`}`);
-    const end = await options.runGate(command, { environment, signal, timeoutMs: timeLimitMs });
+  for (let attempt = 1; attempt <= tries && !signal.aborted; attempt += 1) {
+    report(`gate command: try ${attempt} of ${tries}${last === '' ? '' : `: ${last}`}`);
+    const end = await options.runGate(command, { environment, signal, timeoutMs: attemptTimeoutMs });
     const reason = describeGateFailure(end);
     if (reason === null) return null;
     last = reason;
     // Waiting does not help if the program is missing.
     if (end.kind === 'not started') return `the gate command ${last}`;
-    if (number < tries) await pause(betweenTriesMs, signal);
+    if (attempt < tries) await abortableDelay(retryDelayMs, signal);
   }
-  if (signal.aborted) return notWanted;
+  if (signal.aborted) return abortedMessage;
   return `the gate command failed ${tries === 1 ? 'once' : `${tries} times`}: ${last}`;
 }
 
-export async function gate(
+export async function waitForGate(
   options: HandlerOptions,
   plan: RunPlan,
   next: RunPlanNode,
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<string | null> {
-  await soak(plan, options, report, signal);
-  if (signal.aborted) return notWanted;
+  await waitForSoakTime(plan, options, report, signal);
+  if (signal.aborted) return abortedMessage;
   const { gateCommand, gateRetries } = plan;
   if (gateCommand === null) return null;
-  return tryUntilPassed(options, gateCommand, { next, tries: gateRetries + 1 }, report, signal);
+  return retryGateCommand(options, gateCommand, { next, tries: gateRetries + 1 }, report, signal);
 }

@@ -9,101 +9,102 @@ import { getFreshStorageReadings, listSoleCopiesOnNode } from '../../../domain/r
 import { getKubeUpgrade, getTaskAt } from '../../../domain/run/turn.ts';
 import type { PendingConfirmation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
-import { pause } from '../../pause.ts';
-import { readLive } from '../../preflight/read-live.ts';
+import { abortableDelay } from '../../pause.ts';
+import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
-import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
-import type { CheckResult, EffectHandlers, HandlerOptions } from '../hands.ts';
-import { nameInKubernetes } from './cordon.ts';
-import { inputNow, refreshSurvey } from './read.ts';
+import type { ControlPlaneReader } from '../../upgrade-k8s/control-planes.ts';
+import type { EffectHandlers, HandlerOptions, StepCheckResult } from '../hands.ts';
+import { findKubernetesNodeName } from './cordon.ts';
+import { getCurrentPlanInput, refreshClusterFacts } from './read.ts';
 import type { WorkloadWatch } from './workloads.ts';
 
 /** These retries outlast the restart of a controller manager that lost its lease, e.g. in an etcd election. */
-const regressionTries = { count: 6, pauseMs: 5000 };
+const regressionRetryPolicy = { count: 6, pauseMs: 5000 };
 
 const regressionRemedy = 'repair that and continue, or abort the run and roll that node back';
 
 /** Checks the rest of the cluster before a node goes down, and after the last node. */
-interface ClusterJudge extends Pick<EffectHandlers, 'findRestartBlocker' | 'findRegressions' | 'findNewProblems'> {
+interface ClusterChecker extends Pick<EffectHandlers, 'findRestartBlocker' | 'findRegressions' | 'findNewProblems'> {
   /** Extends a node's check with how it is drained, what runs on it, and which overrides have ended. */
   readonly completeCheck: (
     run: RunState,
     planned: RunPlanNode,
-    result: CheckResult,
+    result: StepCheckResult,
     signal: AbortSignal,
-  ) => Promise<CheckResult>;
+  ) => Promise<StepCheckResult>;
 }
 
-export function createClusterJudge(
+export function createClusterChecker(
   options: HandlerOptions,
-  planes: ControlPlanes,
+  planes: ControlPlaneReader,
   workloads: WorkloadWatch,
-): ClusterJudge {
+): ClusterChecker {
   const { cluster, surveyStore } = options;
-  const now = (run: RunState): RunState => withCurrentAddresses(run, selectNodes(cluster.getState().nodes));
-  const at = (node: RunPlanNode): RunPlanNode => withCurrentAddress(node, selectNodes(cluster.getState().nodes));
+  const currentRun = (run: RunState): RunState => withCurrentAddresses(run, selectNodes(cluster.getState().nodes));
+  const currentNode = (node: RunPlanNode): RunPlanNode =>
+    withCurrentAddress(node, selectNodes(cluster.getState().nodes));
 
   /** Regressions never prevent a failed upgrade from being finished or rolled back. */
   async function findRegressions(run: RunState, signal: AbortSignal): Promise<readonly string[]> {
     const isRepair = run.plan.task.kind === 'upgrade' && run.action !== 'upgrade';
-    return isRepair || !infoByAction[run.action].takesDown ? [] : workloads.regressions(now(run), signal);
+    return isRepair || !infoByAction[run.action].takesDown ? [] : workloads.regressions(currentRun(run), signal);
   }
 
-  async function lastingRegressions(run: RunState, signal: AbortSignal): Promise<readonly string[]> {
+  async function findLastingRegressions(run: RunState, signal: AbortSignal): Promise<readonly string[]> {
     for (let tries = 1; ; tries += 1) {
       const found = await findRegressions(run, signal);
       if (found.length === 0) return [];
-      if (tries >= regressionTries.count || signal.aborted) return [...found, regressionRemedy];
-      await pause(regressionTries.pauseMs, signal);
+      if (tries >= regressionRetryPolicy.count || signal.aborted) return [...found, regressionRemedy];
+      await abortableDelay(regressionRetryPolicy.pauseMs, signal);
     }
   }
 
   function withStorage(run: RunState, node: RunPlanNode, found: PendingConfirmation): PendingConfirmation {
     const survey = surveyStore.getState();
     const { kubernetes } = survey.cluster;
-    const name = nameInKubernetes(options, node);
+    const name = findKubernetesNodeName(options, node);
     const report = kubernetes.status === 'ok' ? kubernetes.value : null;
     const drained = withDrainFirst(run, run.action, found, report, name);
     const onlyCopies = listSoleCopiesOnNode({ readings: getFreshStorageReadings(survey), node: name ?? node.name });
     return onlyCopies.length === 0 ? drained : { ...drained, before: { ...drained.before, onlyCopies } };
   }
 
-  function withEndedOverrides(run: RunState, result: CheckResult): CheckResult {
+  function withEndedOverrides(run: RunState, result: StepCheckResult): StepCheckResult {
     // If no checks ran, nothing was read that could show that an override has ended.
     if (result.checks.length === 0) return result;
-    const isOver = flagObsoleteOverrides(now(run), inputNow(options, run.plan.choices));
+    const isOver = flagObsoleteOverrides(currentRun(run), getCurrentPlanInput(options, run.plan.choices));
     const endedOverrides = getActiveOverrides(run.plan).filter((_, index) => isOver[index]);
     return endedOverrides.length === 0 ? result : { ...result, endedOverrides };
   }
 
   return {
     findRegressions,
-    async completeCheck(run, planned, given, signal) {
-      const [result, node] = [withEndedOverrides(run, given), at(planned)];
+    async completeCheck(run, planned, checked, signal) {
+      const [result, node] = [withEndedOverrides(run, checked), currentNode(planned)];
       if (!result.found) return result;
       const found = withStorage(run, node, result.found);
       if (!infoByAction[run.action].takesDown || result.blocked.length > 0) return { ...result, found };
-      const blocked = await lastingRegressions(run, signal);
+      const blocked = await findLastingRegressions(run, signal);
       if (blocked.length > 0 || isDownAfterTask(getTaskAt(run.plan, run.at))) return { ...result, found, blocked };
       return { ...result, found: await workloads.note(run, node, found, signal) };
     },
     async findRestartBlocker(run, node, action, signal) {
       const upgrade = getKubeUpgrade(getTaskAt(run.plan, run.at));
       if (upgrade && action === 'apply' && node.role !== 'worker') {
-        return findApiRestartBlocker(upgrade, await planes.readAll(signal), at(node));
+        return findApiRestartBlocker(upgrade, await planes.readAll(signal), currentNode(node));
       }
       if (!isStepStoppingApiServer(run, node)) return null;
       const servers = await planes.readServers(signal);
-      return findApiServerBlocker(now(run), at(node), selectEtcd(cluster.getState()), servers);
+      return findApiServerBlocker(currentRun(run), currentNode(node), selectEtcd(cluster.getState()), servers);
     },
     async findNewProblems(run, signal) {
-      const [unread, regressions] = await Promise.all([
-        readLive(options, signal),
-        workloads.regressions(now(run), signal),
-        refreshSurvey(options, ['apiServers'], signal),
+      const [readError, regressions] = await Promise.all([
+        refreshLiveData(options, signal),
+        workloads.regressions(currentRun(run), signal),
+        refreshClusterFacts(options, ['apiServers'], signal),
       ]);
-      if (unread !== null) return [unread];
-      return [...describeNewProblems(now(run), inputNow(options, run.plan.choices)), ...regressions];
+      if (readError !== null) return [readError];
+      return [...describeNewProblems(currentRun(run), getCurrentPlanInput(options, run.plan.choices)), ...regressions];
     },
   };
 }

@@ -14,7 +14,7 @@ import { compareVersions } from '../../../domain/versions.ts';
 import { parseConfigDocuments } from '../../../talosctl/parse/configuration-documents.ts';
 import type { HandlerOptions, StatusReporter } from '../hands.ts';
 
-const pullMs = 15 * 60_000;
+const imagePullTimeoutMs = 15 * 60_000;
 
 /** Reports an unhealthy kubelet, which could not start anything new. An unknown state does not block. */
 function findKubeletBlockers(
@@ -27,9 +27,9 @@ function findKubeletBlockers(
   // Going back to an older kubelet patch is allowed, because that is how a bad one is repaired.
   if (part === 'kubelet' && running && compareVersions(withoutTagVariant(running), to) > 0) return [];
   const services = getLastValue(record?.facts.services ?? loadingState);
-  const isIll = services?.some((service) => service.id === 'kubelet' && isServiceDown(service)) === true;
+  const isUnhealthy = services?.some((service) => service.id === 'kubelet' && isServiceDown(service)) === true;
   const remedy = `restart it first (${talosctlLine('-n', address, 'service', 'kubelet', 'restart')}), or reboot the node`;
-  return isIll ? [`the kubelet of ${name} is not healthy: ${remedy}`] : [];
+  return isUnhealthy ? [`the kubelet of ${name} is not healthy: ${remedy}`] : [];
 }
 
 /** The next image is blocked by other unhealthy API servers, an unhealthy kubelet or a failed pull. */
@@ -53,7 +53,7 @@ export async function findImageUpgradeBlockers(
   const namespace = part === 'kubelet' ? 'system' : 'cri';
   const pulled = await feed.readFromNodes([address], (_, via) => client.pullImage(address, image, via, namespace), {
     signal,
-    timeoutMs: pullMs,
+    timeoutMs: imagePullTimeoutMs,
   });
   if (pulled.values.has(address)) return [];
   return [withUpgradeRemedy(`${name} cannot pull ${image}: ${pulled.errors.get(address)?.message ?? 'no response'}`)];

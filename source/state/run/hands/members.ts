@@ -6,11 +6,11 @@ import { findQuorumBlocker, isMemberListRequired } from '../../../domain/run/etc
 import type { NodeBeforeStep, RunNodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import type { ClusterState } from '../../cluster.ts';
-import { answering } from '../../retries.ts';
+import { respondingContact } from '../../retries.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import { applyContacts, applyReading } from '../../updates.ts';
 import type { HandlerOptions, QuorumCheckResult } from '../hands.ts';
-import { inputNow } from './read.ts';
+import { getCurrentPlanInput } from './read.ts';
 
 const noStatusFailure: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
 
@@ -18,29 +18,29 @@ const noStatusFailure: Failure = { kind: 'unavailable', message: 'returned no et
  * Returns the cluster state with these etcd statuses only, discarding any read earlier. `responding` lists nodes that
  * count as responding even without a status.
  */
-function withStatuses(
+function withOnlyEtcdStatuses(
   state: ClusterState,
   statuses: ReadonlyMap<string, EtcdStatus>,
-  heard: readonly string[] = [],
+  responding: readonly string[] = [],
 ): ClusterState {
   const silent = selectNodes(state.nodes).filter((node) => !statuses.has(node.address));
   const errors = new Map(silent.map((node) => [node.address, noStatusFailure]));
-  const contacts = new Map([...heard, ...statuses.keys()].map((one) => [one, answering]));
+  const contacts = new Map([...responding, ...statuses.keys()].map((one) => [one, respondingContact]));
   return applyContacts(applyReading(state, 'etcdStatus', statuses, errors, 0), contacts);
 }
 
 /** This is short because the user is waiting. */
-const callMs = 8000;
+const statusTimeoutMs = 8000;
 /** If the first endpoint gives no response, this many others are tried at once. */
-const otherEndpoints = 2;
+const maxFallbackEndpoints = 2;
 
 /** The member's own address comes first, so that one dead endpoint does not make other members look dead. */
-function endpointsTo(address: string, all: readonly string[], inUse: string | null): readonly string[] {
-  const worth = (endpoint: string): number => {
+function rankEndpoints(address: string, all: readonly string[], inUse: string | null): readonly string[] {
+  const rank = (endpoint: string): number => {
     if (toCanonicalHost(endpoint) === toCanonicalHost(address)) return 0;
     return endpoint === inUse ? 1 : 2;
   };
-  return [...all].sort((a, b) => worth(a) - worth(b));
+  return [...all].sort((a, b) => rank(a) - rank(b));
 }
 
 /** Returns null if the member reports no status. */
@@ -50,15 +50,15 @@ async function readMemberStatus(
   signal: AbortSignal,
 ): Promise<EtcdStatus | null> {
   const { endpoints, endpoint: inUse } = cluster.getState();
-  const [first, ...others] = endpointsTo(address, endpoints, inUse);
+  const [first, ...others] = rankEndpoints(address, endpoints, inUse);
   const request = (endpoint: string) =>
-    client.readFact('etcdStatus', [address], { endpoint, timeoutMs: callMs, signal });
+    client.readFact('etcdStatus', [address], { endpoint, timeoutMs: statusTimeoutMs, signal });
   if (first === undefined) return null;
   const { values, errors } = await request(first);
   const status = values.get(address);
   if (status || errors.get(address)?.answered || signal.aborted) return status ?? null;
-  const again = await Promise.all(others.slice(0, otherEndpoints).map(request));
-  return again.flatMap((reading) => reading.values.get(address) ?? [])[0] ?? null;
+  const retries = await Promise.all(others.slice(0, maxFallbackEndpoints).map(request));
+  return retries.flatMap((reading) => reading.values.get(address) ?? [])[0] ?? null;
 }
 
 /**
@@ -72,7 +72,7 @@ export async function checkQuorumWithoutNode(
   signal: AbortSignal,
 ): Promise<QuorumCheckResult> {
   const { cluster, feed } = options;
-  const before = inputNow(options, state.plan.choices);
+  const before = getCurrentPlanInput(options, state.plan.choices);
   const { members } = before.etcd;
   // A sole member has no others to check with. The plan has already warned that etcd goes down with it.
   const isAlone = members?.length === 1 && members[0]?.address === node.address;
@@ -80,19 +80,19 @@ export async function checkQuorumWithoutNode(
   const others = (members ?? []).flatMap(({ address }) =>
     address === null || address === node.address ? [] : [address],
   );
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     others.map(async (address) => [address, await readMemberStatus(options, address, signal)] as const),
   );
-  const statuses = new Map(answers.flatMap(([address, status]) => (status ? [[address, status]] : [])));
+  const statuses = new Map(responses.flatMap(([address, status]) => (status ? [[address, status]] : [])));
   feed.note('etcdStatus', statuses);
-  const etcd = selectEtcd(withStatuses(cluster.getState(), statuses, [node.address]));
+  const etcd = selectEtcd(withOnlyEtcdStatuses(cluster.getState(), statuses, [node.address]));
   return {
     blocker: findQuorumBlocker(state, node, { ...before, etcd }),
     hasResponse: statuses.size > 0 && etcd.members !== null,
   };
 }
 
-type Member = RunNodeObservation['member'];
+type MemberCondition = RunNodeObservation['member'];
 
 interface EtcdReadings {
   readonly statuses: readonly Reading<EtcdStatus>[];
@@ -108,11 +108,15 @@ function applyEtcdReadings(
   { statuses, memberId }: EtcdReadings,
 ): readonly NodeRecord[] {
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
-  const updated = withStatuses(state, values, [address]);
+  const updated = withOnlyEtcdStatuses(state, values, [address]);
   return selectNodes(applyReading(updated, 'etcdMemberId', memberId.values, new Map(), 0).nodes);
 }
 
-function getMemberCondition(nodes: readonly NodeRecord[], address: string, list: readonly EtcdMember[]): Member {
+function getMemberCondition(
+  nodes: readonly NodeRecord[],
+  address: string,
+  list: readonly EtcdMember[],
+): MemberCondition {
   const record = nodes.find((node) => node.address === address);
   const id = record ? findEtcdMemberId(record, list) : null;
   if (!list.some((member) => member.id === id)) return 'gone';
@@ -122,7 +126,7 @@ function getMemberCondition(nodes: readonly NodeRecord[], address: string, list:
   return member.healthy && !member.learner ? 'healthy' : 'behind';
 }
 
-function otherControlPlanes({ cluster }: HandlerOptions, address: string): readonly string[] {
+function listOtherControlPlanes({ cluster }: HandlerOptions, address: string): readonly string[] {
   return selectNodes(cluster.getState().nodes)
     .filter((node) => node.address !== address && getNodeRole(node) === 'controlplane')
     .filter(({ contact }) => contact.state === 'answering')
@@ -138,9 +142,9 @@ export async function checkMemberRemoved(
   { address }: RunPlanNode,
   before: NodeBeforeStep | null,
   via: RequestOptions,
-): Promise<Extract<Member, 'gone' | 'behind' | 'not known'>> {
+): Promise<Extract<MemberCondition, 'gone' | 'behind' | 'not known'>> {
   const { cluster, client } = options;
-  const [source] = otherControlPlanes(options, address);
+  const [source] = listOtherControlPlanes(options, address);
   if (source === undefined) return 'not known';
   const list = (await client.readEtcdMembers(source, via)).values.get(source);
   const record = cluster.getState().nodes.byId[address];
@@ -154,22 +158,22 @@ export async function observeEtcdMember(
   options: HandlerOptions,
   record: NodeRecord | null,
   via: RequestOptions,
-): Promise<Member> {
+): Promise<MemberCondition> {
   if (record === null) return 'not known';
   const { cluster, client, feed } = options;
   const { address } = record;
-  const others = otherControlPlanes(options, address);
+  const others = listOtherControlPlanes(options, address);
   const [source = address] = others;
   // The node is read separately, because one hanging node delays the response of all nodes in a call.
   const groups = [[address], others].filter((group) => group.length > 0);
-  const [memberId, listed, ...statuses] = await Promise.all([
+  const [memberId, memberList, ...statuses] = await Promise.all([
     client.readFact('etcdMemberId', [address], via),
     client.readEtcdMembers(source, via),
     ...groups.map((group) => client.readFact('etcdStatus', group, via)),
   ]);
   for (const { values } of statuses) feed.note('etcdStatus', values);
   feed.note('etcdMemberId', memberId.values);
-  const list = listed.values.get(source) ?? null;
+  const list = memberList.values.get(source) ?? null;
   if (list === null) return 'not known';
   return getMemberCondition(
     applyEtcdReadings(cluster.getState(), address, { statuses, memberId, list }),

@@ -7,17 +7,17 @@ import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getTaskAt } from '../../../domain/run/turn.ts';
 import type { NodeBeforeStep, RunNodeObservation, RunPlanNode, RunState, RunTask } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
-import { isSilence } from '../../contact-keeper.ts';
+import { isNoResponseError } from '../../contact-keeper.ts';
 import type { HandlerOptions } from '../hands.ts';
 import { checkMemberRemoved, observeEtcdMember } from './members.ts';
-import { inputNow } from './read.ts';
+import { getCurrentPlanInput } from './read.ts';
 
 /** This is short because the next observation follows soon. */
-const callMs = 5000;
+const callTimeoutMs = 5000;
 /** Several endpoints are tried, because one may have gone down with the node or before it. */
 const maxEndpointAttempts = 3;
 
-interface Answered {
+interface EndpointReading {
   readonly reading: Reading<MachineStatus>;
   readonly via: RequestOptions;
 }
@@ -31,20 +31,20 @@ async function readStatusViaAnyEndpoint(
   { address }: RunPlanNode,
   input: PlanInput,
   signal: AbortSignal,
-): Promise<Answered | null> {
+): Promise<EndpointReading | null> {
   let { endpoints } = input;
-  let unsure: Answered | null = null;
+  let fallback: EndpointReading | null = null;
   for (let tries = 0; tries < maxEndpointAttempts && !signal.aborted; tries += 1) {
     const { endpoint } = chooseEndpointForNode(address, { ...input, endpoints });
-    if (endpoint === null) return unsure;
-    const via = { endpoint, timeoutMs: callMs, signal };
+    if (endpoint === null) return fallback;
+    const via = { endpoint, timeoutMs: callTimeoutMs, signal };
     const reading = await client.readFact('machineStatus', [address], via);
     if (reading.endpointFailure === null) return { reading, via };
     // A failure that may be the node's own is accepted unless another endpoint contradicts it.
-    if (!reading.endpointFailure.certain) unsure ??= { reading, via };
+    if (!reading.endpointFailure.certain) fallback ??= { reading, via };
     endpoints = endpoints.filter((one) => one !== endpoint);
   }
-  return unsure;
+  return fallback;
 }
 
 const getProxyEndpoint = (
@@ -62,19 +62,23 @@ const readConfigDigests = async (
 ) => before?.configuration && configurations.digests(address, before.configuration, signal);
 
 /** Returns true if the node has rebooted into its previous version during an upgrade or rollback. */
-const isBackUnchanged = ({ kind }: RunTask, before: NodeBeforeStep | null, observation: RunNodeObservation): boolean =>
+const isBackOnOldVersion = (
+  { kind }: RunTask,
+  before: NodeBeforeStep | null,
+  observation: RunNodeObservation,
+): boolean =>
   (kind === 'upgrade' || kind === 'rollback') &&
   before?.version === observation.version &&
   hasRebooted(before, observation) === true;
 
 /** The default boot entry shows whether Talos rolled back, or somebody chose the old entry for one boot. */
-async function withDefault(
+async function withDefaultVersion(
   observation: RunNodeObservation,
   task: RunTask,
   before: NodeBeforeStep | null,
   read: () => Promise<string | null | undefined>,
 ): Promise<RunNodeObservation> {
-  const defaultVersion = isBackUnchanged(task, before, observation) ? await read() : null;
+  const defaultVersion = isBackOnOldVersion(task, before, observation) ? await read() : null;
   return defaultVersion ? { ...observation, defaultVersion } : observation;
 }
 
@@ -82,7 +86,7 @@ async function withDefault(
  * Observes a node once, and stores the results as if the live view had read them. A node that no endpoint reaches is
  * reported as not responding.
  */
-export async function observe(
+export async function observeRunNode(
   options: HandlerOptions,
   { plan, nodes, at }: RunState,
   node: RunPlanNode,
@@ -94,11 +98,11 @@ export async function observe(
   const record = cluster.getState().nodes.byId[address];
   const isMember = (node.role ?? (record ? getNodeRole(record) : null)) !== 'worker';
   const silent = buildObservation({ member: isMember ? 'not known' : null });
-  const first = await readStatusViaAnyEndpoint(options, node, inputNow(options, plan.choices), signal);
+  const first = await readStatusViaAnyEndpoint(options, node, getCurrentPlanInput(options, plan.choices), signal);
   const error = first?.reading.errors.get(address);
   if (first === null) return silent;
   const { via } = first;
-  if (error && (isSilence(error) || error.kind === 'certificate')) {
+  if (error && (isNoResponseError(error) || error.kind === 'certificate')) {
     // For a wiped machine, the other control planes report whether its etcd member has left.
     const isAwayForGood = isDownAfterTask(getTaskAt(plan, at));
     if (!isAwayForGood) feed.seek(address);
@@ -131,7 +135,7 @@ export async function observe(
     member,
     configuration,
   });
-  return withDefault(observation, getTaskAt(plan, at), before, async () =>
+  return withDefaultVersion(observation, getTaskAt(plan, at), before, async () =>
     (await client.readSurvey('defaultVersion', [address], via)).values.get(address),
   );
 }

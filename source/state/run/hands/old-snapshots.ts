@@ -6,9 +6,9 @@ import { type DatedSnapshot, findOutdatedSnapshots } from '../../../domain/snaps
 import { readSnapshotRevision } from '../../etcd-database.ts';
 
 /** Few run snapshots are retained per cluster, because they hold its Secrets unencrypted. */
-const kept = 3;
+const maxRetainedSnapshots = 3;
 
-export async function isStillThere({ path: file, bytes }: RunSnapshot): Promise<boolean> {
+export async function isSnapshotIntact({ path: file, bytes }: RunSnapshot): Promise<boolean> {
   try {
     const { size } = await stat(file);
     return size === bytes;
@@ -18,9 +18,9 @@ export async function isStillThere({ path: file, bytes }: RunSnapshot): Promise<
 }
 
 /** Returns null if the file is gone or has changed, or if its time or revision is unknown. */
-async function dated(snapshot: RunSnapshot): Promise<DatedSnapshot | null> {
+async function toDatedSnapshot(snapshot: RunSnapshot): Promise<DatedSnapshot | null> {
   const name = parseSnapshotName(path.basename(snapshot.path));
-  const revision = name && (await isStillThere(snapshot)) ? await readSnapshotRevision(snapshot.path) : null;
+  const revision = name && (await isSnapshotIntact(snapshot)) ? await readSnapshotRevision(snapshot.path) : null;
   return name && revision !== null ? { file: snapshot.path, at: name.at, revision } : null;
 }
 
@@ -29,14 +29,19 @@ async function dated(snapshot: RunSnapshot): Promise<DatedSnapshot | null> {
  * retried at the next run. `endedRunSnapshots` must come from this cluster's journals, which proves that they are its
  * own.
  */
-export async function removeOldSnapshots(newest: RunSnapshot, ofEndedRuns: readonly RunSnapshot[]): Promise<number> {
-  const own = await dated(newest);
+export async function removeOldSnapshots(
+  newest: RunSnapshot,
+  endedRunSnapshots: readonly RunSnapshot[],
+): Promise<number> {
+  const own = await toDatedSnapshot(newest);
   if (own === null) return 0;
   // Journals copied from another state directory name files that are not ours.
-  const beside = ofEndedRuns.filter(
+  const siblings = endedRunSnapshots.filter(
     (one) => one.path !== newest.path && path.dirname(one.path) === path.dirname(newest.path),
   );
-  const others = (await Promise.all(beside.map(dated))).filter((one) => one !== null);
-  const removed = await Promise.allSettled(findOutdatedSnapshots(others, own, kept).expired.map((file) => rm(file)));
+  const others = (await Promise.all(siblings.map(toDatedSnapshot))).filter((one) => one !== null);
+  const removed = await Promise.allSettled(
+    findOutdatedSnapshots(others, own, maxRetainedSnapshots).expired.map((file) => rm(file)),
+  );
   return removed.filter(({ status }) => status === 'fulfilled').length;
 }

@@ -7,37 +7,37 @@ import {
 import type { PartRequest } from '../../../talosctl/tabs/parts.ts';
 import type { HandlerOptions } from '../hands.ts';
 
-const readMs = 10_000;
+const readTimeoutMs = 10_000;
 
-type Options = Pick<HandlerOptions, 'client' | 'feed'>;
+type PodReadOptions = Pick<HandlerOptions, 'client' | 'feed'>;
 
 /** Returns an empty list on error, because the data only serves to explain a failure. */
-async function readList<T>(
-  { client, feed }: Options,
+async function readPartList<T>(
+  { client, feed }: PodReadOptions,
   request: PartRequest,
   address: string,
   signal: AbortSignal,
 ): Promise<readonly T[]> {
   const { values } = await feed.readFromNodes([address], (addresses, via) => client.readPart(request, addresses, via), {
     signal,
-    timeoutMs: readMs,
+    timeoutMs: readTimeoutMs,
   });
   return (values.get(address) ?? []) as readonly T[];
 }
 
-const readContainers = (options: Options, address: string, signal: AbortSignal) =>
-  readList<Container>(options, { part: 'pods', words: [] }, address, signal);
+const readContainers = (options: PodReadOptions, address: string, signal: AbortSignal) =>
+  readPartList<Container>(options, { part: 'pods', words: [] }, address, signal);
 
 /** Lists the containers that exist before a step, so that their exits are not blamed on the step. */
-export async function containersBefore(
-  options: Options,
+export async function listExistingContainers(
+  options: PodReadOptions,
   address: string,
   pods: readonly StaticPod[],
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
-  const listed = await readContainers(options, address, signal);
+  const containers = await readContainers(options, address, signal);
   return new Set([
-    ...listed.map(({ id }) => id),
+    ...containers.map(({ id }) => id),
     ...pods.flatMap(({ running, lastExit }) => [running?.container ?? [], lastExit?.container ?? []].flat()),
   ]);
 }
@@ -47,8 +47,8 @@ export async function containersBefore(
  * reports nothing because no API server is left to authorise Talos. Logs of the user's own pods are not read, because
  * they may hold secrets.
  */
-export async function readExits(
-  options: Options,
+export async function readPodExits(
+  options: PodReadOptions,
   address: string,
   { pods, before }: { readonly pods: readonly StaticPod[]; readonly before: ReadonlySet<string> },
   signal: AbortSignal,
@@ -63,7 +63,7 @@ export async function readExits(
   for (const { id, status } of await readContainers(options, address, signal)) {
     const pod = { id: id.split(':', 1)[0] ?? id };
     if (status !== 'CONTAINER_EXITED' || before.has(id) || !findKubernetesPartForPod(pod)) continue;
-    const log = await readList<string>(options, { part: 'containerLogEnd', words: [id] }, address, signal);
+    const log = await readPartList<string>(options, { part: 'containerLogEnd', words: [id] }, address, signal);
     const code = failed.find((one) => one.id === pod.id)?.lastExit?.code ?? null;
     exits.set(pod.id, {
       words: describeProcessExit(getStaticPodName(pod), code, log.at(-1) ?? null),
@@ -75,10 +75,10 @@ export async function readExits(
 
 /** Explains an unhealthy kubelet with the last line of its log. */
 export async function readKubeletFailure(
-  options: Options,
+  options: PodReadOptions,
   address: string,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const line = (await readList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
+  const line = (await readPartList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
   return line === undefined ? null : describeProcessExit('kubelet', null, line);
 }

@@ -11,11 +11,11 @@ import {
   type StablePeriod,
   updateStablePeriod,
 } from '../../../domain/upgrade-k8s/serving.ts';
-import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
+import type { ControlPlaneReader } from '../../upgrade-k8s/control-planes.ts';
 import type { HandlerOptions } from '../hands.ts';
-import { containersBefore, readExits, readKubeletFailure } from './pod-exits.ts';
+import { listExistingContainers, readKubeletFailure, readPodExits } from './pod-exits.ts';
 
-const causesMs = 15_000;
+const causeSearchIntervalMs = 15_000;
 
 interface PodObservation {
   /** These pods must not restart. */
@@ -26,7 +26,7 @@ interface PodObservation {
 }
 
 /** This carries over between observations. If talos-tui restarts, the wait starts again. */
-interface StepMemory {
+interface StepWatchState {
   readonly ticket: number | undefined;
   steady: StablePeriod | null;
   /** Causes are retained per pod, because a crashing pod looks healthy most of the time. */
@@ -48,22 +48,22 @@ export interface PodWatch {
 }
 
 /** The baseline is taken before a node's step, and is lost when talos-tui restarts. */
-interface NodeBefore {
+interface NodeBaseline {
   readonly containers: ReadonlySet<string>;
   readonly wasServing: boolean;
 }
 
-interface Watched {
+interface PodWatchContext {
   readonly options: HandlerOptions;
-  readonly planes: ControlPlanes;
+  readonly planes: ControlPlaneReader;
   readonly node: RunPlanNode;
-  readonly before: NodeBefore | undefined;
+  readonly before: NodeBaseline | undefined;
   readonly seen: RunNodeObservation;
   readonly signal: AbortSignal;
 }
 
-async function observeImageUpgrade(upgrade: KubernetesUpgrade, watched: Watched): Promise<PodObservation> {
-  const { options, planes, node, before, seen: observation, signal } = watched;
+async function observeImageUpgrade(upgrade: KubernetesUpgrade, context: PodWatchContext): Promise<PodObservation> {
+  const { options, planes, node, before, seen: observation, signal } = context;
   const { address, role } = node;
   const [pods, kubelet] = await Promise.all([
     role === 'worker' ? [] : planes.readPods(address, signal),
@@ -89,11 +89,11 @@ async function observeImageUpgrade(upgrade: KubernetesUpgrade, watched: Watched)
 /** Returns null if the step changes no image or static pod, or the user has already kept the configuration. */
 async function observeChangedPods(
   { plan, nodes, at, step }: RunState,
-  watched: Watched,
+  context: PodWatchContext,
 ): Promise<PodObservation | null> {
-  const { planes, node, signal } = watched;
+  const { planes, node, signal } = context;
   const upgrade = getKubeUpgrade(getTaskAt(plan, at));
-  if (upgrade?.part) return observeImageUpgrade(upgrade, watched);
+  if (upgrade?.part) return observeImageUpgrade(upgrade, context);
   const changed = nodes[at]?.before?.configuration?.pods;
   if (!changed || step?.action !== 'apply') return null;
   const all = await planes.readPods(node.address, signal);
@@ -105,45 +105,49 @@ async function observeChangedPods(
 const listPodProblems = ({ lacks, server }: PodObservation): readonly string[] =>
   server?.kind === 'down' ? [...lacks, `its API server is not serving: ${server.why}`] : lacks;
 
-async function findCauses(memory: StepMemory, { pods }: PodObservation, watched: Watched): Promise<void> {
-  const { options, node, before, seen: observation, signal } = watched;
-  if (options.now() - memory.causesAt < causesMs) return;
+async function updateFailureCauses(
+  memory: StepWatchState,
+  { pods }: PodObservation,
+  context: PodWatchContext,
+): Promise<void> {
+  const { options, node, before, seen: observation, signal } = context;
+  if (options.now() - memory.causesAt < causeSearchIntervalMs) return;
   memory.causesAt = options.now();
-  const exits = await readExits(options, node.address, { pods, before: before?.containers ?? new Set() }, signal);
+  const exits = await readPodExits(options, node.address, { pods, before: before?.containers ?? new Set() }, signal);
   for (const [pod, { words: text, hasLog }] of exits) {
     if (hasLog || !memory.causes.has(pod)) memory.causes.set(pod, text);
   }
   const isKubeletDown = observation.servicesDown?.includes('kubelet');
-  const ofKubelet = isKubeletDown ? await readKubeletFailure(options, node.address, signal) : null;
-  if (ofKubelet === null) memory.causes.delete('kubelet');
-  else memory.causes.set('kubelet', ofKubelet);
+  const kubeletFailure = isKubeletDown ? await readKubeletFailure(options, node.address, signal) : null;
+  if (kubeletFailure === null) memory.causes.delete('kubelet');
+  else memory.causes.set('kubelet', kubeletFailure);
 }
 
 /** During a trial, the pods must be healthy for a while, and not just at this moment. */
-async function lacksOfTrial(
+async function findUnmetTrialConditions(
   { plan, at, step }: RunState,
-  memory: StepMemory,
+  memory: StepWatchState,
   observed: PodObservation,
-  watched: Watched,
+  context: PodWatchContext,
 ): Promise<Pick<RunNodeObservation, 'lacks' | 'causes'>> {
-  const [problems, now] = [listPodProblems(observed), watched.options.now()];
-  const isWell = problems.length === 0;
+  const [problems, now] = [listPodProblems(observed), context.options.now()];
+  const isHealthy = problems.length === 0;
   // The time counts from talosctl's exit, because the old pods are still running before that.
-  memory.steady = isWell && step?.end ? updateStablePeriod(memory.steady, observed.pods, now) : null;
+  memory.steady = isHealthy && step?.end ? updateStablePeriod(memory.steady, observed.pods, now) : null;
   const changed = getKubeUpgrade(getTaskAt(plan, at))?.part ?? 'configuration';
-  const lacks = isWell
+  const lacks = isHealthy
     ? describeStabilityWait(changed, observed.server, now - (memory.steady?.since ?? now))
     : problems;
-  const isSuspect = !isWell || observed.pods.some(({ lastExit }) => lastExit);
-  if (lacks.length > 0 && isSuspect) await findCauses(memory, observed, watched);
+  const isSuspect = !isHealthy || observed.pods.some(({ lastExit }) => lastExit);
+  if (lacks.length > 0 && isSuspect) await updateFailureCauses(memory, observed, context);
   return { lacks, ...(memory.causes.size > 0 && { causes: [...memory.causes.values()] }) };
 }
 
-export function createPodWatch(options: HandlerOptions, planes: ControlPlanes): PodWatch {
-  const befores = new Map<string, NodeBefore>();
-  let last: StepMemory | null = null;
+export function createPodWatch(options: HandlerOptions, planes: ControlPlaneReader): PodWatch {
+  const baselines = new Map<string, NodeBaseline>();
+  let last: StepWatchState | null = null;
 
-  function getMemory({ step }: RunState): StepMemory {
+  function getMemory({ step }: RunState): StepWatchState {
     if (!last || last.ticket !== step?.ticket) {
       last = { ticket: step?.ticket, steady: null, causes: new Map(), causesAt: 0 };
     }
@@ -153,15 +157,15 @@ export function createPodWatch(options: HandlerOptions, planes: ControlPlanes): 
   return {
     async noteBefore({ address }, server, signal) {
       const pods = (await planes.readPods(address, signal)) ?? [];
-      const containers = await containersBefore(options, address, pods, signal);
-      befores.set(address, { containers, wasServing: server !== undefined && server.kind !== 'down' });
+      const containers = await listExistingContainers(options, address, pods, signal);
+      baselines.set(address, { containers, wasServing: server !== undefined && server.kind !== 'down' });
       // The state is cleared because tickets start again with each run.
       last = null;
     },
     async complete(state, node, observation, signal) {
       const memory = getMemory(state);
-      const watched = { options, planes, node, before: befores.get(node.address), seen: observation, signal };
-      const observed = observation.answers ? await observeChangedPods(state, watched) : null;
+      const context = { options, planes, node, before: baselines.get(node.address), seen: observation, signal };
+      const observed = observation.answers ? await observeChangedPods(state, context) : null;
       // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
       if (signal.aborted) return observation;
       if (!observed) {
@@ -172,7 +176,9 @@ export function createPodWatch(options: HandlerOptions, planes: ControlPlanes): 
       return {
         ...observation,
         ...(observed.server?.kind === 'serving' && { servesKubernetes: true }),
-        ...(isTrial ? await lacksOfTrial(state, memory, observed, watched) : { lacks: listPodProblems(observed) }),
+        ...(isTrial
+          ? await findUnmetTrialConditions(state, memory, observed, context)
+          : { lacks: listPodProblems(observed) }),
       };
     },
   };

@@ -5,13 +5,13 @@ import type { RunPlanNode, RunSnapshot, RunState } from '../../../domain/run/typ
 import { buildOneOffFileName } from '../../../domain/snapshot-names.ts';
 import { pluralize } from '../../../domain/words.ts';
 import { toFileNamePart } from '../../../text/file-words.ts';
-import { whenIs } from '../../pause.ts';
-import { readLive } from '../../preflight/read-live.ts';
-import { takeSnapshot as takeVerifiedSnapshot } from '../../snapshot-file.ts';
-import { endedRuns } from '../find-run.ts';
+import { waitForState } from '../../pause.ts';
+import { refreshLiveData } from '../../preflight/read-live.ts';
+import { takeEtcdSnapshot } from '../../snapshot-file.ts';
+import { listEndedRuns } from '../find-run.ts';
 import type { HandlerOptions, StatusReporter } from '../hands.ts';
-import { isStillThere, removeOldSnapshots } from './old-snapshots.ts';
-import { awaitSurvey, inputNow, notWanted } from './read.ts';
+import { isSnapshotIntact, removeOldSnapshots } from './old-snapshots.ts';
+import { abortedMessage, getCurrentPlanInput, waitForSurvey } from './read.ts';
 
 /** Returns the state of the node's image pull, or null if another image has been requested since. */
 function getImagePull({ pulls }: PlanSurvey, { address, image }: RunPlanNode): ImagePullState | null {
@@ -30,12 +30,12 @@ function describePullFailure(survey: PlanSurvey, node: RunPlanNode): string | nu
  * Pulls each node's image and waits for all pulls. An image is pulled again only if it has since disappeared. Returns
  * one sentence per failure.
  */
-export async function pullImages(
+export async function pullNodeImages(
   { survey, surveyStore }: Pick<HandlerOptions, 'survey' | 'surveyStore'>,
   nodes: readonly RunPlanNode[],
-  how: { readonly isAgain: boolean; readonly notify: StatusReporter; readonly signal: AbortSignal },
+  options: { readonly isAgain: boolean; readonly notify: StatusReporter; readonly signal: AbortSignal },
 ): Promise<readonly string[]> {
-  const { isAgain, notify, signal } = how;
+  const { isAgain, notify, signal } = options;
   const reportProgress = (state: PlanSurvey): void => {
     const done = nodes.filter((node) => getImagePull(state, node)?.state === 'pulled').length;
     notify(`image pulled on ${done} of ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`);
@@ -49,18 +49,18 @@ export async function pullImages(
     reportedPulls = state.pulls;
     return nodes.every((node) => getImagePull(state, node)?.state !== 'pulling');
   };
-  await whenIs(surveyStore, isOver, signal);
+  await waitForState(surveyStore, isOver, signal);
   return nodes.flatMap((node) => describePullFailure(surveyStore.getState(), node) ?? []);
 }
 
-type Taken = { readonly snapshot: RunSnapshot } | { readonly problem: string };
+type SnapshotResult = { readonly snapshot: RunSnapshot } | { readonly problem: string };
 
 /** Saves and verifies an etcd snapshot, unless this run already has one. */
-async function takeSnapshot(options: HandlerOptions, state: RunState, signal: AbortSignal): Promise<Taken> {
+async function takeRunSnapshot(options: HandlerOptions, state: RunState, signal: AbortSignal): Promise<SnapshotResult> {
   const { snapshot, plan } = state;
-  if (snapshot && (await isStillThere(snapshot))) return { snapshot };
+  if (snapshot && (await isSnapshotIntact(snapshot))) return { snapshot };
   const name = plan.step?.from ?? plan.task.kind;
-  const planned = planSnapshotCommand(inputNow(options, plan.choices), name);
+  const planned = planSnapshotCommand(getCurrentPlanInput(options, plan.choices), name);
   if (planned === null) {
     return {
       problem: 'cannot take an etcd snapshot, because no control plane with a healthy member responds',
@@ -71,58 +71,59 @@ async function takeSnapshot(options: HandlerOptions, state: RunState, signal: Ab
   const file = path.join(options.snapshotsFolder, buildOneOffFileName(owner, options.now()));
   const { client } = options;
   const { node, endpoint } = planned;
-  const taken = await takeVerifiedSnapshot({
+  const result = await takeEtcdSnapshot({
     node,
     path: file,
     signal,
     take: (unverified, limits) => client.takeSnapshot(node, unverified, { endpoint, ...limits }),
   });
-  return taken;
+  return result;
 }
 
-interface Prepared {
+interface PrepareResult {
   readonly problems: readonly string[];
   readonly snapshot: RunSnapshot | null;
 }
 
 /** Each remaining node is listed once, with its next image. */
-function nodesAhead({ plan, nodes }: RunState): readonly RunPlanNode[] {
-  const ahead = plan.nodes.filter(({ image }, index) => {
+function listNodesToUpgrade({ plan, nodes }: RunState): readonly RunPlanNode[] {
+  const remaining = plan.nodes.filter(({ image }, index) => {
     const state = nodes[index]?.state;
     return image !== null && state !== 'done' && state !== 'skipped';
   });
-  return ahead.filter((one, index) => ahead.findIndex(({ address }) => address === one.address) === index);
+  return remaining.filter((one, index) => remaining.findIndex(({ address }) => address === one.address) === index);
 }
 
 /** Prepares the run before its first node. This takes nothing down. */
-export async function prepare(
+export async function prepareRun(
   options: HandlerOptions,
   state: RunState,
   report: StatusReporter,
   signal: AbortSignal,
-): Promise<Prepared> {
+): Promise<PrepareResult> {
   const { snapshot: before } = state;
   if (options.cluster.getState().readOnly) {
     return { problems: ['this session is read-only: nothing is changed'], snapshot: before };
   }
   report('reading all nodes again');
-  const ahead = nodesAhead(state);
-  const unread = (await readLive(options, signal)) ?? (ahead.length > 0 ? await awaitSurvey(options, signal) : null);
-  if (unread !== null) return { problems: [unread], snapshot: before };
+  const remaining = listNodesToUpgrade(state);
+  const readError =
+    (await refreshLiveData(options, signal)) ?? (remaining.length > 0 ? await waitForSurvey(options, signal) : null);
+  if (readError !== null) return { problems: [readError], snapshot: before };
   report('taking an etcd snapshot');
-  const taken = await takeSnapshot(options, state, signal);
-  if ('problem' in taken) return { problems: [taken.problem], snapshot: null };
-  const { snapshot } = taken;
-  const ended = endedRuns(path.dirname(options.snapshotsFolder), state.plan.clusterId);
+  const result = await takeRunSnapshot(options, state, signal);
+  if ('problem' in result) return { problems: [result.problem], snapshot: null };
+  const { snapshot } = result;
+  const ended = listEndedRuns(path.dirname(options.snapshotsFolder), state.plan.clusterId);
   const removed = await removeOldSnapshots(
     snapshot,
     ended.flatMap((run) => run.state.snapshot ?? []),
   );
   if (removed > 0) report(`deleted ${pluralize(removed, 'etcd snapshot')} of earlier runs`);
   const problems = signal.aborted
-    ? [notWanted]
-    : ahead.length === 0
+    ? [abortedMessage]
+    : remaining.length === 0
       ? []
-      : await pullImages(options, ahead, { isAgain: false, notify: report, signal });
+      : await pullNodeImages(options, remaining, { isAgain: false, notify: report, signal });
   return { problems, snapshot };
 }

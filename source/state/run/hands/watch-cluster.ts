@@ -9,9 +9,9 @@ import type { HandlerOptions } from '../hands.ts';
 
 type ObservedNodeState = ClusterObservation['nodes'][string];
 
-const nothing: ClusterObservation = { nodes: {}, voters: null };
+const emptyObservation: ClusterObservation = { nodes: {}, voters: null };
 
-function filled(before: ObservedNodeState | undefined, now: ObservedNodeState): ObservedNodeState {
+function withLastKnownValues(before: ObservedNodeState | undefined, now: ObservedNodeState): ObservedNodeState {
   return {
     ...now,
     stage: now.stage ?? before?.stage ?? null,
@@ -24,21 +24,27 @@ function filled(before: ObservedNodeState | undefined, now: ObservedNodeState): 
  * A value that disturbs the run keeps its old baseline, so that it is reported until it recovers. Every other value
  * becomes the new baseline. `activeAddress` is the node that the run is working on, or null.
  */
-function nextBaseline(
+function getNextBaseline(
   baseline: ClusterObservation,
   now: ClusterObservation,
-  atAddress: string | null,
+  activeAddress: string | null,
 ): ClusterObservation {
   const disturbs = (before: ClusterObservation, after: ClusterObservation): boolean =>
-    listDisturbances({ ...nothing, ...before }, { ...nothing, ...after }, atAddress).length > 0;
+    listDisturbances({ ...emptyObservation, ...before }, { ...emptyObservation, ...after }, activeAddress).length > 0;
   const nodes = Object.entries(now.nodes).map(([address, node]) => {
     const before = baseline.nodes[address];
     const isDisturbed =
       before !== undefined &&
-      disturbs({ ...nothing, nodes: { [address]: before } }, { ...nothing, nodes: { [address]: node } });
-    return [address, isDisturbed ? before : filled(before, node)] as const;
+      disturbs(
+        { ...emptyObservation, nodes: { [address]: before } },
+        { ...emptyObservation, nodes: { [address]: node } },
+      );
+    return [address, isDisturbed ? before : withLastKnownValues(before, node)] as const;
   });
-  const isQuorumDisturbed = disturbs({ ...nothing, voters: baseline.voters }, { ...nothing, voters: now.voters });
+  const isQuorumDisturbed = disturbs(
+    { ...emptyObservation, voters: baseline.voters },
+    { ...emptyObservation, voters: now.voters },
+  );
   return {
     nodes: Object.fromEntries(nodes),
     voters: isQuorumDisturbed ? baseline.voters : (now.voters ?? baseline.voters),
@@ -46,30 +52,30 @@ function nextBaseline(
 }
 
 /** Resets the baseline of a node that the run has finished with to its current state. */
-function withNode(baseline: ClusterObservation, now: ClusterObservation, address: string): ClusterObservation {
+function withNodeBaseline(baseline: ClusterObservation, now: ClusterObservation, address: string): ClusterObservation {
   const node = now.nodes[address];
   return node ? { ...baseline, nodes: { ...baseline.nodes, [address]: node } } : baseline;
 }
 
-const gatherMs = 250;
+const debounceMs = 250;
 
 /** After no node could be reached, evaluation waits this long so that every node has been read again. */
-const blindMs = 30_000;
+const reconnectGraceMs = 30_000;
 
 /** This happens if the only endpoint is the active node, and then says nothing about the other nodes. */
-function isBlind({ nodes, trouble }: ClusterState): boolean {
+function isClusterUnreachable({ nodes, trouble }: ClusterState): boolean {
   return trouble !== null || selectNodes(nodes).every(({ contact }) => contact.state !== 'answering');
 }
 
 /** Returns the node that the run is working on, or null. Changes on that node are never disturbances. */
-function addressAtWork({ phase, at, plan, action }: RunState): string | null {
+function getActiveNodeAddress({ phase, at, plan, action }: RunState): string | null {
   // A configuration on trial may cut the node off at any time.
-  const isAtWork = phase === 'working' || phase === 'failed' || action === 'keep';
-  return isAtWork ? (plan.nodes[at]?.address ?? null) : null;
+  const isActive = phase === 'working' || phase === 'failed' || action === 'keep';
+  return isActive ? (plan.nodes[at]?.address ?? null) : null;
 }
 
 /** Lists the nodes that the run has shut down or wiped. Their state does not matter. */
-function awayByRun({ plan, nodes }: RunState): readonly string[] {
+function listNodesTakenOffline({ plan, nodes }: RunState): readonly string[] {
   const touched = plan.nodes.flatMap(({ address }, index) =>
     (nodes[index]?.starts ?? 0) > 0 ? [[address, isDownAfterTask(getTaskAt(plan, index))] as const] : [],
   );
@@ -78,7 +84,7 @@ function awayByRun({ plan, nodes }: RunState): readonly string[] {
 }
 
 /** Lists a node's boot markers from before and after each of its steps. */
-function bootsByRun({ plan, nodes }: RunState, address: string): readonly (string | null)[] {
+function listRunBootMarkers({ plan, nodes }: RunState, address: string): readonly (string | null)[] {
   const own = nodes.filter((_, index) => plan.nodes[index]?.address === address);
   return own.flatMap(({ before, seen }) => [before?.bootMarker ?? null, seen?.bootMarker ?? null]);
 }
@@ -87,13 +93,13 @@ function bootsByRun({ plan, nodes }: RunState, address: string): readonly (strin
  * Masks what the run does on purpose. Nodes that it took offline always count as silent, and its own reboots do not
  * count as reboots, even if they are noticed late.
  */
-function asMeant(observation: ClusterObservation, run: RunState): ClusterObservation {
-  const away = awayByRun(run);
+function withoutExpectedChanges(observation: ClusterObservation, run: RunState): ClusterObservation {
+  const away = listNodesTakenOffline(run);
   const voters = isQuorumLossAccepted(run) ? null : observation.voters;
   const nodes = Object.entries(observation.nodes).map(([address, { bootMarker, ...node }]) => {
-    const isOwnBoot = bootMarker !== null && bootsByRun(run, address).includes(bootMarker);
-    const meant = { ...node, bootMarker: isOwnBoot ? 'of the run' : bootMarker };
-    return [address, away.includes(address) ? { ...meant, isSilent: true, stage: null } : meant] as const;
+    const isOwnBoot = bootMarker !== null && listRunBootMarkers(run, address).includes(bootMarker);
+    const expected = { ...node, bootMarker: isOwnBoot ? 'of the run' : bootMarker };
+    return [address, away.includes(address) ? { ...expected, isSilent: true, stage: null } : expected] as const;
   });
   return { ...observation, nodes: Object.fromEntries(nodes), voters };
 }
@@ -103,52 +109,52 @@ function asMeant(observation: ClusterObservation, run: RunState): ClusterObserva
  * unreachable cluster during its step. Continuing after a pause accepts the cluster as it is. Returns a function that
  * ends the watch.
  */
-export function watchCluster(
+export function watchForDisturbances(
   { cluster }: Pick<HandlerOptions, 'cluster'>,
   current: () => RunState,
   onDisturbed: (reasons: readonly string[]) => void,
 ): () => void {
   const observation = (): ClusterObservation => {
     const state = cluster.getState();
-    return asMeant(observeCluster(selectNodes(state.nodes), selectEtcd(state)), current());
+    return withoutExpectedChanges(observeCluster(selectNodes(state.nodes), selectEtcd(state)), current());
   };
   let baseline = observation();
   let reported: ReadonlySet<string> = new Set();
   let isPaused = current().phase === 'paused';
-  let lastAtWork = addressAtWork(current());
+  let lastActive = getActiveNodeAddress(current());
   let timer: NodeJS.Timeout | null = null;
-  let blindAt = Number.NEGATIVE_INFINITY;
+  let unreachableAt = Number.NEGATIVE_INFINITY;
 
   /** Returns how long to wait before observations of the other nodes can be trusted. */
-  function blindFor(): number {
-    if (addressAtWork(current()) === null) return 0;
-    if (isBlind(cluster.getState())) blindAt = Date.now();
-    return Math.max(0, blindAt + blindMs - Date.now());
+  function getRemainingGraceMs(): number {
+    if (getActiveNodeAddress(current()) === null) return 0;
+    if (isClusterUnreachable(cluster.getState())) unreachableAt = Date.now();
+    return Math.max(0, unreachableAt + reconnectGraceMs - Date.now());
   }
 
-  function judge(): void {
-    const wait = blindFor();
-    timer = wait > 0 ? setTimeout(judge, wait) : null;
+  function evaluate(): void {
+    const wait = getRemainingGraceMs();
+    timer = wait > 0 ? setTimeout(evaluate, wait) : null;
     if (wait > 0) return;
     const now = observation();
     const state = current();
-    const atWork = addressAtWork(state);
+    const active = getActiveNodeAddress(state);
     const isContinued = isPaused && state.phase !== 'paused';
     if (isContinued) baseline = now;
-    else if (lastAtWork !== null && lastAtWork !== atWork) baseline = withNode(baseline, now, lastAtWork);
+    else if (lastActive !== null && lastActive !== active) baseline = withNodeBaseline(baseline, now, lastActive);
     isPaused = state.phase === 'paused';
-    lastAtWork = atWork;
-    baseline = asMeant(baseline, state);
-    const reasons = listDisturbances(baseline, now, atWork);
-    baseline = nextBaseline(baseline, now, atWork);
+    lastActive = active;
+    baseline = withoutExpectedChanges(baseline, state);
+    const reasons = listDisturbances(baseline, now, active);
+    baseline = getNextBaseline(baseline, now, active);
     const fresh = reasons.filter((reason) => !reported.has(reason));
     reported = new Set(reasons);
     if (fresh.length > 0) onDisturbed(fresh);
   }
 
   const unsubscribe = cluster.subscribe((_, before) => {
-    if (isBlind(before)) blindAt = Date.now();
-    timer ??= setTimeout(judge, gatherMs);
+    if (isClusterUnreachable(before)) unreachableAt = Date.now();
+    timer ??= setTimeout(evaluate, debounceMs);
   });
   return () => {
     unsubscribe();

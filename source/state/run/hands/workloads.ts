@@ -17,10 +17,10 @@ import {
   recordWorkloadBaseline,
   workloadStartTimeoutMs,
 } from '../../../domain/run/workloads.ts';
-import type { ControlPlanes } from '../../upgrade-k8s/control-planes.ts';
+import type { ControlPlaneReader } from '../../upgrade-k8s/control-planes.ts';
 import type { HandlerOptions } from '../hands.ts';
-import { nameInKubernetes } from './cordon.ts';
-import { examineNode } from './examine-node.ts';
+import { findKubernetesNodeName } from './cordon.ts';
+import { readNodeForDiagnosis } from './examine-node.ts';
 import type { KubernetesReader } from './kubernetes-reader.ts';
 
 /** Verifies that the workloads that ran on a node before its reboot also run afterwards. */
@@ -45,7 +45,7 @@ export interface WorkloadWatch {
 
 export function createWorkloadWatch(
   options: HandlerOptions,
-  planes: ControlPlanes,
+  planes: ControlPlaneReader,
   readKubernetes: KubernetesReader,
 ): WorkloadWatch {
   const { cluster, feed, client } = options;
@@ -58,9 +58,9 @@ export function createWorkloadWatch(
     return readKubernetes((kubeconfig, limits) => options.listWorkloads(kubeconfig, name, expected, limits), signal);
   }
 
-  async function read(node: RunPlanNode, noted: WorkloadBaseline | undefined, signal: AbortSignal) {
+  async function readWorkloads(node: RunPlanNode, noted: WorkloadBaseline | undefined, signal: AbortSignal) {
     const { address, role } = node;
-    const kubernetesName = nameInKubernetes(options, node);
+    const kubernetesName = findKubernetesNodeName(options, node);
     const [staticPods, pods] = await Promise.all([
       planes.readPods(address, signal),
       readPods(kubernetesName, noted, signal),
@@ -70,7 +70,7 @@ export function createWorkloadWatch(
     return buildWorkloadReading({ record, kubernetesName, pods, staticPods, server });
   }
 
-  async function regressionsAt({ plan, nodes }: RunState, index: number, signal: AbortSignal) {
+  async function findNodeRegressions({ plan, nodes }: RunState, index: number, signal: AbortSignal) {
     const [node, noted] = [plan.nodes[index], nodes[index]?.before?.workloads];
     if (!node || !noted) return [];
     const { address, name } = node;
@@ -80,7 +80,11 @@ export function createWorkloadWatch(
     // Other checks report a node that does not respond.
     if (!values.has(address)) return [];
     feed.note('services', values);
-    return findWorkloadRegressions(noted, await read(node, noted, signal), getTaskAt(plan, index).kind === 'apply')
+    return findWorkloadRegressions(
+      noted,
+      await readWorkloads(node, noted, signal),
+      getTaskAt(plan, index).kind === 'apply',
+    )
       .filter(({ isUnknown }) => !isUnknown)
       .map(({ text }) => `${name}: ${text}`);
   }
@@ -93,7 +97,7 @@ export function createWorkloadWatch(
     signal: AbortSignal,
   ) {
     if (!faults || report.state !== 'steady') return report;
-    const diagnosed = await examineNode(options, address, signal);
+    const diagnosed = await readNodeForDiagnosis(options, address, signal);
     const isLate = options.now() - (timer.runningSince ?? 0) >= workloadStartTimeoutMs;
     return diagnosed ? assessNewFaults(faults, diagnosed, isLate) : report;
   }
@@ -103,9 +107,9 @@ export function createWorkloadWatch(
       const { starts = 0, before } = getCurrentStep(run)?.own ?? {};
       const earlier = starts > 0 ? before?.workloads : undefined;
       const [reading, diagnosed] = await Promise.all([
-        read(node, undefined, signal),
+        readWorkloads(node, undefined, signal),
         // A retry keeps the first baseline, so that faults caused by the failed attempt still count as new.
-        earlier ? null : examineNode(options, node.address, signal),
+        earlier ? null : readNodeForDiagnosis(options, node.address, signal),
       ]);
       const faults = diagnosed ? recordExistingFaults(diagnosed) : earlier?.faults;
       const workloads = { ...recordWorkloadBaseline(reading, earlier), ...(faults && { faults }) };
@@ -130,13 +134,13 @@ export function createWorkloadWatch(
         last = { step, timer: initialWorkloadTimer };
         return observation;
       }
-      const reading = await read(node, noted, signal);
+      const reading = await readWorkloads(node, noted, signal);
       // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
       if (signal.aborted) return observation;
       const [at, steadyMs, isReconfigured] = [options.now(), options.steadyMs, task?.kind === 'apply'];
-      const judged = assessWorkloads({ noted, reading, isReconfigured, node: observation, at, steadyMs }, timer);
-      last = { step, timer: judged.timer };
-      const report = await withFaults(node, noted, judged, signal);
+      const assessed = assessWorkloads({ noted, reading, isReconfigured, node: observation, at, steadyMs }, timer);
+      last = { step, timer: assessed.timer };
+      const report = await withFaults(node, noted, assessed, signal);
       return signal.aborted ? observation : { ...observation, workloads: report };
     },
     async regressions(run, signal) {
@@ -145,7 +149,7 @@ export function createWorkloadWatch(
       );
       // The first node has had the most time to fail, and the last one the least time to be noticed.
       const sample = new Set([...verified.slice(0, 1), ...verified.slice(-1)]);
-      return (await Promise.all([...sample].map((index) => regressionsAt(run, index, signal)))).flat();
+      return (await Promise.all([...sample].map((index) => findNodeRegressions(run, index, signal)))).flat();
     },
   };
 }

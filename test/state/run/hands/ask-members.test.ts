@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../../source/domain/loaded.ts';
 import type { RunTask } from '../../../../source/domain/run/types.ts';
-import { update } from '../../../../source/state/store.ts';
+import { updateStore } from '../../../../source/state/store.ts';
 import { type HandsLab, nodeNamed, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
 import { ok } from '../../../helpers/nodes.ts';
 
@@ -41,7 +41,7 @@ describe('the other etcd members', () => {
   it('let the only member go, for there is nobody to ask', async () => {
     const lab = await startHandsLab();
     const run = lab.begin();
-    update(lab.store, (state) => {
+    updateStore(lab.store, (state) => {
       const own = (getLastValue(state.etcdMembers) ?? []).filter(({ hostname }) => hostname === 'intel');
       return { ...state, etcdMembers: ok(own) };
     });

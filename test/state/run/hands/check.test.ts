@@ -4,7 +4,7 @@ import { withError } from '../../../../source/domain/loaded.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
 import type { RunAction, RunState, RunTask } from '../../../../source/domain/run/types.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
-import { update } from '../../../../source/state/store.ts';
+import { updateStore } from '../../../../source/state/store.ts';
 import type { CallResult } from '../../../../source/talosctl/runner.ts';
 import { createAddresses } from '../../../helpers/addresses.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
@@ -115,7 +115,7 @@ describe('the preflight of one node', () => {
       lab.intercept = ({ command }) => {
         const error: Failure = { kind: 'timeout', message: 'no response within 10 s', hint: null };
         if (command[0] === 'read') {
-          update(lab.store, (cluster) => ({
+          updateStore(lab.store, (cluster) => ({
             ...cluster,
             etcdMembers: withError(cluster.etcdMembers, error, Date.now()),
           }));
@@ -164,7 +164,7 @@ describe('the preflight of one node', () => {
 
   it('of a read-only session pulls nothing, and blocks', async () => {
     const { lab, state } = await prepared();
-    update(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
+    updateStore(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
     const at = Date.now();
     const { blocked } = await check(lab, state);
     expect(blocked).not.toEqual([]);
@@ -189,7 +189,7 @@ describe('without a list of etcd members', () => {
     const task: RunTask = { kind: 'reboot', mode: 'default', drain: false, overrides };
     const run: RunState = { ...state, plan: { ...state.plan, task, step: null } };
     const error: Failure = { kind: 'other', message: 'no leader', hint: null };
-    update(lab.store, (cluster) => ({ ...cluster, etcdMembers: withError(cluster.etcdMembers, error, 0) }));
+    updateStore(lab.store, (cluster) => ({ ...cluster, etcdMembers: withError(cluster.etcdMembers, error, 0) }));
     lab.feed.readNow = async () => {};
     return check(lab, run, 'reboot');
   }

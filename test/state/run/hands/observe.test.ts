@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
 import type { RunState } from '../../../../source/domain/run/types.ts';
-import { update } from '../../../../source/state/store.ts';
+import { updateStore } from '../../../../source/state/store.ts';
 import { beforeTry } from '../../../domain/run/recheck-lab.ts';
 import { createAddresses } from '../../../helpers/addresses.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
@@ -200,7 +200,7 @@ describe('the member of a machine that was wiped', () => {
       ),
     };
     const unheard = makeNode(intel, { etcdMemberId: loadingState, etcdStatus: loadingState, hostname: loadingState });
-    update(lab.store, (now) => ({
+    updateStore(lab.store, (now) => ({
       ...now,
       nodes: { ...now.nodes, byId: { ...now.nodes.byId, [intel]: unheard } },
     }));

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunState } from '../../../../source/domain/run/types.ts';
 import { buildSnapshotFile } from '../../../../source/simulator/etcd-data.ts';
 import { createJournal } from '../../../../source/state/run/journal.ts';
-import { update } from '../../../../source/state/store.ts';
+import { updateStore } from '../../../../source/state/store.ts';
 import type { CallResult, RunnerCall } from '../../../../source/talosctl/runner.ts';
 import { snapshotFile } from '../../../helpers/etcd-snapshot.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
@@ -61,7 +61,7 @@ describe('before the first node', () => {
 
   it('older snapshots are deleted, but not that of an unfinished run or of another cluster', async () => {
     const lab = await startHandsLab();
-    update(lab.store, (state) => ({ ...state, clusterKey: '3fa91c07aabbccdd' }));
+    updateStore(lab.store, (state) => ({ ...state, clusterKey: '3fa91c07aabbccdd' }));
     writesSnapshots(lab, buildSnapshotFile({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: [] }));
     async function run(isEnded: boolean, changes: Partial<RunState['plan']> = {}): Promise<string> {
       const state = lab.begin(changes);
@@ -166,7 +166,7 @@ describe('no snapshot', () => {
   it('where nothing may be changed', async () => {
     const lab = await startHandsLab();
     const state = lab.begin();
-    update(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
+    updateStore(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
     const { problems } = await prepare(lab, state);
     expect(problems).toEqual(['this session is read-only: nothing is changed']);
     expect(lab.calls).toEqual([]);

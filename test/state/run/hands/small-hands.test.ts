@@ -5,7 +5,7 @@ import type { RunNodeState, RunState } from '../../../../source/domain/run/types
 import { createZipArchive } from '../../../../source/simulator/checksums.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../../../source/state/run/hands.ts';
-import { update } from '../../../../source/state/store.ts';
+import { updateStore } from '../../../../source/state/store.ts';
 import { AppError } from '../../../../source/text/errors.ts';
 import { beforeTry } from '../../../domain/run/recheck-lab.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
@@ -74,13 +74,13 @@ describe('a cordon', () => {
         : undefined;
     expect(await attempt()).toMatch(/^intel could not be uncordoned: no kubeconfig: /);
     lab.intercept = () => undefined;
-    update(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
+    updateStore(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
     expect(await attempt()).toContain('read-only');
     const nameless = {
       ...lab.node(intel),
       facts: { ...lab.node(intel).facts, kubernetes: { status: 'loading' as const } },
     };
-    update(lab.store, (cluster) => ({
+    updateStore(lab.store, (cluster) => ({
       ...cluster,
       readOnly: false,
       nodes: { ...cluster.nodes, byId: { ...cluster.nodes.byId, [intel]: nameless } },

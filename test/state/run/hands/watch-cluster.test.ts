@@ -3,8 +3,8 @@ import type { NodeRecord } from '../../../../source/domain/node.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
 import { initRunState } from '../../../../source/domain/run/machine.ts';
 import type { RunPhase, RunState, RunTask } from '../../../../source/domain/run/types.ts';
-import { watchCluster } from '../../../../source/state/run/hands/watch-cluster.ts';
-import { createClusterStore, update } from '../../../../source/state/store.ts';
+import { watchForDisturbances } from '../../../../source/state/run/hands/watch-cluster.ts';
+import { createClusterStore, updateStore } from '../../../../source/state/store.ts';
 import { before, nodesOfLab, runPlan, unchanged } from '../../../domain/run/run-lab.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 import { type FactOverrides, failingContact, homelabNode } from '../../../helpers/nodes.ts';
@@ -45,7 +45,7 @@ function startWatch(phase: RunPhase = 'checking', task: RunTask = { kind: 'upgra
   };
   const store = createClusterStore(clusterOf(Object.values(nodes)));
   const reported: string[] = [];
-  const stop = watchCluster(
+  const stop = watchForDisturbances(
     { cluster: store },
     () => state,
     (reasons) => void reported.push(...reasons),
@@ -73,7 +73,7 @@ function startWatch(phase: RunPhase = 'checking', task: RunTask = { kind: 'upgra
     },
     set(name: Name, facts: FactOverrides = {}, rest: Partial<NodeRecord> = {}) {
       nodes = { ...nodes, [name]: homelabNode(name, facts, rest) };
-      update(store, (cluster) => ({ ...cluster, nodes: clusterOf(Object.values(nodes)).nodes }));
+      updateStore(store, (cluster) => ({ ...cluster, nodes: clusterOf(Object.values(nodes)).nodes }));
     },
     pass: () => vi.advanceTimersByTime(250),
   };
