@@ -1,12 +1,12 @@
 /** Writes source/config/key-table.ts, with which config.json is checked, from the key table of the screen. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { catalogue } from '../source/ui/actions/actions-page.ts';
-import type { Binding } from '../source/ui/core/screen.ts';
-import { bindingFor, bindings } from '../source/ui/keys/keymap.ts';
+import { actionCatalogue } from '../source/ui/actions/actions-page.ts';
+import type { KeyBinding } from '../source/ui/core/screen.ts';
+import { defaultBindings, findBinding } from '../source/ui/keys/keymap.ts';
 
 const path = new URL('../source/config/key-table.ts', import.meta.url);
 
-const rowOf = ({ name = '-', keys, focus, yields }: Pick<Binding, 'name' | 'keys' | 'focus' | 'yields'>): string =>
+const rowOf = ({ name = '-', keys, focus, yields }: Pick<KeyBinding, 'name' | 'keys' | 'focus' | 'yields'>): string =>
   [
     name,
     keys.map((key) => (key === ' ' ? 'space' : key)).join(' '),
@@ -15,8 +15,8 @@ const rowOf = ({ name = '-', keys, focus, yields }: Pick<Binding, 'name' | 'keys
   ].join(' | ');
 
 /** The list of actions has the keys of the nodes and services. */
-const listed = catalogue.flatMap(({ key, focus }) => {
-  const binding = bindingFor(key, focus);
+const listed = actionCatalogue.flatMap(({ key, focus }) => {
+  const binding = findBinding(key, focus);
   if (!binding) return [];
   // A further key of the action stays as it is.
   const name = binding.keys[0] === key ? binding.name : undefined;
@@ -34,7 +34,7 @@ export const keyTableText = (): string => `/**
  * name of the action | its keys | where they work | whether it leaves them to the user's own.
  */
 export const keyTable = \`
-${[...bindings.map(rowOf), ...listed].join('\n')}
+${[...defaultBindings.map(rowOf), ...listed].join('\n')}
 \`;
 `;
 

@@ -1,14 +1,14 @@
 import { formatKey } from '../../source/domain/own-keys.ts';
-import type { Binding } from '../../source/ui/core/screen.ts';
-import { getKeyGroups, groups } from '../../source/ui/help/key-words.ts';
-import { bindings } from '../../source/ui/keys/keymap.ts';
+import type { KeyBinding } from '../../source/ui/core/screen.ts';
+import { getKeyGroups, keyGroups } from '../../source/ui/help/key-words.ts';
+import { defaultBindings } from '../../source/ui/keys/keymap.ts';
 
 /** Only here are the fixed keys listed, too. Elsewhere they are Enter, Esc, digits and arrows, which the footer explains. */
 const complete: readonly string[] = ['everywhere', 'nodes', 'log'];
 
 const powerTitle = 'Reboot, shutdown, rollback, reset and apply';
 
-function keyRow({ keys, name, description }: Binding): string {
+function keyRow({ keys, name, description }: KeyBinding): string {
   const labels = keys.map((key) => `\`${formatKey(key)}\``).join(' ');
   return `- ${labels}${name ? ` [${name}]` : ''}: ${description}`;
 }
@@ -16,11 +16,11 @@ function keyRow({ keys, name, description }: Binding): string {
 /** The keys of each place. A shared action is explained under its first place, and only named under the others. */
 export function keyReference(): string {
   const listed = new Set<string>();
-  const order = new Set([...complete, 'pages', ...groups]);
+  const order = new Set([...complete, 'pages', ...keyGroups]);
   const sections = [...order].flatMap((group) => {
     const screen = group.startsWith('deploy:') ? 'deploy' : 'cluster';
-    const id = ({ name, keys }: Binding): string => `${screen} ${name ?? group} ${keys[0]}`;
-    const all = bindings.filter(
+    const id = ({ name, keys }: KeyBinding): string => `${screen} ${name ?? group} ${keys[0]}`;
+    const all = defaultBindings.filter(
       (binding) => (binding.name || complete.includes(group)) && getKeyGroups(binding).some((one) => one === group),
     );
     const shared = all

@@ -15,7 +15,7 @@ import { setCustomKeys } from '../domain/own-keys.ts';
 import type { Downloader } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import type { Faults } from '../ui/core/screen.ts';
+import type { PracticeFaults } from '../ui/core/screen.ts';
 import { flagsFor, type Origin, pinned } from './contexts/other-contexts.ts';
 import { findByJump, type JumpSetup, type TerminalHandover } from './jump/find-by-jump.ts';
 import type { Addressed } from './machine-names.ts';
@@ -69,7 +69,7 @@ export interface ClusterSetup {
   /** Await this before any request to Kubernetes, because the practice cluster's API only starts then. */
   readonly beforeKubernetes: () => Promise<void>;
   /** This injects and repairs faults in the practice cluster. It is null for a real cluster. */
-  readonly faults: Faults | null;
+  readonly faults: PracticeFaults | null;
   /** Journals, locks, snapshots and reports are saved here. A practice cluster has its own folder. */
   readonly stateFolder: string;
   /** Returns the fingerprint that a practice machine's console shows. This is null for real machines. */

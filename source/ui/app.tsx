@@ -4,22 +4,22 @@ import { Notice, noticeLines } from './components/notice.tsx';
 import type { Screen } from './core/screen.ts';
 import { useCluster, useView } from './core/stores.tsx';
 import { getFocus, isFirstScreen } from './core/view-state.ts';
-import { DeploySteps } from './deploy/steps.tsx';
-import { type Layout, layoutScreen } from './format/layout.ts';
-import { wantedRows } from './format/rows.ts';
-import { splitInput } from './input/keys.ts';
+import { DeployBreadcrumbs } from './deploy/steps.tsx';
+import { layoutScreen, type ScreenLayout } from './format/layout.ts';
+import { countDesiredTableRows } from './format/rows.ts';
+import { splitInputIntoKeys } from './input/keys.ts';
 import { handleKey, handlePaste } from './keys/handle-key.ts';
 import { LogLinePage } from './logs/log-line.tsx';
-import { LogSources } from './logs/log-sources.tsx';
+import { LogPickerPage } from './logs/log-sources.tsx';
 import { Overview } from './overview/overview.tsx';
 import { ErrorBoundary } from './overview/panes.tsx';
 import { Page } from './router/page-view.tsx';
-import { Quit } from './run/run-page.tsx';
+import { QuitDialog } from './run/run-page.tsx';
 import { useRunText } from './run/use-run.ts';
 import { Footer } from './screens/footer.tsx';
 import { Header } from './screens/header.tsx';
-import { Help } from './screens/help.tsx';
-import { Rehearsal, RehearsalFaults } from './screens/rehearsal.tsx';
+import { HelpDialog } from './screens/help.tsx';
+import { FaultPickerDialog, PracticeFaultsPage } from './screens/rehearsal.tsx';
 
 export interface AppProps {
   readonly screen: Screen;
@@ -29,38 +29,38 @@ export interface AppProps {
   readonly onSuspender: (suspend: ReturnType<typeof useApp>['suspendTerminal']) => void;
 }
 
-interface BodyProps {
+interface AppBodyProps {
   readonly screen: Screen;
   readonly columns: number;
-  readonly layout: Layout;
+  readonly layout: ScreenLayout;
   readonly notice: readonly string[];
   readonly colours: boolean;
 }
 
-function Body({ screen, columns, layout, notice, colours }: BodyProps): ReactElement {
+function AppBody({ screen, columns, layout, notice, colours }: AppBodyProps): ReactElement {
   const dialog = useView((view) => view.dialog);
   const top = useView((view) => view.pages.at(-1));
   const { page } = layout;
-  if (dialog === 'help') return <Help screen={screen} columns={columns} rows={page} />;
-  if (dialog === 'quit') return <Quit screen={screen} columns={columns} rows={page} />;
-  if (dialog === 'faults') return <RehearsalFaults columns={columns} rows={page} />;
-  if (dialog === 'rehearsal') return <Rehearsal screen={screen} columns={columns} rows={page} />;
+  if (dialog === 'help') return <HelpDialog screen={screen} columns={columns} rows={page} />;
+  if (dialog === 'quit') return <QuitDialog screen={screen} columns={columns} rows={page} />;
+  if (dialog === 'faults') return <PracticeFaultsPage columns={columns} rows={page} />;
+  if (dialog === 'rehearsal') return <FaultPickerDialog screen={screen} columns={columns} rows={page} />;
   if (dialog === 'line') return <LogLinePage screen={screen} columns={columns} rows={page} />;
   if (dialog === 'sources') {
-    return <LogSources screen={screen} columns={columns} rows={page} colours={colours} />;
+    return <LogPickerPage screen={screen} columns={columns} rows={page} colours={colours} />;
   }
   if (top) return <Page key={top} name={top} screen={screen} columns={columns} rows={page} />;
   return <Overview screen={screen} columns={columns} layout={layout} notice={notice} />;
 }
 
-function useLayout(columns: number, rows: number, noticeLines: number): Layout {
+function useLayout(columns: number, rows: number, noticeLines: number): ScreenLayout {
   const pane = useView((view) => view.pane);
   const tableShare = useView((view) => view.tableShare);
   const isLogFull = useView((view) => view.log.isFull);
   const filter = useView((view) => view.filter);
   const sort = useView((view) => view.sort);
   const isTyping = useView((view) => view.filterField !== null);
-  const nodes = useCluster((state) => wantedRows(state.nodes, { filter, sort }, isTyping));
+  const nodes = useCluster((state) => countDesiredTableRows(state.nodes, { filter, sort }, isTyping));
   return layoutScreen({ columns, rows, noticeLines, nodes, tableShare, pane, isLogFull });
 }
 
@@ -78,7 +78,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
 
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   useInput((input, key) => {
-    const keys = splitInput(input, key);
+    const keys = splitInputIntoKeys(input, key);
     if (keys.length > 0) screen.sources.meters.wake();
     for (const name of keys) handleKey(name, screen, keys.length === 1);
   });
@@ -89,11 +89,11 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   return (
     <Box flexDirection="column" width="100%" height={rows} overflow="hidden">
       <ErrorBoundary pane="the header">
-        {screen.deploy ? <DeploySteps screen={screen} /> : <Header columns={columns} screen={screen} />}
+        {screen.deploy ? <DeployBreadcrumbs screen={screen} /> : <Header columns={columns} screen={screen} />}
         <Notice lines={lines} columns={columns} rows={isNoticeBelow ? 0 : layout.notice} />
       </ErrorBoundary>
       <ErrorBoundary pane="this page">
-        <Body screen={screen} columns={columns} layout={layout} notice={lines} colours={colours} />
+        <AppBody screen={screen} columns={columns} layout={layout} notice={lines} colours={colours} />
       </ErrorBoundary>
       <ErrorBoundary pane="the footer">
         <Footer screen={screen} columns={columns} colours={colours} />

@@ -5,10 +5,11 @@ import { createInitialClusterState } from '../state/cluster.ts';
 import { createLogStore } from '../state/logs/log-tail.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
 import type { PageSources } from './core/data-sources.ts';
-import type { DeployEnd, DeploySource, ExportSource, UpgradeSource } from './core/screen.ts';
-import { type StartOptions, startScreen } from './start.tsx';
+import type { DeployExitChoice, DeploySource, LineExporter, UpgradeSource } from './core/screen.ts';
+import { type StartScreenOptions, startScreen } from './start.tsx';
 
-export interface DeployScreenOptions extends Pick<StartOptions, 'terminal' | 'output' | 'colours' | 'keys' | 'mouse'> {
+export interface DeployScreenOptions
+  extends Pick<StartScreenOptions, 'terminal' | 'output' | 'colours' | 'keys' | 'mouse'> {
   readonly source: DeploySource;
   readonly shutdown: Shutdown;
 }
@@ -24,36 +25,36 @@ export function deployExitMessage({ store, isPractice }: DeploySource): string |
 }
 
 /** Replaces a source while there is no cluster. The keys that would need more of it are not on this screen. */
-const still = <S,>(state: unknown = null, more: object = {}): S =>
+const createStubSource = <S,>(state: unknown = null, more: object = {}): S =>
   ({ getState: () => state, subscribe: () => () => {}, ...more }) as S;
 
-const ignore = (): void => {};
+const noop = (): void => {};
 
 /** Creates placeholders for the cluster data that the live view normally has. */
-function withoutCluster({ releases }: DeploySource) {
-  const upgrade: UpgradeSource = still(null, {
-    survey: still(),
-    run: still({ kind: 'none' }),
+function createClusterStubs({ releases }: DeploySource) {
+  const upgrade: UpgradeSource = createStubSource(null, {
+    survey: createStubSource(),
+    run: createStubSource({ kind: 'none' }),
     releases,
     defaults: defaultUpgradeChoices,
     commandLine: null,
   });
   const sources: PageSources = {
-    actions: still(),
-    power: still(),
-    doctor: still(),
-    timeline: still({ entries: [], lastLookedAt: null, missing: [], isReading: false }, { again: ignore }),
-    files: still(null, { kubeconfig: still(), support: still() }),
-    recovery: still({ draft: null, session: null }),
-    tabs: still(null, { want: ignore }),
-    meters: { want: ignore, wake: ignore, setFocus: ignore },
-    drift: still({ folder: { kind: 'none' }, nodes: {} }),
-    conversion: still(),
-    extensions: still(),
-    certificate: still(),
-    contexts: still(),
-    manifests: still({ lines: [], work: null, question: null, end: null }),
-    editConfiguration: still(),
+    actions: createStubSource(),
+    power: createStubSource(),
+    doctor: createStubSource(),
+    timeline: createStubSource({ entries: [], lastLookedAt: null, missing: [], isReading: false }, { again: noop }),
+    files: createStubSource(null, { kubeconfig: createStubSource(), support: createStubSource() }),
+    recovery: createStubSource({ draft: null, session: null }),
+    tabs: createStubSource(null, { want: noop }),
+    meters: { want: noop, wake: noop, setFocus: noop },
+    drift: createStubSource({ folder: { kind: 'none' }, nodes: {} }),
+    conversion: createStubSource(),
+    extensions: createStubSource(),
+    certificate: createStubSource(),
+    contexts: createStubSource(),
+    manifests: createStubSource({ lines: [], work: null, question: null, end: null }),
+    editConfiguration: createStubSource(),
   };
   const cluster = createInitialClusterState({
     context: '',
@@ -65,33 +66,37 @@ function withoutCluster({ releases }: DeploySource) {
     certificateNotAfter: null,
     now: Date.now(),
   });
-  return { cluster: still<StartOptions['cluster']>(cluster), upgrade, sources };
+  return { cluster: createStubSource<StartScreenOptions['cluster']>(cluster), upgrade, sources };
 }
 
 /** Shows the deployment until the user leaves it. The screen is closed by the time this resolves. */
-export async function runDeployScreen({ source, shutdown, ...options }: DeployScreenOptions): Promise<DeployEnd> {
-  const { promise, resolve: end } = Promise.withResolvers<DeployEnd>();
+export async function runDeployScreen({
+  source,
+  shutdown,
+  ...options
+}: DeployScreenOptions): Promise<DeployExitChoice> {
+  const { promise, resolve: end } = Promise.withResolvers<DeployExitChoice>();
   const screen = startScreen({
     ...options,
-    ...withoutCluster(source),
+    ...createClusterStubs(source),
     deploy: { source, end },
     log: createLogStore(),
     archive: createLogArchive(0),
-    onShowLogs: ignore,
+    onShowLogs: noop,
     readContainers: async () => [],
-    exporter: () => still<ExportSource>(),
+    exporter: () => createStubSource<LineExporter>(),
     faults: null,
     warnings: [],
     remembered: {},
-    onRefresh: ignore,
+    onRefresh: noop,
     onQuit: () => end('quit'),
     onCrash: (error) => shutdown.begin({ kind: 'bug', error }),
   });
   shutdown.onCleanUp('screen', screen.close);
-  const how = await promise;
+  const result = await promise;
   // A finished deployment must not be resumed on the next start.
   if (source.store.getState().record !== null && source.step().kind === 'finished') source.finish();
   source.stop();
   await screen.close();
-  return how;
+  return result;
 }

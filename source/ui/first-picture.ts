@@ -1,8 +1,14 @@
 import type { CachedNodeInfo, InitialMachineStatus } from '../domain/node.ts';
 import { displayWidth, fitToWidth, truncate } from '../text/width.ts';
-import { type ColumnName, columnSpaces, headingLine, markWidth, placeNodeColumns } from './format/columns.ts';
+import {
+  type ColumnName,
+  columnHeadingsLine,
+  columnSeparatorText,
+  layoutNodeColumns,
+  rowMarkWidth,
+} from './format/columns.ts';
 
-export interface FirstPicture {
+export interface LoadingScreenOptions {
   readonly context: string;
   /** The addresses of the nodes that are contacted first. */
   readonly nodes: readonly string[];
@@ -15,27 +21,27 @@ export interface FirstPicture {
   readonly colours: boolean;
 }
 
-const green = '\u001b[32m';
-const yellow = '\u001b[33m';
+const greenSequence = '\u001b[32m';
+const yellowSequence = '\u001b[33m';
 
 /** This uses Talos's own terms, because the health of the node's services is not known yet. */
 function formatNodeState(state: InitialMachineStatus | undefined): { readonly text: string; readonly colour: string } {
   if (!state) return { text: '–', colour: '' };
-  if (state.stage !== 'running') return { text: `▲ ${state.stage}`, colour: yellow };
-  return state.ready ? { text: '● ready', colour: green } : { text: '▲ not ready', colour: yellow };
+  if (state.stage !== 'running') return { text: `▲ ${state.stage}`, colour: yellowSequence };
+  return state.ready ? { text: '● ready', colour: greenSequence } : { text: '▲ not ready', colour: yellowSequence };
 }
 
 /**
  * Renders the screen shown while the rest of the program loads: the initial nodes, with their remembered names in grey
  * and the states they report. It imports little, and uses the same columns as the table that replaces it.
  */
-export function firstPicture(picture: FirstPicture): string {
-  const { context, nodes, remembered, states, columns, rows, colours } = picture;
+export function renderLoadingScreen(options: LoadingScreenOptions): string {
+  const { context, nodes, remembered, states, columns, rows, colours } = options;
   const dim = (text: string): string => (colours ? `\u001b[2m${text}\u001b[22m` : text);
   const getName = (address: string): string => remembered[address]?.hostname ?? address;
   const maxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const shape = { columns, nodes: nodes.length, name: maxWidth(nodes.map(getName)), address: maxWidth(nodes) };
-  const placed = placeNodeColumns({ ...shape, urgent: [] }).filter(({ name }) => name !== 'config');
+  const placed = layoutNodeColumns({ ...shape, urgent: [] }).filter(({ name }) => name !== 'config');
   const left = placed.slice(
     0,
     placed.findIndex(({ name }) => name === 'health'),
@@ -47,14 +53,17 @@ export function firstPicture(picture: FirstPicture): string {
       address,
       role: role === 'controlplane' ? 'control plane' : role,
     };
-    const cells = left.map(({ name, width }) => fitToWidth(texts[name] ?? '', width) + columnSpaces);
-    const before = truncate(' '.repeat(markWidth) + cells.join(''), columns);
+    const cells = left.map(({ name, width }) => fitToWidth(texts[name] ?? '', width) + columnSeparatorText);
+    const before = truncate(' '.repeat(rowMarkWidth) + cells.join(''), columns);
     const state = formatNodeState(states.get(address));
     const shown = truncate(state.text, columns - displayWidth(before));
     return dim(before) + (colours && state.colour !== '' ? `${state.colour}${shown}\u001b[39m` : dim(shown));
   });
   const count = `${nodes.length} node${nodes.length === 1 ? '' : 's'}`;
-  const doing = states.size === 0 ? 'connecting' : 'loading';
-  const top = [truncate(` ${context} · ${count} · ${doing}`, columns), dim(truncate(headingLine(placed), columns))];
+  const activity = states.size === 0 ? 'connecting' : 'loading';
+  const top = [
+    truncate(` ${context} · ${count} · ${activity}`, columns),
+    dim(truncate(columnHeadingsLine(placed), columns)),
+  ];
   return [...top, ...lines].slice(0, rows).join('\n');
 }

@@ -1,11 +1,11 @@
 import { sanitizeLine } from '../text/sanitize.ts';
 import { viewNames } from '../views/views.ts';
-import { type PageName, tabOfPage, tabPages } from './core/page-names.ts';
+import { getTabForPage, type PageName, tabPages } from './core/page-names.ts';
 import type { Screen } from './core/screen.ts';
 import type { ViewState } from './core/view-state.ts';
-import { isShare } from './format/layout.ts';
-import { isSort } from './format/rows.ts';
-import { openNode } from './tabs/commands.ts';
+import { isValidTableShare } from './format/layout.ts';
+import { isNodeSort } from './format/rows.ts';
+import { openNodeScreen } from './tabs/commands.ts';
 import { openView } from './views/commands.ts';
 
 /** This part of a cluster's live view is restored at the next start. */
@@ -17,28 +17,28 @@ export interface RememberedView extends Pick<ViewState, 'sort' | 'filter' | 'tab
 }
 
 /** The contexts view is left out because its purpose is to leave this cluster. */
-const shown = viewNames.filter((name) => name !== 'contexts');
+const restorableViews = viewNames.filter((name) => name !== 'contexts');
 
 /** Only read-only pages are reopened. The others start a change or ask for input. */
-const openers: Readonly<Partial<Record<PageName, (screen: Screen) => void>>> = Object.fromEntries(
-  shown.map((name) => [name, (screen: Screen) => openView(screen, name)]),
+const openersByPage: Readonly<Partial<Record<PageName, (screen: Screen) => void>>> = Object.fromEntries(
+  restorableViews.map((name) => [name, (screen: Screen) => openView(screen, name)]),
 );
-const reopened = [...tabPages, ...(Object.keys(openers) as readonly PageName[])];
+const restorablePages = [...tabPages, ...(Object.keys(openersByPage) as readonly PageName[])];
 
-export function viewToRemember({ sort, filter, tableShare, pages, node }: ViewState): RememberedView {
-  const page = pages.findLast((name) => reopened.includes(name)) ?? null;
-  return { sort, filter, tableShare, page, node: tabOfPage(page) === null ? null : node.address };
+export function toRememberedView({ sort, filter, tableShare, pages, node }: ViewState): RememberedView {
+  const page = pages.findLast((name) => restorablePages.includes(name)) ?? null;
+  return { sort, filter, tableShare, page, node: getTabForPage(page) === null ? null : node.address };
 }
 
 /** Returns the valid fields of the saved view and ignores the rest. */
-export function readRememberedView(saved: Readonly<Record<string, unknown>>): Partial<RememberedView> {
+export function parseRememberedView(saved: Readonly<Record<string, unknown>>): Partial<RememberedView> {
   const { sort, filter, tableShare, page, node } = saved;
   // Older files call the doctor's page "health".
-  const open = reopened.find((name) => name === (page === 'health' ? 'doctor' : page));
+  const open = restorablePages.find((name) => name === (page === 'health' ? 'doctor' : page));
   return {
-    ...(isSort(sort) && { sort }),
+    ...(isNodeSort(sort) && { sort }),
     ...(typeof filter === 'string' && { filter: sanitizeLine(filter).slice(0, 200) }),
-    ...(typeof tableShare === 'number' && isShare(tableShare) && { tableShare }),
+    ...(typeof tableShare === 'number' && isValidTableShare(tableShare) && { tableShare }),
     ...(open && { page: open }),
     ...(typeof node === 'string' && { node }),
   };
@@ -47,12 +47,12 @@ export function readRememberedView(saved: Readonly<Record<string, unknown>>): Pa
 type RememberedPage = Pick<RememberedView, 'page' | 'node'>;
 
 /** Returns false if the nodes that the page shows are not known yet. */
-function open(screen: Screen, { page, node }: RememberedPage): boolean {
+function tryOpenPage(screen: Screen, { page, node }: RememberedPage): boolean {
   const { ids, byId } = screen.cluster().nodes;
-  const tab = tabOfPage(page);
+  const tab = getTabForPage(page);
   if (page === null || ids.length === 0 || (tab !== null && !byId[node ?? ''])) return false;
-  if (tab !== null && node) openNode(screen, node, tab);
-  else openers[page]?.(screen);
+  if (tab !== null && node) openNodeScreen(screen, node, tab);
+  else openersByPage[page]?.(screen);
   return true;
 }
 
@@ -63,17 +63,17 @@ const reopenTimeoutMs = 5000;
 export function reopenPage(
   screen: Screen,
   remembered: RememberedPage,
-  onNews: (listener: () => void) => () => void,
+  subscribe: (listener: () => void) => () => void,
 ): void {
   if (remembered.page === null) return;
-  const until = screen.now() + reopenTimeoutMs;
+  const deadline = screen.now() + reopenTimeoutMs;
   const snapshotNavigation = ({ pages, dialog, pane, selected, filterField }: ViewState): string =>
     JSON.stringify([pages, dialog, pane, selected, filterField]);
   const start = snapshotNavigation(screen.view.getState());
   const isOver = (): boolean =>
-    screen.now() > until || snapshotNavigation(screen.view.getState()) !== start || open(screen, remembered);
+    screen.now() > deadline || snapshotNavigation(screen.view.getState()) !== start || tryOpenPage(screen, remembered);
   if (isOver()) return;
-  const stop = onNews(() => {
+  const stop = subscribe(() => {
     if (isOver()) stop();
   });
 }

@@ -11,43 +11,50 @@ import { unmountInk } from '../terminal/restore.ts';
 import { createSuspension, createSuspensionEffects, type Suspension } from '../terminal/suspend.ts';
 import { App } from './app.tsx';
 import type { DataSource, PageSources } from './core/data-sources.ts';
-import type { Deploying, ExportSource, Faults, ReadContainers, Screen, UpgradeSource } from './core/screen.ts';
+import type {
+  ContainerReader,
+  DeploySession,
+  LineExporter,
+  PracticeFaults,
+  Screen,
+  UpgradeSource,
+} from './core/screen.ts';
 import { type ClusterSource, type LogsSource, StoresProvider } from './core/stores.tsx';
 import { createMouseHandler } from './keys/handle-mouse.ts';
-import { makeScreen } from './make-screen.ts';
-import { type RememberedView, readRememberedView, reopenPage, viewToRemember } from './remembered-view.ts';
+import { createScreen } from './make-screen.ts';
+import { parseRememberedView, type RememberedView, reopenPage, toRememberedView } from './remembered-view.ts';
 
 /** New data is rendered at most this often, and never more often than it is painted (terminal/paint-pace.ts). */
-const dataIntervalMs = 100;
+const minRenderIntervalMs = 100;
 
 /** This interval applies while more log lines arrive than fit on the screen, because nobody can read them. */
-const floodIntervalMs = 500;
+const logFloodIntervalMs = 500;
 
 /** This applies to the log pane after `idleTimeoutMs` without a key. A busy log would cost a frame a second all day. */
-const restingIntervalMs = 10_000;
-const restMs = 60_000;
+const idleLogIntervalMs = 10_000;
+const idleTimeoutMs = 60_000;
 
 /** A resize is retried at this interval while suspended. The timer does not run while the process is stopped. */
 const resizeRetryIntervalMs = 100;
 
 /** The first frame has reached the terminal after this delay. */
-const firstFrameMs = 50;
+const firstFrameDelayMs = 50;
 
 /** Hands the terminal to another program until the callback has finished. */
 type TerminalHandOver = (callback: () => Promise<void>) => Promise<void>;
 
-export interface StartOptions {
+export interface StartScreenOptions {
   /** This is the engine's store, without a rate limit. */
   readonly cluster: ClusterSource;
   /** These are the log store (without a rate limit), its lines, and the function that requests logs. */
   readonly log: LogsSource;
   readonly archive: LogArchive;
   readonly onShowLogs: (sources: readonly LogSource[]) => void;
-  readonly readContainers: ReadContainers;
+  readonly readContainers: ContainerReader;
   /** Creates the exporter, which uses `handOver` to lend the terminal to another program. */
-  readonly exporter: (handOver: TerminalHandOver) => ExportSource;
+  readonly exporter: (handOver: TerminalHandOver) => LineExporter;
   /** This is null on a real cluster. */
-  readonly faults: Faults | null;
+  readonly faults: PracticeFaults | null;
   /** This provides the wizard's plans. Its survey has no rate limit. */
   readonly upgrade: UpgradeSource;
   /** These are the data sources of the pages, without a rate limit. */
@@ -56,7 +63,7 @@ export interface StartOptions {
   readonly output: TerminalOutput;
   readonly warnings: readonly string[];
   /** If this is set, the screen shows a deployment instead of a cluster. */
-  readonly deploy?: Deploying;
+  readonly deploy?: DeploySession;
   /** These are the user's custom keys, by action. */
   readonly keys: CustomKeysByAction;
   /** This is the view saved by the previous session, as read from the file and not yet validated. */
@@ -71,7 +78,7 @@ export interface StartOptions {
 }
 
 /** Ink uses the alternate screen and full frames, regardless of any CI variable. */
-export function inkOptions({ stdin, stdout }: Pick<InkTerminal, 'stdin' | 'stdout'>) {
+export function buildInkOptions({ stdin, stdout }: Pick<InkTerminal, 'stdin' | 'stdout'>) {
   // Ink always draws with the sixteen colours. The theme decides what the terminal gets (terminal/theme.ts).
   chalk.level = 1;
   return {
@@ -87,18 +94,18 @@ export function inkOptions({ stdin, stdout }: Pick<InkTerminal, 'stdin' | 'stdou
 }
 
 /** The getter returns how long to wait before drawing the logs again, based on the number of new lines. */
-function createLogPace(
+function createLogIntervalGetter(
   archive: LogArchive,
   rows: () => number,
-  usualMs: () => number,
-  isResting: () => boolean,
+  defaultMs: () => number,
+  isIdle: () => boolean,
 ): () => number {
   let painted = archive.arrived;
   return () => {
-    const came = archive.arrived - painted;
+    const newLines = archive.arrived - painted;
     painted = archive.arrived;
-    if (isResting()) return restingIntervalMs;
-    return came > rows() ? floodIntervalMs : usualMs();
+    if (isIdle()) return idleLogIntervalMs;
+    return newLines > rows() ? logFloodIntervalMs : defaultMs();
   };
 }
 
@@ -106,35 +113,35 @@ function createLogPace(
 const toPlainSource = <S,>({ getState, subscribe }: DataSource<S>): DataSource<S> => ({ getState, subscribe });
 
 /** Limits how often each source is drawn, and pauses while the terminal accepts no output. */
-function openGates(options: StartOptions) {
+function createRenderGates(options: StartScreenOptions) {
   let [usedAt, isLogFull] = [performance.now(), false];
-  const isLogResting = (): boolean => !isLogFull && performance.now() - usedAt > restMs;
-  const pace = {
+  const isLogIdle = (): boolean => !isLogFull && performance.now() - usedAt > idleTimeoutMs;
+  const gateOptions = {
     isOpen: options.output.isDrained,
     onceOpen: options.output.onceDrained,
   };
-  const intervalMs = (): number => Math.max(dataIntervalMs, options.terminal.paintIntervalMs());
-  const paced = <S,>(source: DataSource<S>, minimumIntervalMs = intervalMs) =>
-    createThrottledStore(source, { ...pace, minimumIntervalMs });
-  const cluster = paced(options.cluster);
-  const log = paced(
+  const intervalMs = (): number => Math.max(minRenderIntervalMs, options.terminal.paintIntervalMs());
+  const throttle = <S,>(source: DataSource<S>, minimumIntervalMs = intervalMs) =>
+    createThrottledStore(source, { ...gateOptions, minimumIntervalMs });
+  const cluster = throttle(options.cluster);
+  const log = throttle(
     options.log,
-    createLogPace(options.archive, () => options.terminal.stdout.rows, intervalMs, isLogResting),
+    createLogIntervalGetter(options.archive, () => options.terminal.stdout.rows, intervalMs, isLogIdle),
   );
-  const survey = paced(options.upgrade.survey);
-  const run = paced(options.upgrade.run);
-  const actions = paced(options.sources.actions);
-  const doctor = paced(options.sources.doctor);
-  const timeline = paced(options.sources.timeline);
+  const survey = throttle(options.upgrade.survey);
+  const run = throttle(options.upgrade.run);
+  const actions = throttle(options.sources.actions);
+  const doctor = throttle(options.sources.doctor);
+  const timeline = throttle(options.sources.timeline);
   // The support bundle's progress bars change often.
-  const support = paced(options.sources.files.support);
-  const tabs = paced(options.sources.tabs);
-  const drift = paced(options.sources.drift);
+  const support = throttle(options.sources.files.support);
+  const tabs = throttle(options.sources.tabs);
+  const drift = throttle(options.sources.drift);
   const gates = { cluster, log, survey, run, actions, doctor, timeline, support, tabs, drift };
   function endRest(isFull = isLogFull): void {
-    const wasResting = isLogResting();
+    const wasIdle = isLogIdle();
     [usedAt, isLogFull] = [performance.now(), isFull];
-    if (wasResting) log.hurry();
+    if (wasIdle) log.hurry();
   }
   return {
     ...gates,
@@ -149,9 +156,9 @@ function openGates(options: StartOptions) {
 
 /** Returns the same sources, with their updates limited to the screen's render rate. */
 function throttlePageSources(
-  sources: StartOptions['sources'],
-  gates: ReturnType<typeof openGates>,
-): StartOptions['sources'] {
+  sources: StartScreenOptions['sources'],
+  gates: ReturnType<typeof createRenderGates>,
+): StartScreenOptions['sources'] {
   const { files } = sources;
   return {
     ...sources,
@@ -168,7 +175,7 @@ function throttlePageSources(
 }
 
 /** Turns mouse tracking on and off as `hasMouse` changes. Returns a function that unsubscribes. */
-function followMouse(screen: Screen, terminal: InkTerminal, isOn: boolean): () => void {
+function syncMouseTracking(screen: Screen, terminal: InkTerminal, isOn: boolean): () => void {
   const handleMouse = createMouseHandler(screen);
   const stop = screen.view.subscribe(({ hasMouse }, before) => {
     if (hasMouse !== before.hasMouse) terminal.listenToMouse(hasMouse ? handleMouse : null);
@@ -177,21 +184,21 @@ function followMouse(screen: Screen, terminal: InkTerminal, isOn: boolean): () =
   return stop;
 }
 
-export interface StartedScreen extends Pick<Screen, 'showNote'> {
+export interface ScreenHandle extends Pick<Screen, 'showNote'> {
   /** Closes the screen. The engine keeps running. */
   readonly close: () => Promise<void>;
   /** Returns the part of the view to restore at the next start. */
   readonly view: () => RememberedView;
 }
 
-export function startScreen(options: StartOptions): StartedScreen {
+export function startScreen(options: StartScreenOptions): ScreenHandle {
   const { terminal, output, warnings, colours, sources, onRefresh, onQuit, onCrash } = options;
   const { stdin, stdout } = terminal;
-  const gates = openGates(options);
+  const gates = createRenderGates(options);
   const { cluster, log } = gates;
-  const { page = null, node = null, ...start } = readRememberedView(options.remembered);
+  const { page = null, node = null, ...start } = parseRememberedView(options.remembered);
   let suspension: Suspension | null = null;
-  const screen = makeScreen({
+  const screen = createScreen({
     cluster,
     log,
     archive: options.archive,
@@ -237,7 +244,7 @@ export function startScreen(options: StartOptions): StartedScreen {
       />
     </StoresProvider>
   );
-  const instance = render(app, inkOptions(terminal));
+  const instance = render(app, buildInkOptions(terminal));
   const pasteGuard = guardUnterminatedPaste(stdin);
   instance.waitUntilExit().catch(onCrash);
 
@@ -252,18 +259,18 @@ export function startScreen(options: StartOptions): StartedScreen {
     screen.syncLogs();
     terminal.repaint();
   };
-  const stopMouse = followMouse(screen, terminal, options.mouse);
+  const stopMouse = syncMouseTracking(screen, terminal, options.mouse);
   terminal.listenToFocus((hasFocus) => {
     sources.meters.setFocus(hasFocus);
     if (hasFocus) gates.endRest();
   });
   const stopWatching = watchResize(terminal.forget, repaint);
   // The first frame shows the nodes, because it must not wait for a page.
-  setTimeout(() => isOpen && reopenPage(screen, { page, node }, cluster.subscribe), firstFrameMs);
+  setTimeout(() => isOpen && reopenPage(screen, { page, node }, cluster.subscribe), firstFrameDelayMs);
 
   return {
     showNote: screen.showNote,
-    view: () => viewToRemember(screen.view.getState()),
+    view: () => toRememberedView(screen.view.getState()),
     async close() {
       isOpen = false;
       pasteGuard.stop();

@@ -5,35 +5,35 @@ import type { InkTerminal } from '../terminal/ink-terminal.ts';
 import { unmountInk } from '../terminal/restore.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
 import { displayWidth, fitToWidth, wrapWords } from '../text/width.ts';
-import { Lines, LineText } from './components/lines.tsx';
-import { splitInput } from './input/keys.ts';
-import { inkOptions } from './start.tsx';
-import { blank, type Line, span } from './text/lines.ts';
+import { LineList, LineText } from './components/lines.tsx';
+import { splitInputIntoKeys } from './input/keys.ts';
+import { buildInkOptions } from './start.tsx';
+import { blankLine, type Line, span } from './text/lines.ts';
 
 // ink-table is CommonJS, so the default import is its module.exports with every bundler.
-const Table = inkTable.default;
+const InkTable = inkTable.default;
 
 /** A heading component gets no column index, so it finds its width through the list of headings. */
-const WidthsContext = createContext<readonly number[]>([]);
+const ColumnWidthsContext = createContext<readonly number[]>([]);
 const HeadingsContext = createContext<readonly string[]>([]);
 
 /**
  * ink-table pads by string length, which misaligns wide characters, and it fixes its components on creation. So these
  * components pad by display width themselves and get the widths from a context.
  */
-function Cell({ column, children }: { readonly column: number; readonly children?: ReactNode }): ReactElement {
-  const width = useContext(WidthsContext)[column] ?? 0;
+function TableCell({ column, children }: { readonly column: number; readonly children?: ReactNode }): ReactElement {
+  const width = useContext(ColumnWidthsContext)[column] ?? 0;
   return <Text wrap="truncate">{` ${fitToWidth(String(children).trim(), width)} `}</Text>;
 }
 
-function Heading({ children }: { readonly children?: ReactNode }): ReactElement {
+function TableHeading({ children }: { readonly children?: ReactNode }): ReactElement {
   const heading = String(children).trim();
   const column = useContext(HeadingsContext).indexOf(heading);
-  const width = useContext(WidthsContext)[column] ?? displayWidth(heading);
+  const width = useContext(ColumnWidthsContext)[column] ?? displayWidth(heading);
   return <Text dimColor wrap="truncate">{` ${fitToWidth(heading, width)} `}</Text>;
 }
 
-const noRules = (): null => null;
+const renderNoBorder = (): null => null;
 
 export interface ShortTableProps {
   readonly headings: readonly string[];
@@ -45,7 +45,7 @@ export interface ShortTableProps {
 /** ink-table adds a space on both sides of a cell. */
 const cellPadding = 2;
 
-const wholeWidths = ({ headings, rows }: Omit<ShortTableProps, 'columns'>): readonly number[] =>
+const measureFullWidths = ({ headings, rows }: Omit<ShortTableProps, 'columns'>): readonly number[] =>
   headings.map((heading, index) =>
     Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(row[index] ?? ''))),
   );
@@ -53,15 +53,15 @@ const wholeWidths = ({ headings, rows }: Omit<ShortTableProps, 'columns'>): read
 const sumColumnWidths = (widths: readonly number[]): number =>
   widths.reduce((sum, width) => sum + width + cellPadding, 0);
 
-export function isTableWhole(props: ShortTableProps): boolean {
-  return sumColumnWidths(wholeWidths(props)) <= props.columns;
+export function canTableFit(props: ShortTableProps): boolean {
+  return sumColumnWidths(measureFullWidths(props)) <= props.columns;
 }
 
 function fitColumnWidths(props: ShortTableProps): readonly number[] {
-  const widths = wholeWidths(props);
+  const widths = measureFullWidths(props);
   const widest = widths.indexOf(Math.max(...widths));
-  const tooMuch = Math.max(0, sumColumnWidths(widths) - props.columns);
-  return widths.map((width, index) => (index === widest ? Math.max(1, width - tooMuch) : width));
+  const overflow = Math.max(0, sumColumnWidths(widths) - props.columns);
+  return widths.map((width, index) => (index === widest ? Math.max(1, width - overflow) : width));
 }
 
 /** Draws a short table without a cursor, using ink-table. Long or live tables draw their own rows. */
@@ -70,9 +70,15 @@ export function ShortTable(props: ShortTableProps): ReactElement {
   const data = rows.map((row) => Object.fromEntries(headings.map((heading, index) => [heading, row[index] || ' '])));
   return (
     <HeadingsContext value={headings}>
-      <WidthsContext value={fitColumnWidths(props)}>
-        <Table data={data} columns={[...headings]} cell={Cell} header={Heading} skeleton={noRules} />
-      </WidthsContext>
+      <ColumnWidthsContext value={fitColumnWidths(props)}>
+        <InkTable
+          data={data}
+          columns={[...headings]}
+          cell={TableCell}
+          header={TableHeading}
+          skeleton={renderNoBorder}
+        />
+      </ColumnWidthsContext>
     </HeadingsContext>
   );
 }
@@ -89,7 +95,7 @@ export interface MissingSetupInfo {
   readonly isWithoutCluster: boolean;
 }
 
-export interface WelcomeProps {
+export interface WelcomeScreenProps {
   readonly missing: MissingSetupInfo;
   readonly onChoice: (choice: WelcomeChoice) => void;
 }
@@ -106,27 +112,27 @@ function Paragraph({ text, columns }: { readonly text: string; readonly columns:
 }
 
 /** Falls back to wrapped lines if the table is too wide, because a cut path is useless. */
-function SearchedLocations({ missing, columns }: Pick<WelcomeProps, 'missing'> & { readonly columns: number }) {
+function SearchedLocations({ missing, columns }: Pick<WelcomeScreenProps, 'missing'> & { readonly columns: number }) {
   const table = {
     headings: ['searched, in this order', 'found'],
     rows: missing.searched.map(({ place, found }) => [place, found]),
     columns,
   };
-  if (isTableWhole(table)) return <ShortTable {...table} />;
+  if (canTableFit(table)) return <ShortTable {...table} />;
   return missing.searched.map(({ place, found }) => (
     <Paragraph key={place} text={`- ${place}: ${found}`} columns={columns} />
   ));
 }
 
 /** The keys appear right below the text. If the terminal is too short, the text is cut and the keys stay. */
-function choiceLines({ isWithoutCluster }: MissingSetupInfo): readonly Line[] {
+function welcomeKeyLines({ isWithoutCluster }: MissingSetupInfo): readonly Line[] {
   const choice = (key: string, text: string, note = ''): Line => [
     span(` ${key}`, 'accent'),
     span(` ${text}`),
     span(note, 'dim'),
   ];
   return [
-    blank,
+    blankLine,
     choice('p', 'practice cluster', ': try everything on simulated nodes'),
     ...(isWithoutCluster ? [choice('d', 'deploy a cluster', ' on machines that have booted the Talos ISO')] : []),
     choice('q', 'quit'),
@@ -134,10 +140,10 @@ function choiceLines({ isWithoutCluster }: MissingSetupInfo): readonly Line[] {
 }
 
 /** If there is no cluster to read, this screen shows what is missing and how to try the program anyway. */
-export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
+export function WelcomeScreen({ missing, onChoice }: WelcomeScreenProps): ReactElement {
   const { columns, rows } = useWindowSize();
   useInput((input, key) => {
-    for (const name of splitInput(input, key)) {
+    for (const name of splitInputIntoKeys(input, key)) {
       if (name === 'p') onChoice('practice');
       if (name === 'd' && missing.isWithoutCluster) onChoice('deploy');
       if (name === 'q' || name === 'ctrl+c') onChoice('quit');
@@ -162,7 +168,7 @@ export function Welcome({ missing, onChoice }: WelcomeProps): ReactElement {
         </Box>
       </Box>
       <Box flexDirection="column" flexShrink={0}>
-        <Lines lines={choiceLines(missing)} />
+        <LineList lines={welcomeKeyLines(missing)} />
       </Box>
     </Box>
   );
@@ -177,7 +183,7 @@ export interface ShowWelcomeOptions {
 /** Shows what is missing and waits for the user's choice. Closes the screen before it resolves. */
 export async function showWelcomeScreen({ terminal, missing, shutdown }: ShowWelcomeOptions): Promise<WelcomeChoice> {
   const { promise, resolve } = Promise.withResolvers<WelcomeChoice>();
-  const instance = render(<Welcome missing={missing} onChoice={resolve} />, inkOptions(terminal));
+  const instance = render(<WelcomeScreen missing={missing} onChoice={resolve} />, buildInkOptions(terminal));
   shutdown.onCleanUp('screen', () => unmountInk(instance));
   const choice = await promise;
   await unmountInk(instance);

@@ -9,21 +9,21 @@ import type { ContextListState } from '../state/contexts/context-list.ts';
 import { selectClusterVerdict, selectOtherHealthReasons } from '../state/findings.ts';
 import { selectEtcd, selectNodes, selectTalosVersions } from '../state/selectors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import type { Detail, SheetRow, SheetTone } from './sheet.ts';
-import type { View } from './view.ts';
-import { unknown } from './words.ts';
+import type { DetailLine, SheetRow, SheetTone } from './sheet.ts';
+import type { ViewDefinition } from './view.ts';
+import { unknownText } from './words.ts';
 
 const maxListedReasons = 5;
 const maxListedNodes = 20;
 
 /** Lists the problems of etcd and the whole cluster, then the first problem of each node, in short form. */
 function listClusterProblems(cluster: ClusterState): readonly string[] {
-  const ofNodes = selectNodes(cluster.nodes).flatMap((node) => {
+  const nodeProblems = selectNodes(cluster.nodes).flatMap((node) => {
     const [first] = assessNodeInDetail(node).reasons;
     return first ? `${nodeName(node)}: ${first.short}` : [];
   });
   const others = selectOtherHealthReasons(cluster);
-  const known = [...assessEtcd(selectEtcd(cluster)).reasons, ...others, ...ofNodes];
+  const known = [...assessEtcd(selectEtcd(cluster)).reasons, ...others, ...nodeProblems];
   const all = known.length > 0 ? known : selectClusterVerdict(cluster).reasons;
   return limitLines(all, maxListedReasons);
 }
@@ -54,13 +54,13 @@ function healthCell(check: ContextCheck): string {
 
 function versionsCell(check: ContextCheck): string {
   const { versions } = check.kind === 'checked' ? check : { versions: [] };
-  return versions.length > 1 ? 'mixed' : (versions[0] ?? unknown);
+  return versions.length > 1 ? 'mixed' : (versions[0] ?? unknownText);
 }
 
-const marksCell = ({ production, readOnly }: ContextEntry): string =>
+const flagsCell = ({ production, readOnly }: ContextEntry): string =>
   [production ? 'production' : '', readOnly ? 'read-only' : ''].filter(Boolean).join(', ');
 
-function certificateDetail({ certificateNotAfter: notAfter }: ContextEntry, now: number): Detail {
+function certificateDetail({ certificateNotAfter: notAfter }: ContextEntry, now: number): DetailLine {
   const label = 'certificate';
   if (notAfter === null) return { label, text: 'expiry date unknown' };
   const day = new Date(notAfter).toISOString().slice(0, 10);
@@ -68,7 +68,7 @@ function certificateDetail({ certificateNotAfter: notAfter }: ContextEntry, now:
   return describeCertificateExpiry(notAfter, now) === null ? { label, text } : { label, text, tone: 'warning' };
 }
 
-function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): readonly Detail[] {
+function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): readonly DetailLine[] {
   const { problem, endpoints, nodes } = entry;
   const healthText =
     check.kind === 'checked' ? check.summary : check.kind === 'unknown' ? `unknown: ${check.why}` : 'checking';
@@ -90,14 +90,14 @@ function toContextRow(cluster: ClusterState, entry: ContextEntry, hasMarks: bool
   const { name, isCurrent, nodes, endpoints, certificateNotAfter } = entry;
   const check = getContextCheck(cluster, entry);
   // A talosconfig may have no nodes.
-  const [first = unknown, ...others] = nodes.length > 0 ? nodes : endpoints;
+  const [first = unknownText, ...others] = nodes.length > 0 ? nodes : endpoints;
   return {
     key: name,
     cells: [
       `${isCurrent ? '*' : ' '} ${sanitizeLine(name)}`,
       healthCell(check),
       versionsCell(check),
-      ...(hasMarks ? [marksCell(entry)] : []),
+      ...(hasMarks ? [flagsCell(entry)] : []),
       formatRemainingValidity(certificateNotAfter, cluster.clock),
       `${sanitizeLine(first)}${others.length === 0 ? '' : ` +${others.length}`}`,
     ],
@@ -108,7 +108,7 @@ function toContextRow(cluster: ClusterState, entry: ContextEntry, hasMarks: bool
 }
 
 /** This view lists all clusters of the talosconfig, sorted by name as talosctl lists them. */
-export const contextsView: View<ContextEntry, ContextListState> = {
+export const contextsView: ViewDefinition<ContextEntry, ContextListState> = {
   title: 'Contexts',
   isOfAll: true,
   key: 'C',

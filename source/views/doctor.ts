@@ -20,14 +20,14 @@ import { selectReleaseNotices } from '../state/release-notices.ts';
 import { selectEtcd, selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { truncate } from '../text/width.ts';
-import { getFindingStyle, gravestSign } from './finding-signs.ts';
-import { releaseLines, upgradeKeyText } from './releases.ts';
-import type { Detail, Section, SheetColumn, SheetRow } from './sheet.ts';
-import { findingDetails } from './tabs/diagnostics-tab.ts';
-import type { Report, View, ViewInput, ViewVerdict } from './view.ts';
-import { withoutRpc } from './words.ts';
+import { getFindingStyle, getMostSevereStyle } from './finding-signs.ts';
+import { dueReleaseLines, upgradeKeyHint } from './releases.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetSection } from './sheet.ts';
+import { doctorFindingDetails } from './tabs/diagnostics-tab.ts';
+import type { CommandReport, ViewDefinition, ViewInput, ViewVerdict } from './view.ts';
+import { withoutRpcWrapping } from './words.ts';
 
-type Input = ViewInput<DoctorState>;
+type DoctorInput = ViewInput<DoctorState>;
 
 /** A row shows a problem, one of its consequences, or a notice. */
 export interface DoctorRow {
@@ -39,18 +39,18 @@ export interface DoctorRow {
   readonly isCause: boolean;
 }
 
-const examined = ({ cluster, own }: Input): Diagnosis => selectDiagnosis(cluster, own);
+const toDiagnosis = ({ cluster, own }: DoctorInput): Diagnosis => selectDiagnosis(cluster, own);
 
 /** Returns the groups that concern the requested nodes or the whole cluster. */
-function listFindingGroups(input: Input, list: 'groups' | 'notices' = 'groups'): readonly FindingGroup[] {
-  const groups = examined(input)[list];
-  const wanted = new Set(input.nodes);
-  const isWanted = ({ addresses }: Pick<FindingGroup, 'addresses'>): boolean =>
-    addresses.length === 0 || addresses.some((one) => wanted.has(one));
-  return wanted.size === 0 ? groups : groups.filter((group) => [group, ...group.follows].some(isWanted));
+function listFindingGroups(input: DoctorInput, list: 'groups' | 'notices' = 'groups'): readonly FindingGroup[] {
+  const groups = toDiagnosis(input)[list];
+  const requested = new Set(input.nodes);
+  const isRequested = ({ addresses }: Pick<FindingGroup, 'addresses'>): boolean =>
+    addresses.length === 0 || addresses.some((one) => requested.has(one));
+  return requested.size === 0 ? groups : groups.filter((group) => [group, ...group.follows].some(isRequested));
 }
 
-function listDoctorRows(input: Input, list: 'groups' | 'notices' = 'groups'): readonly DoctorRow[] {
+function listDoctorRows(input: DoctorInput, list: 'groups' | 'notices' = 'groups'): readonly DoctorRow[] {
   return listFindingGroups(input, list).flatMap((group) => [
     { ...group, group, finding: group.cause, isCause: true },
     ...group.follows.map(({ finding, nodes, addresses }) => ({
@@ -65,26 +65,27 @@ function listDoctorRows(input: Input, list: 'groups' | 'notices' = 'groups'): re
 }
 
 /** The page also has a row for each notice, so that it can be opened and muted. */
-const pageRows = (input: Input): readonly DoctorRow[] => [
+const listPageRows = (input: DoctorInput): readonly DoctorRow[] => [
   ...listDoctorRows(input),
   ...listDoctorRows(input, 'notices'),
 ];
 
 /** Returns e.g. "lab-2: its clock is 2 h behind". */
-const sentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
+const findingSentence = ({ finding, nodes }: Pick<DoctorRow, 'finding' | 'nodes'>): string =>
   nodes.length === 0 ? finding.text : `${formatNameList(nodes)}: ${finding.text}`;
 
-const sinceText = ({ since }: DoctorFinding, now: number): string => (since == null ? '' : formatTimeSince(since, now));
+const findingAgeText = ({ since }: DoctorFinding, now: number): string =>
+  since == null ? '' : formatTimeSince(since, now);
 
 /** Returns e.g. "2 h ago: ryzen started" or "2 h ago: ryzen, API server to v1.34.5". */
-function changeText(change: RecentChange, input: Input): string {
+function changeText(change: RecentChange, input: DoctorInput): string {
   const { at, node, what, kind } = change;
   const hasFailed = 'end' in change && change.end === 'failed';
-  const who = node === null ? '' : `${selectNodeNameLookup(input.cluster)(node)}${kind === 'boot' ? ' ' : ', '}`;
-  return `${formatTimeSince(at, input.now)} ago: ${who}${what}${hasFailed ? ' (failed)' : ''}`;
+  const nodePrefix = node === null ? '' : `${selectNodeNameLookup(input.cluster)(node)}${kind === 'boot' ? ' ' : ', '}`;
+  return `${formatTimeSince(at, input.now)} ago: ${nodePrefix}${what}${hasFailed ? ' (failed)' : ''}`;
 }
 
-const changeJson = (change: RecentChange) => ({
+const changeToJson = (change: RecentChange) => ({
   at: new Date(change.at).toISOString(),
   node: change.node,
   kind: change.kind,
@@ -96,24 +97,24 @@ const changeJson = (change: RecentChange) => ({
 });
 
 /** If a finding contains this many final characters of a piece of evidence, it is quoting that evidence. */
-const sameEnd = 30;
+const quoteMatchLength = 30;
 
 /** A finding about a service usually quotes its last event, which need not be repeated as evidence. */
-const newEvidence = ({ evidence = [], text }: DoctorFinding) =>
-  evidence.filter((one) => !text.includes(one.text.slice(-sameEnd)));
+const listUnquotedEvidence = ({ evidence = [], text }: DoctorFinding) =>
+  evidence.filter((one) => !text.includes(one.text.slice(-quoteMatchLength)));
 
-function rowDetails({ finding, group, isCause }: DoctorRow, input: Input): readonly Detail[] {
+function rowDetails({ finding, group, isCause }: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   const undo = group.before[0]?.undo;
   return [
-    ...(isCause ? [] : [{ label: 'caused by', text: sentence({ finding: group.cause, nodes: group.nodes }) }]),
-    ...findingDetails({ ...finding, evidence: newEvidence(finding) }, input.now),
+    ...(isCause ? [] : [{ label: 'caused by', text: findingSentence({ finding: group.cause, nodes: group.nodes }) }]),
+    ...doctorFindingDetails({ ...finding, evidence: listUnquotedEvidence(finding) }, input.now),
     ...(isCause ? group.before.map((change) => ({ label: 'before', text: changeText(change, input) })) : []),
     ...(isCause && undo !== undefined ? [{ label: 'undo', text: undo }] : []),
   ];
 }
 
 /** With the key that restarts its service, and with all its nodes if its row only counts some. */
-function shownDetails(row: DoctorRow, input: Input): readonly Detail[] {
+function pageRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   const all = row.nodes.join(', ');
   const { fix } = row.finding;
   const press = fix?.does === 'restart' ? ` Press ${actionKeyLabel('fix', 'f')} to restart ${fix.service}.` : '';
@@ -121,12 +122,12 @@ function shownDetails(row: DoctorRow, input: Input): readonly Detail[] {
   return [...details, ...(all === formatNameList(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
 }
 
-const columnsFor = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
+const buildColumns = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
   { title: rows[0]?.finding.gravity === 'notice' ? 'NOTICE' : 'PROBLEM', grows: true, min: 40 },
   { title: 'SINCE', align: 'right', dropOrder: 1 },
 ];
 
-function sheetRow(row: DoctorRow, input: Input, details: typeof rowDetails): SheetRow {
+function toSheetRow(row: DoctorRow, input: DoctorInput, details: typeof rowDetails): SheetRow {
   const { key, finding, isCause } = row;
   const { glyph, tone } = isCause ? getFindingStyle(finding) : ({ glyph: '  ↳', tone: 'dim' } as const);
   const kind = !isCause
@@ -138,7 +139,7 @@ function sheetRow(row: DoctorRow, input: Input, details: typeof rowDetails): She
         : '';
   return {
     key,
-    cells: [`${glyph} ${kind}${sentence(row)}`, sinceText(finding, input.now)],
+    cells: [`${glyph} ${kind}${findingSentence(row)}`, findingAgeText(finding, input.now)],
     tone,
     ...(isCause ? {} : { depth: 1 }),
     opens: finding.opens,
@@ -146,18 +147,18 @@ function sheetRow(row: DoctorRow, input: Input, details: typeof rowDetails): She
   };
 }
 
-function table(input: Input, rows: readonly DoctorRow[], details: typeof rowDetails): Section {
+function buildTable(input: DoctorInput, rows: readonly DoctorRow[], details: typeof rowDetails): SheetSection {
   const isDated = rows.some(({ finding }) => finding.since != null);
   return {
     key: 'troubles',
     title: null,
-    columns: columnsFor(rows).slice(0, isDated ? 2 : 1),
+    columns: buildColumns(rows).slice(0, isDated ? 2 : 1),
     rows: rows.map((row) => {
-      const shown = sheetRow(row, input, details);
+      const shown = toSheetRow(row, input, details);
       return isDated ? shown : { ...shown, cells: shown.cells.slice(0, 1) };
     }),
     from: [],
-    none: verdict(input).text,
+    none: getDoctorVerdict(input).text,
   };
 }
 
@@ -187,58 +188,58 @@ function summarizeChecks({ checks }: Diagnosis): readonly CheckSummary[] {
 }
 
 /** The checks in these two lists cannot work while etcd or the Kubernetes API, respectively, is down. */
-const ofEtcd = ['etcd', 'etcd quorum', 'speed of etcd'];
-const ofKubernetes = ['Node objects', 'pods that cannot start', 'storage'];
+const etcdCheckNames = ['etcd', 'etcd quorum', 'speed of etcd'];
+const kubernetesCheckNames = ['Node objects', 'pods that cannot start', 'storage'];
 
 /** Returns a line per reason, e.g. "links, volumes: timed out". A reason listed as a problem is omitted. */
-function unreadDetails(unread: readonly CheckSummary[], input: Input): readonly Detail[] {
+function unreadCheckDetails(unread: readonly CheckSummary[], input: DoctorInput): readonly DetailLine[] {
   const findings = listDoctorRows(input).map(({ finding }) => finding);
   const explained = [
-    ...(findings.some(({ key }) => key === 'etcd:quorum' || key === 'etcd:unknown') ? ofEtcd : []),
-    ...(findings.some(({ name }) => name === 'api-down') ? ofKubernetes : []),
+    ...(findings.some(({ key }) => key === 'etcd:quorum' || key === 'etcd:unknown') ? etcdCheckNames : []),
+    ...(findings.some(({ name }) => name === 'api-down') ? kubernetesCheckNames : []),
   ];
   const byReason = Map.groupBy(unread, ({ name, error }) => (explained.includes(name) ? null : error));
   return [...byReason].map(([error, all]) => {
     const names = all.map(({ name }) => name).join(', ');
-    return { label: 'not read', text: error === null ? names : `${names}: ${withoutRpc(error)}` };
+    return { label: 'not read', text: error === null ? names : `${names}: ${withoutRpcWrapping(error)}` };
   });
 }
 
-function mutedCounts(input: Input): Diagnosis['muted'] {
-  const counts = { ...examined(input).muted };
+function countMutedFindings(input: DoctorInput): Diagnosis['muted'] {
+  const counts = { ...toDiagnosis(input).muted };
   for (const name of selectReleaseNotices(input.cluster).flatMap(({ muted }) => muted))
     counts[name] = (counts[name] ?? 0) + 1;
   return counts;
 }
 
 /** Lists the versions that are due for an upgrade. `isShort` uses one line, to leave space for problems. */
-function dueDetails({ cluster }: Input, isShort: boolean): readonly Detail[] {
+function dueReleaseDetails({ cluster }: DoctorInput, isShort: boolean): readonly DetailLine[] {
   const due = selectReleaseNotices(cluster).filter(shouldShowNotice);
   if (due.length === 0) return [];
   const short = due.map((one) => `${one.product} ${one.version} ${releaseBadgeVariants(one)[0]}`);
   return isShort
     ? [{ label: 'notice', text: formatNameList(short), tone: 'dim' }]
-    : [...due.map(({ text }) => ({ label: 'notice', text })), { label: 'what to do', text: upgradeKeyText() }];
+    : [...due.map(({ text }) => ({ label: 'notice', text })), { label: 'what to do', text: upgradeKeyHint() }];
 }
 
 /** Returns the names of the checks that have read something, and the number of nodes. */
-const checked = (input: Input) => ({
+const getCheckCoverage = (input: DoctorInput) => ({
   nodes: pluralize(selectNodes(input.cluster.nodes).length, 'node'),
-  names: summarizeChecks(examined(input)).flatMap(({ read, name }) => (read > 0 ? name : [])),
+  names: summarizeChecks(toDiagnosis(input)).flatMap(({ read, name }) => (read > 0 ? name : [])),
 });
 
-function stillOpen(input: Input): readonly Detail[] {
-  const open = summarizeChecks(examined(input)).filter(({ reading }) => reading > 0 && input.own.readAt === null);
+function pendingCheckDetails(input: DoctorInput): readonly DetailLine[] {
+  const open = summarizeChecks(toDiagnosis(input)).filter(({ reading }) => reading > 0 && input.own.readAt === null);
   return open.length === 0 ? [] : [{ label: 'reading', text: pluralize(open.length, 'more check') }];
 }
 
 /** Lists the checks that could not be read, the nodes still starting or recovering, and muted findings. */
-function scope(input: Input): readonly Detail[] {
-  const diagnosis = examined(input);
+function caveatDetails(input: DoctorInput): readonly DetailLine[] {
+  const diagnosis = toDiagnosis(input);
   const summaries = summarizeChecks(diagnosis);
-  const muted = Object.entries(mutedCounts(input)).map(([name, count]) => `${name} (${count})`);
+  const muted = Object.entries(countMutedFindings(input)).map(([name, count]) => `${name} (${count})`);
   return [
-    ...unreadDetails(
+    ...unreadCheckDetails(
       summaries.filter(({ notRead }) => notRead > 0),
       input,
     ),
@@ -250,19 +251,19 @@ function scope(input: Input): readonly Detail[] {
   ];
 }
 
-function allClear(input: Input): readonly Detail[] {
-  const { nodes, names } = checked(input);
-  const notes = [...dueDetails(input, false), ...scope(input)];
+function allClearDetails(input: DoctorInput): readonly DetailLine[] {
+  const { nodes, names } = getCheckCoverage(input);
+  const notes = [...dueReleaseDetails(input, false), ...caveatDetails(input)];
   return [
     ...notes,
     ...(notes.length === 0 ? [] : [{ label: null, text: '' }]),
     { label: 'checked', text: nodes },
     { label: null, text: names.join('\n'), kind: 'names', tone: 'dim' },
-    ...stillOpen(input),
+    ...pendingCheckDetails(input),
   ];
 }
 
-const isComplete = ({ cluster, own }: Input): boolean =>
+const isReadingComplete = ({ cluster, own }: DoctorInput): boolean =>
   own.readAt !== null && !selectEtcd(cluster).isPending && !selectNodes(cluster.nodes).some(isAwaitingResponse);
 
 /** A cluster-wide outage is named in the headline, regardless of its position in the list. */
@@ -272,11 +273,11 @@ function outageSuffixText(findings: readonly DoctorFinding[]): string {
   return isDown ? '; the Kubernetes API is down' : '';
 }
 
-function verdict(input: Input): ViewVerdict {
+function getDoctorVerdict(input: DoctorInput): ViewVerdict {
   const groups = listFindingGroups(input);
   if (groups.length === 0) {
-    if (!isComplete(input)) return { text: 'looking …', gravity: 'not known' };
-    const { starting, unreadStorage } = examined(input);
+    if (!isReadingComplete(input)) return { text: 'looking …', gravity: 'not known' };
+    const { starting, unreadStorage } = toDiagnosis(input);
     if (unreadStorage.length > 0)
       return { text: `cannot read ${formatNameList(unreadStorage)}; no other problem found`, gravity: 'not known' };
     const { length } = starting;
@@ -288,37 +289,40 @@ function verdict(input: Input): ViewVerdict {
         };
   }
   const findings = listDoctorRows(input).map(({ finding }) => finding);
-  const isGrave = gravestSign(findings).tone === 'bad';
-  const apart = groups.filter(({ cause }) => isApplicationFinding(cause)).length;
+  const isSevere = getMostSevereStyle(findings).tone === 'bad';
+  const applicationCount = groups.filter(({ cause }) => isApplicationFinding(cause)).length;
   const counts = [
-    groups.length > apart ? pluralize(groups.length - apart, 'problem') : 'no problem with the cluster',
-    ...(apart > 0 ? [pluralize(apart, 'application problem')] : []),
+    groups.length > applicationCount
+      ? pluralize(groups.length - applicationCount, 'problem')
+      : 'no problem with the cluster',
+    ...(applicationCount > 0 ? [pluralize(applicationCount, 'application problem')] : []),
   ];
-  return { text: `${counts.join('; ')}${outageSuffixText(findings)}`, gravity: isGrave ? 'grave' : 'warning' };
+  return { text: `${counts.join('; ')}${outageSuffixText(findings)}`, gravity: isSevere ? 'grave' : 'warning' };
 }
 
 /** This view shows what is wrong with the cluster, why, and what to do about it. */
-export const doctorView: View<DoctorRow, DoctorState> = {
+export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
   title: 'Doctor',
   key: 'h',
   keyName: 'health',
   description: 'run the doctor: what is wrong, and how to fix it',
   isWanted: (cluster) => ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health),
   refresh: 'check again',
-  rows: pageRows,
+  rows: listPageRows,
   getKey: ({ key }) => key,
   getNodes: ({ group }) => group.addresses,
   getTitle: ({ finding }) => finding.text,
-  table: (input) => table(input, pageRows(input), shownDetails),
+  table: (input) => buildTable(input, listPageRows(input), pageRowDetails),
   verdict(input) {
-    const { text, gravity } = verdict(input);
+    const { text, gravity } = getDoctorVerdict(input);
     // Progress goes in the title, because a line that appears and disappears would move the rows.
-    const isOpen = listFindingGroups(input).length > 0 && stillOpen(input).length > 0;
-    return { text: isOpen ? `${text}; still looking …` : text, gravity };
+    const isPending = listFindingGroups(input).length > 0 && pendingCheckDetails(input).length > 0;
+    return { text: isPending ? `${text}; still looking …` : text, gravity };
   },
-  remarks: (input) => (pageRows(input).length === 0 ? [] : [...scope(input), ...dueDetails(input, true)]),
+  remarks: (input) =>
+    listPageRows(input).length === 0 ? [] : [...caveatDetails(input), ...dueReleaseDetails(input, true)],
   none: 'nothing is wrong',
-  waiting: allClear,
+  waiting: allClearDetails,
   actions: [],
 };
 
@@ -335,7 +339,7 @@ const findingToJson = ({ since, ...finding }: DoctorFinding) => ({
 });
 
 /** Returns the command that shows what Enter opens on the page, or null if there is none. */
-function moreCommand({ opens }: DoctorFinding, [address]: readonly string[]): string | null {
+function getSeeMoreCommand({ opens }: DoctorFinding, [address]: readonly string[]): string | null {
   if ('tab' in opens && opens.tab === 'etcd') return talosTuiLine('etcd');
   if (address === undefined) return null;
   if ('log' in opens)
@@ -346,18 +350,19 @@ function moreCommand({ opens }: DoctorFinding, [address]: readonly string[]): st
 }
 
 /** As consequences of another problem, these findings only repeat that something else is down. */
-const echoes: readonly FindingName[] = ['condition', 'api-down', 'api-access'];
+const redundantFindingNames: readonly FindingName[] = ['condition', 'api-down', 'api-access'];
 
 /** A cause gets full details. A consequence gets at most its first evidence, which may be decisive. */
-function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
+function reportRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   if (!row.isCause) {
-    const isTelling =
-      isPermanentFailure(row.finding) || !(row.group.cause.evidence?.length || echoes.includes(row.finding.name));
+    const isInformative =
+      isPermanentFailure(row.finding) ||
+      !(row.group.cause.evidence?.length || redundantFindingNames.includes(row.finding.name));
     const quoted = row.group.cause.evidence?.map(({ text }) => text) ?? [];
-    const [first] = isTelling ? newEvidence(row.finding) : [];
+    const [first] = isInformative ? listUnquotedEvidence(row.finding) : [];
     return first === undefined || quoted.includes(first.text) ? [] : [first];
   }
-  const more = moreCommand(row.finding, row.addresses);
+  const more = getSeeMoreCommand(row.finding, row.addresses);
   return [
     ...rowDetails(row, input),
     ...(more === null ? [] : [{ label: 'see more', text: more, kind: 'value' } as const]),
@@ -366,28 +371,28 @@ function printedDetails(row: DoctorRow, input: Input): readonly Detail[] {
 
 /** Appends the logged message if the notice's text does not already contain it. */
 function noticeLine(row: DoctorRow): string {
-  const [quote] = newEvidence(row.finding);
-  return truncate(`notice: ${sentence(row)}${quote ? ` (${quote.text})` : ''}`, 240);
+  const [quote] = listUnquotedEvidence(row.finding);
+  return truncate(`notice: ${findingSentence(row)}${quote ? ` (${quote.text})` : ''}`, 240);
 }
 
 /** This is the doctor view as `talos-tui doctor` prints it. */
-export const doctorReport: Report<DoctorState> = {
+export const doctorReport: CommandReport<DoctorState> = {
   head(input) {
-    const isOpen = !isComplete(input) && listFindingGroups(input).length === 0;
-    return [`doctor: ${isOpen ? 'nothing found so far' : verdict(input).text}`];
+    const isPending = !isReadingComplete(input) && listFindingGroups(input).length === 0;
+    return [`doctor: ${isPending ? 'nothing found so far' : getDoctorVerdict(input).text}`];
   },
-  warnings: (input) => (isComplete(input) ? [] : ['not everything could be read in time, so more may be wrong']),
+  warnings: (input) => (isReadingComplete(input) ? [] : ['not everything could be read in time, so more may be wrong']),
   sections(input) {
     // The heading already says so if there are no problems.
-    return [{ ...table(input, listDoctorRows(input), printedDetails), isList: true, none: '' }];
+    return [{ ...buildTable(input, listDoctorRows(input), reportRowDetails), isList: true, none: '' }];
   },
   foot(input) {
-    const { nodes, names } = checked(input);
+    const { nodes, names } = getCheckCoverage(input);
     return [
       ...listDoctorRows(input, 'notices').map(noticeLine),
       `checked: ${nodes}: ${input.listsChecks ? names.join(', ') : `${pluralize(names.length, 'check')} (--checks lists them)`}`,
-      ...[...stillOpen(input), ...scope(input)].map(({ label, text }) => `${label}: ${text}`),
-      ...releaseLines(selectReleaseNotices(input.cluster)),
+      ...[...pendingCheckDetails(input), ...caveatDetails(input)].map(({ label, text }) => `${label}: ${text}`),
+      ...dueReleaseLines(selectReleaseNotices(input.cluster)),
     ];
   },
   json: (input) => ({
@@ -396,25 +401,27 @@ export const doctorReport: Report<DoctorState> = {
       nodes: addresses,
       names: nodes,
       follows: follows.map((one) => ({ ...findingToJson(one.finding), names: one.nodes })),
-      before: before.map(changeJson),
+      before: before.map(changeToJson),
     })),
     notices: listDoctorRows(input, 'notices').map(({ finding, nodes, addresses }) => ({
       ...findingToJson(finding),
       nodes: addresses,
       names: nodes,
     })),
-    muted: mutedCounts(input),
-    starting: examined(input).starting,
-    recovering: examined(input).recovering,
+    muted: countMutedFindings(input),
+    starting: toDiagnosis(input).starting,
+    recovering: toDiagnosis(input).recovering,
     releases: selectReleaseNotices(input.cluster),
-    checks: summarizeChecks(examined(input)),
+    checks: summarizeChecks(toDiagnosis(input)),
   }),
   exitCode(input) {
-    const isAnswered = selectNodes(input.cluster.nodes).some(({ contact }) => contact.state === 'answering');
-    if (!isAnswered) return exitCodes.nothingRead;
+    const hasAnyResponse = selectNodes(input.cluster.nodes).some(({ contact }) => contact.state === 'answering');
+    if (!hasAnyResponse) return exitCodes.nothingRead;
     // Anything that was not read in time may hide a problem.
-    const isWell =
-      listFindingGroups(input).length === 0 && isComplete(input) && examined(input).unreadStorage.length === 0;
-    return isWell ? exitCodes.healthy : exitCodes.notHealthy;
+    const isHealthy =
+      listFindingGroups(input).length === 0 &&
+      isReadingComplete(input) &&
+      toDiagnosis(input).unreadStorage.length === 0;
+    return isHealthy ? exitCodes.healthy : exitCodes.notHealthy;
   },
 };

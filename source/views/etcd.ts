@@ -20,13 +20,13 @@ import { type EtcdStatus, getNodeRole } from '../domain/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectEtcd, selectMembers } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
-import type { Detail, Section, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
 import type { TabDefinition } from './tabs/tab.ts';
-import type { Report, ReportSection, View } from './view.ts';
-import { unknown } from './words.ts';
+import type { CommandReport, ReportSection, ViewDefinition } from './view.ts';
+import { unknownText } from './words.ts';
 
 /** The glyph, colour and label are redundant, so that each works without the others. */
-const standings: Readonly<Record<EtcdMemberHealth, readonly [glyph: string, tone: SheetTone]>> = {
+const styleByMemberStatus: Readonly<Record<EtcdMemberHealth, readonly [glyph: string, tone: SheetTone]>> = {
   healthy: ['●', 'good'],
   unhealthy: ['✖', 'bad'],
   'not known': ['?', 'warning'],
@@ -39,20 +39,20 @@ const percentText = (share: number): string => `${Math.round(share * 100)} %`;
 const hasAlarm = ({ standing, alarms }: EtcdMemberView): boolean => standing === 'healthy' && alarms.length > 0;
 
 /** Returns e.g. "✖ does not respond, 12 min". `clock` is the cluster's coarse clock. */
-function stateText(view: EtcdMemberView, clock: number): string {
+function memberStateText(view: EtcdMemberView, clock: number): string {
   const { standing, label, silentSince, alarms } = view;
   const age = silentSince === null || standing === 'healthy' ? '' : `, ${formatTimeSince(silentSince, clock)}`;
   if (hasAlarm(view)) return `▲ alarm ${alarms.join(', ')}`;
-  return `${standings[standing][0]} ${label ?? 'healthy'}${age}`;
+  return `${styleByMemberStatus[standing][0]} ${label ?? 'healthy'}${age}`;
 }
 
-function inUseText(status: EtcdStatus): string {
-  if (status.inUseBytes === null) return unknown;
-  const idle = getFragmentationRatio(status);
-  return `${formatBytes(status.inUseBytes)}${idle === null ? '' : ` (${percentText(1 - idle)})`}`;
+function dbInUseText(status: EtcdStatus): string {
+  if (status.inUseBytes === null) return unknownText;
+  const fragmentation = getFragmentationRatio(status);
+  return `${formatBytes(status.inUseBytes)}${fragmentation === null ? '' : ` (${percentText(1 - fragmentation)})`}`;
 }
 
-const columns: readonly SheetColumn[] = [
+const memberColumns: readonly SheetColumn[] = [
   { title: 'MEMBER', max: 24, isName: true },
   { title: 'NODE', dropOrder: 8 },
   { title: 'ROLE' },
@@ -67,31 +67,31 @@ const columns: readonly SheetColumn[] = [
 
 function memberCells(view: EtcdMemberView, clock: number): readonly string[] {
   const { name, address, role, status, lag } = view;
-  const idle = status && getFragmentationRatio(status);
+  const fragmentation = status && getFragmentationRatio(status);
   return [
     name,
-    address ?? unknown,
+    address ?? unknownText,
     role,
-    stateText(view, clock),
-    status && status.dbBytes !== null ? formatBytes(status.dbBytes) : unknown,
-    status ? inUseText(status) : unknown,
-    idle === null ? unknown : percentText(idle),
-    lag === null ? unknown : String(lag),
-    status ? String(status.raftTerm) : unknown,
-    status?.protocolVersion ?? unknown,
+    memberStateText(view, clock),
+    status && status.dbBytes !== null ? formatBytes(status.dbBytes) : unknownText,
+    status ? dbInUseText(status) : unknownText,
+    fragmentation === null ? unknownText : percentText(fragmentation),
+    lag === null ? unknownText : String(lag),
+    status ? String(status.raftTerm) : unknownText,
+    status?.protocolVersion ?? unknownText,
   ];
 }
 
-function sizeText(status: EtcdStatus): string | null {
+function dbSizeText(status: EtcdStatus): string | null {
   const { dbBytes, inUseBytes } = status;
-  const idle = getFragmentationRatio(status);
+  const fragmentation = getFragmentationRatio(status);
   if (dbBytes === null) return null;
-  if (inUseBytes === null || idle === null) return formatBytes(dbBytes);
-  const back = `defragmenting frees about ${formatBytes(dbBytes - inUseBytes)}`;
-  return `about ${formatBytes(dbBytes)}, ${percentText(1 - idle)} of it in use; ${back}`;
+  if (inUseBytes === null || fragmentation === null) return formatBytes(dbBytes);
+  const savings = `defragmenting frees about ${formatBytes(dbBytes - inUseBytes)}`;
+  return `about ${formatBytes(dbBytes)}, ${percentText(1 - fragmentation)} of it in use; ${savings}`;
 }
 
-function raftText({ raftTerm, raftIndex, raftAppliedIndex }: EtcdStatus, lag: number | null): string {
+function raftStatusText({ raftTerm, raftIndex, raftAppliedIndex }: EtcdStatus, lag: number | null): string {
   const index = raftIndex === null ? '' : `, index ${raftIndex}`;
   const behind = !lag ? '' : `, ${lag} behind the most advanced member`;
   return `term ${raftTerm}${index}, applied ${raftAppliedIndex}${behind}`;
@@ -103,31 +103,39 @@ function versionText({ protocolVersion, storageVersion }: EtcdStatus): string | 
 }
 
 /** Describes what is wrong with a member, and how to fix it. */
-function memberProblemDetails(view: EtcdMemberView, clock: number, all: readonly EtcdMemberView[]): readonly Detail[] {
+function memberProblemDetails(
+  view: EtcdMemberView,
+  clock: number,
+  all: readonly EtcdMemberView[],
+): readonly DetailLine[] {
   const { standing, reason, label, status, alarms, silentSince } = view;
   const hasResponded = silentSince !== null && status !== null;
   const since = hasResponded ? `; last seen ${formatTimeSince(silentSince, clock)} ago` : '';
-  const adviceOn = (alarm: string): string =>
+  const getAdvice = (alarm: string): string =>
     alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? allCorruptRemedy : getAlarmRemedy(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
-  const [glyph, tone] = standings[standing];
-  const textDetail = (text: string, of: SheetTone = 'plain'): Detail => ({ label: null, text, tone: of });
+  const [glyph, tone] = styleByMemberStatus[standing];
+  const textDetail = (text: string, lineTone: SheetTone = 'plain'): DetailLine => ({
+    label: null,
+    text,
+    tone: lineTone,
+  });
   return [
     ...(standing === 'not allowed' ? [textDetail(`– ${etcdNotAllowedMessage}`)] : []),
     ...(standing === 'healthy' || standing === 'not allowed'
       ? []
       : [textDetail(`${glyph} ${label ?? ''}${since}`, tone)]),
     ...others.map((error) => textDetail(`✖ ${error}`, 'bad')),
-    ...alarms.flatMap((alarm) => [textDetail(`▲ alarm ${alarm}`, 'warning'), textDetail(`  → ${adviceOn(alarm)}`)]),
+    ...alarms.flatMap((alarm) => [textDetail(`▲ alarm ${alarm}`, 'warning'), textDetail(`  → ${getAdvice(alarm)}`)]),
   ];
 }
 
-function memberDetails(view: EtcdMemberView, clock: number, all: readonly EtcdMemberView[]): readonly Detail[] {
+function memberDetails(view: EtcdMemberView, clock: number, all: readonly EtcdMemberView[]): readonly DetailLine[] {
   const { id, status, lag, peerHosts, clientHosts } = view;
   const facts: readonly (readonly [string, string | null])[] = [
     ['member id', id],
-    ['database', status && sizeText(status)],
-    ['raft', status && raftText(status, lag)],
+    ['database', status && dbSizeText(status)],
+    ['raft', status && raftStatusText(status, lag)],
     ['etcd', status && versionText(status)],
     ['peers', peerHosts.join(', ') || null],
     ['clients', clientHosts.join(', ') || null],
@@ -139,61 +147,65 @@ function memberDetails(view: EtcdMemberView, clock: number, all: readonly EtcdMe
 }
 
 /** @param ownAddress - the address of the node whose tab shows the section */
-function statusSection(members: readonly EtcdMemberView[], clock: number, own?: string): Section {
+function memberStatusSection(members: readonly EtcdMemberView[], clock: number, ownAddress?: string): SheetSection {
   const toRow = (view: EtcdMemberView): SheetRow => {
     const [name = '', ...others] = memberCells(view, clock);
     return {
       key: view.key,
-      cells: [view.address === own ? `${name} (this node)` : name, ...others],
-      tone: hasAlarm(view) ? 'warning' : standings[view.standing][1],
+      cells: [view.address === ownAddress ? `${name} (this node)` : name, ...others],
+      tone: hasAlarm(view) ? 'warning' : styleByMemberStatus[view.standing][1],
       ...(view.silentSince === null ? {} : { isOld: true }),
       details: () => memberDetails(view, clock, members),
     };
   };
-  return { key: 'status', columns, rows: members.map(toRow) };
+  return { key: 'status', columns: memberColumns, rows: members.map(toRow) };
 }
 
-const table = (key: string, titles: readonly string[], rows: readonly (readonly string[])[]): ReportSection => ({
+const buildReportSection = (
+  key: string,
+  titles: readonly string[],
+  rows: readonly (readonly string[])[],
+): ReportSection => ({
   key,
   columns: titles.map((title) => ({ title })),
   rows: rows.map((cells, at) => ({ key: String(at), cells })),
 });
 
-function memberList(members: readonly EtcdMemberView[]): ReportSection {
-  return table(
+function memberListSection(members: readonly EtcdMemberView[]): ReportSection {
+  return buildReportSection(
     'members',
     ['MEMBER ID', 'MEMBER', 'ROLE', 'PEERS', 'CLIENTS'],
     members.map(({ id, name, role, peerHosts, clientHosts }) => [
-      id ?? unknown,
+      id ?? unknownText,
       name,
       role,
-      peerHosts.join(',') || unknown,
-      clientHosts.join(',') || unknown,
+      peerHosts.join(',') || unknownText,
+      clientHosts.join(',') || unknownText,
     ]),
   );
 }
 
-function alarmList(cluster: ClusterState, members: readonly EtcdMemberView[]): ReportSection {
+function alarmListSection(cluster: ClusterState, members: readonly EtcdMemberView[]): ReportSection {
   const etcd = selectEtcd(cluster);
   const { alarms } = etcd;
   const rows = (alarms ?? []).map(({ memberId, alarm }) => [
     memberId,
-    members.find(({ id }) => id === memberId)?.name ?? unknown,
+    members.find(({ id }) => id === memberId)?.name ?? unknownText,
     alarm,
   ]);
   const advice = alarms?.map((one) => `→ ${one.alarm}: ${getClusterAlarmRemedy(one, etcd)}`);
   return {
-    ...table('alarms', ['MEMBER ID', 'MEMBER', 'ALARM'], rows),
+    ...buildReportSection('alarms', ['MEMBER ID', 'MEMBER', 'ALARM'], rows),
     none: alarms === null ? 'alarms: unknown' : 'no alarms',
     footnotes: [...new Set(advice)],
     isAlone: true,
   };
 }
 
-const unreadList = 'member list not readable; there may be more members';
+const unreadMemberListText = 'member list not readable; there may be more members';
 
 /** Summarizes the leader, the alarms and any read errors in one line. */
-function remark(cluster: ClusterState): Detail {
+function buildSummaryRemark(cluster: ClusterState): DetailLine {
   const etcd = selectEtcd(cluster);
   if (etcd.notAllowed) return { label: null, text: 'only the member list is available', tone: 'dim' };
   const members = selectMembers(cluster);
@@ -206,7 +218,7 @@ function remark(cluster: ClusterState): Detail {
       ? `${leader.name} ${leader.silentSince === null ? 'is leader' : 'was leader when last seen'}`
       : 'leader unknown',
     etcd.alarms === null ? 'alarms unknown' : alarms.length === 0 ? 'no alarms' : `alarms: ${alarms.join(', ')}`,
-    ...(etcd.list === 'failed' ? [unreadList] : []),
+    ...(etcd.list === 'failed' ? [unreadMemberListText] : []),
   ];
   const isGood =
     leader !== undefined &&
@@ -216,7 +228,7 @@ function remark(cluster: ClusterState): Detail {
   return { label: null, text: phrases.join(' · '), tone: isGood ? 'plain' : 'warning' };
 }
 
-function memberJson(view: EtcdMemberView, now: number): object {
+function memberToJson(view: EtcdMemberView, now: number): object {
   const { id, name, address, role, standing, reason, status, silentSince, lag } = view;
   const fragmentation = status && getFragmentationRatio(status);
   return {
@@ -243,7 +255,7 @@ function memberJson(view: EtcdMemberView, now: number): object {
   };
 }
 
-function etcdJson(cluster: ClusterState, now: number): object {
+function etcdToJson(cluster: ClusterState, now: number): object {
   const { leaderId, alarms, quorum, ...etcd } = selectEtcd(cluster);
   const members = selectMembers(cluster);
   const findAddress = (memberId: string) => members.find(({ id }) => id === memberId)?.address ?? null;
@@ -262,11 +274,11 @@ function etcdJson(cluster: ClusterState, now: number): object {
       notAllowed: etcd.notAllowed,
       error: etcd.error,
     },
-    members: members.map((view) => memberJson(view, now)),
+    members: members.map((view) => memberToJson(view, now)),
   };
 }
 
-function defragmentAll(cluster: ClusterState): ActionRequest | string {
+function buildDefragmentAllRequest(cluster: ClusterState): ActionRequest | string {
   const { etcdMembers } = cluster;
   // A dead machine still has its member id after the member has been removed.
   const isMember = (id: string | null): boolean =>
@@ -279,17 +291,20 @@ function defragmentAll(cluster: ClusterState): ActionRequest | string {
 }
 
 /** Builds a request to the member's node, or returns an error text if that node is unknown. */
-function at({ name, address }: EtcdMemberView, make: (address: string) => ActionRequest): ActionRequest | string {
-  return address === null ? `the node of ${name} is unknown` : make(address);
+function buildMemberRequest(
+  { name, address }: EtcdMemberView,
+  build: (address: string) => ActionRequest,
+): ActionRequest | string {
+  return address === null ? `the node of ${name} is unknown` : build(address);
 }
 
 function buildHandOverRequest(view: EtcdMemberView, cluster: ClusterState): ActionRequest | string {
-  if (view.role === 'leader') return at(view, (address) => ({ kind: 'forfeit leadership', address }));
+  if (view.role === 'leader') return buildMemberRequest(view, (address) => ({ kind: 'forfeit leadership', address }));
   const leader = selectMembers(cluster).find(({ role }) => role === 'leader');
   return `${view.name} is not the leader; ${leader ? `${leader.name} is` : 'the leader is unknown'}`;
 }
 
-export const etcdView: View<EtcdMemberView> & Report = {
+export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
   title: 'etcd',
   key: 'e',
   keyName: 'etcd',
@@ -302,8 +317,8 @@ export const etcdView: View<EtcdMemberView> & Report = {
   none: 'no etcd members found yet',
   waiting: () => [{ label: null, text: 'Waiting for etcd status from a control plane.', tone: 'dim' }],
   verdict: ({ cluster }) => describeEtcd(selectEtcd(cluster)),
-  remarks: ({ cluster }) => [remark(cluster)],
-  table: ({ cluster, now }) => statusSection(selectMembers(cluster), now),
+  remarks: ({ cluster }) => [buildSummaryRemark(cluster)],
+  table: ({ cluster, now }) => memberStatusSection(selectMembers(cluster), now),
   head({ cluster }) {
     const etcd = selectEtcd(cluster);
     const { notAllowed, list } = etcd;
@@ -312,14 +327,14 @@ export const etcdView: View<EtcdMemberView> & Report = {
       `etcd of ${getLastValue(cluster.clusterName) ?? cluster.context}: ${describeEtcd(etcd).text}`,
       `leader: ${leader?.name ?? 'unknown'}`,
       ...(notAllowed ? [etcdNotAllowedMessage] : []),
-      ...(list === 'failed' ? [unreadList] : []),
+      ...(list === 'failed' ? [unreadMemberListText] : []),
     ];
   },
   sections({ cluster, now }) {
     const members = selectMembers(cluster);
-    return [statusSection(members, now), memberList(members), alarmList(cluster, members)];
+    return [memberStatusSection(members, now), memberListSection(members), alarmListSection(cluster, members)];
   },
-  json: ({ cluster, now }) => etcdJson(cluster, now),
+  json: ({ cluster, now }) => etcdToJson(cluster, now),
   exitCode({ cluster }) {
     const hasStatus = selectMembers(cluster).some(({ status }) => status !== null);
     if (getLastValue(cluster.etcdMembers) === null && !hasStatus) return exitCodes.nothingRead;
@@ -332,7 +347,7 @@ export const etcdView: View<EtcdMemberView> & Report = {
       footer: 'defragment',
       description: 'defragment this member',
       needs: 'etcd defragment',
-      request: (view) => at(view, (address) => ({ kind: 'defragment', addresses: [address] })),
+      request: (view) => buildMemberRequest(view, (address) => ({ kind: 'defragment', addresses: [address] })),
     },
     {
       key: 'A',
@@ -340,7 +355,7 @@ export const etcdView: View<EtcdMemberView> & Report = {
       footer: 'all',
       description: 'defragment all members, one at a time, the leader last',
       needs: 'etcd defragment',
-      request: (_, cluster) => defragmentAll(cluster),
+      request: (_, cluster) => buildDefragmentAllRequest(cluster),
     },
     {
       key: 'o',
@@ -389,7 +404,7 @@ export const etcdTab: TabDefinition = {
       (a, b) => Number(b.address === node.address) - Number(a.address === node.address),
     );
     const { text } = describeEtcd(selectEtcd(cluster));
-    const section = statusSection(members, cluster.clock, node.address);
+    const section = memberStatusSection(members, cluster.clock, node.address);
     return {
       summary: getNodeRole(node) === 'worker' ? `workers do not run etcd; ${text}` : text,
       sections: [{ ...section, none: 'waiting for etcd status from a control plane' }],

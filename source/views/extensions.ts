@@ -8,10 +8,10 @@ import { formatNameList, pluralize } from '../domain/words.ts';
 import type { ExtensionsDraft } from '../state/extensions/draft.ts';
 import { selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
-import type { Detail, Section, SheetRow } from './sheet.ts';
-import type { Report, View, ViewInput } from './view.ts';
+import type { DetailLine, SheetRow, SheetSection } from './sheet.ts';
+import type { CommandReport, ViewDefinition, ViewInput } from './view.ts';
 
-type Input = ViewInput<ExtensionsDraft>;
+type ExtensionsInput = ViewInput<ExtensionsDraft>;
 
 /** A row is an extension or a kernel argument that a node has or could have. */
 export interface ExtensionRow extends Pick<SchematicEdit, 'kind' | 'name'> {
@@ -23,16 +23,17 @@ export interface ExtensionRow extends Pick<SchematicEdit, 'kind' | 'name'> {
   readonly edit: SchematicEdit | null;
 }
 
-const shortName = ({ kind, name }: Pick<SchematicEdit, 'kind' | 'name'>): string =>
+const getDisplayName = ({ kind, name }: Pick<SchematicEdit, 'kind' | 'name'>): string =>
   kind === 'extension' ? normalizeExtensionName(name) : name;
 
-export const extensionKey = (one: Pick<SchematicEdit, 'kind' | 'name'>): string => `${one.kind} ${shortName(one)}`;
+export const getExtensionKey = (one: Pick<SchematicEdit, 'kind' | 'name'>): string =>
+  `${one.kind} ${getDisplayName(one)}`;
 
-export const nodesInView = ({ cluster, nodes }: ViewInput<unknown>): readonly NodeRecord[] =>
+export const listNodesInView = ({ cluster, nodes }: ViewInput<unknown>): readonly NodeRecord[] =>
   selectNodes(cluster.nodes).filter(({ address }) => nodes.includes(address));
 
 /** Returns a node's extensions or kernel arguments, or null if they are unknown. */
-function namesOn({ facts }: NodeRecord, kind: SchematicEdit['kind']): readonly string[] | null {
+function listInstalledNames({ facts }: NodeRecord, kind: SchematicEdit['kind']): readonly string[] | null {
   const read = getLastValue(facts.extensions);
   if (read === null) return null;
   if (kind === 'extension') return read.list.map(({ name }) => `siderolabs/${name}`);
@@ -41,69 +42,69 @@ function namesOn({ facts }: NodeRecord, kind: SchematicEdit['kind']): readonly s
 }
 
 /** Lists the installed and marked entries first, then the Image Factory's other extensions. */
-function listExtensionRows(input: Input): readonly ExtensionRow[] {
+function listExtensionRows(input: ExtensionsInput): readonly ExtensionRow[] {
   const { edits, official } = input.own;
-  const installed = nodesInView(input).flatMap((node) =>
+  const installed = listNodesInView(input).flatMap((node) =>
     (['extension', 'argument'] as const).flatMap((kind) =>
-      (namesOn(node, kind) ?? []).map((name) => ({ kind, name, node })),
+      (listInstalledNames(node, kind) ?? []).map((name) => ({ kind, name, node })),
     ),
   );
-  const byKey = Map.groupBy(installed, extensionKey);
-  const listedByKey = new Map((official ?? []).map((one) => [extensionKey({ ...one, kind: 'extension' }), one]));
+  const byKey = Map.groupBy(installed, getExtensionKey);
+  const listedByKey = new Map((official ?? []).map((one) => [getExtensionKey({ ...one, kind: 'extension' }), one]));
   const own = [...installed, ...edits].toSorted((a, b) => b.kind.localeCompare(a.kind) || a.name.localeCompare(b.name));
   const all = [...own, ...(official ?? []).map(({ name }) => ({ kind: 'extension' as const, name }))];
-  return [...new Map(all.map((one) => [extensionKey(one), one]))].map(([key, { kind, name }]) => ({
+  return [...new Map(all.map((one) => [getExtensionKey(one), one]))].map(([key, { kind, name }]) => ({
     key,
     kind,
     name,
     description: kind === 'argument' ? 'kernel argument' : (listedByKey.get(key)?.description ?? ''),
     on: (byKey.get(key) ?? []).map(({ node }) => node),
-    edit: edits.find((edit) => extensionKey(edit) === key) ?? null,
+    edit: edits.find((edit) => getExtensionKey(edit) === key) ?? null,
   }));
 }
 
 /** Above this many nodes, nodes with the same schematic share a column. */
-const maxSingleColumns = 5;
+const maxUngroupedNodes = 5;
 
 function groupNodesIntoColumns(nodes: readonly NodeRecord[]): readonly (readonly NodeRecord[])[] {
   const keyOf = ({ address, facts }: NodeRecord): string => {
     const read = getLastValue(facts.extensions);
-    return nodes.length <= maxSingleColumns ? address : `${read?.schematic} ${read?.list.map(({ name }) => name)}`;
+    return nodes.length <= maxUngroupedNodes ? address : `${read?.schematic} ${read?.list.map(({ name }) => name)}`;
   };
   return [...Map.groupBy(nodes, keyOf).values()];
 }
 
 function installStatusCell({ kind, on, edit }: ExtensionRow, [node]: readonly NodeRecord[]): string {
-  if (!node || namesOn(node, kind) === null) return '?';
-  const isThere = on.includes(node);
-  if (edit && edit.isAdded !== isThere) return edit.isAdded ? '+ add' : '- remove';
-  return isThere ? '✔' : '–';
+  if (!node || listInstalledNames(node, kind) === null) return '?';
+  const isInstalled = on.includes(node);
+  if (edit && edit.isAdded !== isInstalled) return edit.isAdded ? '+ add' : '- remove';
+  return isInstalled ? '✔' : '–';
 }
 
-function extensionDetails({ description, on, kind, key }: ExtensionRow): readonly Detail[] {
-  const versionOn = ({ facts }: NodeRecord) =>
-    getLastValue(facts.extensions)?.list.find(({ name }) => extensionKey({ kind, name }) === key)?.version ?? '';
-  const places = [...Map.groupBy(on, versionOn)].map(
+function extensionDetails({ description, on, kind, key }: ExtensionRow): readonly DetailLine[] {
+  const getVersion = ({ facts }: NodeRecord) =>
+    getLastValue(facts.extensions)?.list.find(({ name }) => getExtensionKey({ kind, name }) === key)?.version ?? '';
+  const installations = [...Map.groupBy(on, getVersion)].map(
     ([version, nodes]) => `${formatNameList(nodes.map(nodeName))}${version && ` (${version})`}`,
   );
   return [
     ...(description === '' ? [] : [{ label: 'what', text: description }]),
-    { label: 'installed on', text: places.join('; ') || 'no node' },
+    { label: 'installed on', text: installations.join('; ') || 'no node' },
   ];
 }
 
-function buildExtensionsTable(input: Input): Section {
-  const groups = groupNodesIntoColumns(nodesInView(input));
+function buildExtensionsTable(input: ExtensionsInput): SheetSection {
+  const groups = groupNodesIntoColumns(listNodesInView(input));
   const titleOf = ([first, ...others]: readonly NodeRecord[]): string =>
     `${first ? nodeName(first) : ''}${others.length > 0 ? ` +${others.length}` : ''}`;
   const toRow = (row: ExtensionRow): SheetRow => ({
     key: row.key,
-    cells: [shortName(row), ...groups.map((group) => installStatusCell(row, group)), row.description],
+    cells: [getDisplayName(row), ...groups.map((group) => installStatusCell(row, group)), row.description],
     tone: row.edit ? 'warning' : 'plain',
     details: () => extensionDetails(row),
   });
   const rows = listExtensionRows(input);
-  const columns: Section['columns'] = [
+  const columns: SheetSection['columns'] = [
     { title: 'NAME', max: 42, isName: true },
     ...groups.map((group, at) => ({ title: titleOf(group), max: 18, dropOrder: at + 1 })),
     {
@@ -116,7 +117,7 @@ function buildExtensionsTable(input: Input): Section {
   return { key: 'extensions', columns, rows: rows.map(toRow), none: 'no extensions or kernel arguments' };
 }
 
-function buildDraftRemark({ isAsking, problem, edits }: ExtensionsDraft): Detail {
+function buildDraftRemark({ isAsking, problem, edits }: ExtensionsDraft): DetailLine {
   if (isAsking) return { label: null, text: '… waiting for the Image Factory', tone: 'dim' };
   if (problem !== null) return { label: null, text: `✖ ${problem}`, tone: 'bad' };
   if (edits.length > 0)
@@ -126,10 +127,10 @@ function buildDraftRemark({ isAsking, problem, edits }: ExtensionsDraft): Detail
   return { label: null, text, tone: 'dim' };
 }
 
-const listUnreadNodes = (input: Input): readonly NodeRecord[] =>
-  nodesInView(input).filter((node) => namesOn(node, 'extension') === null);
+const listUnreadNodes = (input: ExtensionsInput): readonly NodeRecord[] =>
+  listNodesInView(input).filter((node) => listInstalledNames(node, 'extension') === null);
 
-export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<ExtensionsDraft> = {
+export const extensionsView: ViewDefinition<ExtensionRow, ExtensionsDraft> & CommandReport<ExtensionsDraft> = {
   title: 'Extensions',
   key: 'I',
   keyName: 'extensions',
@@ -139,7 +140,7 @@ export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<Extens
   rows: listExtensionRows,
   getKey: ({ key }) => key,
   getNodes: () => [],
-  getTitle: shortName,
+  getTitle: getDisplayName,
   table: buildExtensionsTable,
   verdict: ({ nodes, cluster }) => ({
     text: pluralize(nodes.length, nodes.length < cluster.nodes.ids.length ? 'marked node' : 'node'),
@@ -160,12 +161,12 @@ export const extensionsView: View<ExtensionRow, ExtensionsDraft> & Report<Extens
   sections: (input) => [buildExtensionsTable(input)],
   warnings: (input) => listUnreadNodes(input).map((node) => `the extensions of ${nodeName(node)} could not be read`),
   json: (input) => ({
-    nodes: nodesInView(input).map((node) => ({
+    nodes: listNodesInView(input).map((node) => ({
       address: node.address,
       name: nodeName(node),
       schematic: getLastValue(node.facts.extensions)?.schematic ?? null,
       extensions: getLastValue(node.facts.extensions)?.list ?? null,
-      kernelArguments: namesOn(node, 'argument'),
+      kernelArguments: listInstalledNames(node, 'argument'),
     })),
   }),
   exitCode(input) {

@@ -5,8 +5,8 @@ import { type ReleaseNotice, shouldShowNotice } from '../domain/releases/notices
 export const upgradeCommandText = ({ product }: ReleaseNotice): string =>
   talosTuiLine(product === 'Talos' ? 'upgrade' : 'upgrade-k8s');
 
-export const upgradeKeyText = (): string => `press ${actionKeyLabel('upgrade', 'u')} to plan an upgrade`;
+export const upgradeKeyHint = (): string => `press ${actionKeyLabel('upgrade', 'u')} to plan an upgrade`;
 
 /** Returns one line of command output for each version that is due for an upgrade. */
-export const releaseLines = (all: readonly ReleaseNotice[]): readonly string[] =>
+export const dueReleaseLines = (all: readonly ReleaseNotice[]): readonly string[] =>
   all.filter(shouldShowNotice).map((one) => `notice: ${one.text}; run: ${upgradeCommandText(one)}`);

@@ -21,7 +21,7 @@ export interface SheetColumn {
   readonly isLabel?: true;
 }
 
-export interface Detail {
+export interface DetailLine {
   /** A label is one or two words, or null if the line needs none. */
   readonly label: string | null;
   /** Only the kinds `value` and `names` may have several lines. */
@@ -35,13 +35,13 @@ export interface Detail {
 }
 
 /** A value with more than `maxLines` lines is truncated, and ends with a line that gives the total. */
-export function linesOfDetail(
-  { text, kind }: Detail,
+export function splitDetailLines(
+  { text, kind }: DetailLine,
   maxLines: number,
-  rest: (lines: number) => string,
+  formatOverflow: (lines: number) => string,
 ): readonly string[] {
   const lines = kind === 'value' ? text.split('\n') : [text];
-  return lines.length <= maxLines ? lines : [...lines.slice(0, maxLines), rest(lines.length)];
+  return lines.length <= maxLines ? lines : [...lines.slice(0, maxLines), formatOverflow(lines.length)];
 }
 
 export type TabName =
@@ -61,7 +61,7 @@ export type TabName =
   | 'security';
 
 /** A row can link to a tab, the log of a Talos service, or a resource by type and ID. */
-export type Opens =
+export type LinkTarget =
   | { readonly tab: TabName }
   | { readonly log: string }
   | { readonly type: string; readonly id: string };
@@ -83,13 +83,13 @@ export interface SheetRow {
   /** The files tab can open this path on the node. */
   readonly path?: string;
   /** The row links to this target for more information. */
-  readonly opens?: Opens;
+  readonly opens?: LinkTarget;
   /** The details are built only when they are shown. */
-  readonly details?: () => readonly Detail[];
+  readonly details?: () => readonly DetailLine[];
 }
 
 /** A section is a table. Most tabs have one, and some have several. */
-export interface Section {
+export interface SheetSection {
   readonly key: string;
   /** This heading, e.g. "Addresses", is shown if there are several sections. */
   readonly title?: string | null;
@@ -109,29 +109,29 @@ export interface Section {
 export interface Sheet {
   /** The summary is one line, e.g. "212 processes, by CPU". */
   readonly summary: string;
-  readonly sections: readonly Section[];
+  readonly sections: readonly SheetSection[];
   /** Notes appear above all sections, e.g. to explain what is unknown and why. */
-  readonly notes: readonly Detail[];
+  readonly notes: readonly DetailLine[];
 }
 
 const getSearchText = ({ cells, words = '' }: SheetRow): string => `${cells.join(' ')} ${words}`.toLowerCase();
 
 /** Returns the rows that contain all the words, together with their parent rows. */
-function kept(rows: readonly SheetRow[], words: readonly string[]): readonly SheetRow[] {
-  const isHit = rows.map((row) => {
+function filterRows(rows: readonly SheetRow[], words: readonly string[]): readonly SheetRow[] {
+  const isMatch = rows.map((row) => {
     const text = getSearchText(row);
     return words.every((word) => text.includes(word));
   });
   // Scan upwards, because a less indented row above a match is its parent.
-  let wantedDepth = 0;
+  let childDepth = 0;
   const isKept = rows.map(() => false);
   for (let at = rows.length - 1; at >= 0; at--) {
     const depth = rows[at]?.depth ?? 0;
-    if (isHit[at] === true) {
+    if (isMatch[at] === true) {
       isKept[at] = true;
-      wantedDepth = Math.max(wantedDepth, depth);
-    } else if (depth < wantedDepth) isKept[at] = true;
-    if (isKept[at] === true) wantedDepth = Math.min(wantedDepth, depth);
+      childDepth = Math.max(childDepth, depth);
+    } else if (depth < childDepth) isKept[at] = true;
+    if (isKept[at] === true) childDepth = Math.min(childDepth, depth);
   }
   return rows.filter((_, at) => isKept[at] === true);
 }
@@ -140,8 +140,8 @@ function kept(rows: readonly SheetRow[], words: readonly string[]): readonly She
 export function filterSheet(sheet: Sheet, filter: string): Sheet {
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return sheet;
-  const sections = sheet.sections.map((section): Section => {
-    const rows = kept(section.rows, words);
+  const sections = sheet.sections.map((section): SheetSection => {
+    const rows = filterRows(section.rows, words);
     return rows.length === section.rows.length ? section : { ...section, rows };
   });
   return { ...sheet, sections };

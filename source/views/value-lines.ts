@@ -3,26 +3,26 @@ import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { displayWidth, truncateMiddle } from '../text/width.ts';
 
 /** Formats a configuration value on one line, e.g. 1500 or ["a","b"]. */
-export const valueText = (value: unknown): string =>
+export const configValueText = (value: unknown): string =>
   value === undefined ? '–' : sanitizeLine(typeof value === 'string' ? value : JSON.stringify(value));
 
 /** Returns the index of the start of the first word in which the texts differ. */
-function differsAt(one: string, other: string): number {
+function findDifferenceStart(one: string, other: string): number {
   const at = Array.from(one).findIndex((character, index) => character !== other[index]);
   return at <= 0 ? 0 : one.slice(0, at).search(/[^\s/:@,]*$/);
 }
 
 /** Fits each side of a difference to the width. Long values show only the differing part, e.g. "…v1.33.5". */
-export function shortValues(folder: unknown, node: unknown, maxWidth: number): readonly [string, string] {
-  const [here, there] = [valueText(folder), valueText(node)];
-  const at = differsAt(here, there);
+export function shortenValuePair(folder: unknown, node: unknown, maxWidth: number): readonly [string, string] {
+  const [folderText, nodeText] = [configValueText(folder), configValueText(node)];
+  const at = findDifferenceStart(folderText, nodeText);
   const shorten = (text: string): string =>
     displayWidth(text) <= maxWidth ? text : truncateMiddle(at === 0 ? text : `…${text.slice(at)}`, maxWidth);
-  return [shorten(here), shorten(there)];
+  return [shorten(folderText), shorten(nodeText)];
 }
 
 /** Formats the whole value as it would appear in a YAML file. */
-export function valueLines(value: unknown): readonly string[] {
+export function configValueLines(value: unknown): readonly string[] {
   const text = typeof value === 'string' ? value : stringify(value, { lineWidth: 0 });
   return sanitizeText(text).trimEnd().split('\n');
 }

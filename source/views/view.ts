@@ -1,7 +1,7 @@
 import type { ActionRequest } from '../domain/actions/types.ts';
 import type { GuardedCommand } from '../domain/roles.ts';
 import type { ClusterState } from '../state/cluster.ts';
-import type { Detail, Section, TabName } from './sheet.ts';
+import type { DetailLine, SheetSection, TabName } from './sheet.ts';
 
 /** `Own` is the state of readings that only this view needs. They run while its page is open, or once for its command. */
 export interface ViewInput<Own = null> {
@@ -16,7 +16,7 @@ export interface ViewInput<Own = null> {
   readonly listsChecks?: boolean;
 }
 
-export interface ReportSection extends Section {
+export interface ReportSection extends SheetSection {
   /** Footnotes are printed below the table to explain its values. */
   readonly footnotes?: readonly string[];
   /** If only this section is requested, the command prints it without the report's summary lines. */
@@ -26,7 +26,7 @@ export interface ReportSection extends Section {
 }
 
 /** A report defines what a command prints about the cluster. `commands/views` can print any report. */
-export interface Report<Own = null> {
+export interface CommandReport<Own = null> {
   /** Returns the summary lines at the top of the report. */
   head(input: ViewInput<Own>): readonly string[];
   sections(input: ViewInput<Own>): readonly ReportSection[];
@@ -61,7 +61,7 @@ export interface ViewAction<Row> {
 }
 
 /** A view defines a page about the cluster and its keys. `ui/views` draws it. Most are also a `CommandReport`. */
-export interface View<Row, Own = null> {
+export interface ViewDefinition<Row, Own = null> {
   readonly title: string;
   /** The view is not about the current cluster, so it opens from every pane, even if there are no nodes. */
   readonly isOfAll?: true;
@@ -69,7 +69,7 @@ export interface View<Row, Own = null> {
   readonly key: string;
   /** Users rebind the key by this name in config.json. */
   readonly keyName: string;
-  /** A user's own binding of this key takes precedence, because the key was added later. See `Binding.yields`. */
+  /** A user's own binding of this key takes precedence, because the key was added later. See `KeyBinding.yields`. */
   readonly yields?: true;
   /** The help shows this text for the key. */
   readonly description: string;
@@ -88,14 +88,14 @@ export interface View<Row, Own = null> {
   /** Returns true for the row on which the cursor starts. The default is the first row. */
   isInitial?(row: Row): boolean;
   /** Formats the same rows as a table. */
-  table(input: ViewInput<Own>): Section;
+  table(input: ViewInput<Own>): SheetSection;
   verdict(input: ViewInput<Own>): ViewVerdict;
   /** Remarks are about the whole view, and appear below the page's title. */
-  remarks(input: ViewInput<Own>): readonly Detail[];
+  remarks(input: ViewInput<Own>): readonly DetailLine[];
   /** Keys show this message while there are no rows, e.g. "no etcd members found yet". */
   readonly none: string;
   /** Returns the content of the page while there are no rows. */
-  waiting(input: ViewInput<Own>): readonly Detail[];
+  waiting(input: ViewInput<Own>): readonly DetailLine[];
   readonly actions: readonly ViewAction<Row>[];
   /** The log of this Talos service explains the rows. */
   readonly log?: string;

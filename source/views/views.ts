@@ -4,10 +4,10 @@ import { driftView } from './drift/drift.ts';
 import { etcdView } from './etcd.ts';
 import { extensionsView } from './extensions.ts';
 import { timelineView } from './timeline/timeline.ts';
-import type { View } from './view.ts';
+import type { ViewDefinition } from './view.ts';
 
 /** The help lists the views in this order. */
-export const views = {
+export const viewsByName = {
   doctor: doctorView,
   timeline: timelineView,
   etcd: etcdView,
@@ -16,8 +16,9 @@ export const views = {
   contexts: contextsView,
 } as const;
 
-export type ViewName = keyof typeof views;
-export const viewNames = Object.keys(views) as readonly ViewName[];
+export type ViewName = keyof typeof viewsByName;
+export const viewNames = Object.keys(viewsByName) as readonly ViewName[];
 
 /** The row and reading types are erased, because only the view itself needs to know them. */
-export const getViewDefinition = (name: ViewName): View<unknown, unknown> => views[name] as View<unknown, unknown>;
+export const getViewDefinition = (name: ViewName): ViewDefinition<unknown, unknown> =>
+  viewsByName[name] as ViewDefinition<unknown, unknown>;

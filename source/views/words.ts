@@ -7,24 +7,24 @@ import type { NodeRecord } from '../domain/node.ts';
 import { isLinkUp, type NetworkLink } from '../domain/tabs/network.ts';
 import type { ReadingPair } from '../domain/tabs/processes.ts';
 import type { PartReading } from '../state/tabs/tab-store.ts';
-import type { Detail, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
 
 /** Returns the local time, e.g. "14:03". Unlike an age, a time does not keep changing on the screen. */
-export function clockTime(at: number): string {
+export function formatClockTime(at: number): string {
   // Passing hour and minute options is eighty times slower, and this runs for each unresponsive node per frame.
   return new Date(at).toLocaleTimeString('en-GB').slice(0, 5);
 }
 
 /** Builds the line under an unresponsive node: the cause, since when, a hint, and that its row is outdated. */
-export function contactText({ address, contact, facts }: NodeRecord): string | null {
+export function contactProblemText({ address, contact, facts }: NodeRecord): string | null {
   if (!contact.error || contact.since === null) return null;
-  const since = clockTime(contact.since);
+  const since = formatClockTime(contact.since);
   if (contact.state === 'waiting') {
     return `waiting for a response since ${since}`;
   }
   // Problems that affect every node are shown once, above all of them.
-  const isOfAll = isClientSideFailure(contact.error);
-  const hint = contact.error.hint && !isOfAll ? ` (${contact.error.hint})` : '';
+  const isClusterWide = isClientSideFailure(contact.error);
+  const hint = contact.error.hint && !isClusterWide ? ` (${contact.error.hint})` : '';
   const before = getLastValue(facts.version) === null ? '' : ' · showing the last known values';
   const { message } = contact.error;
   const cause = withoutDialPrefix(message, address);
@@ -32,44 +32,44 @@ export function contactText({ address, contact, facts }: NodeRecord): string | n
   return `${what}${before}${hint}`;
 }
 
-const two = (value: number): string => String(value).padStart(2, '0');
+const padTwoDigits = (value: number): string => String(value).padStart(2, '0');
 
 /** Returns e.g. "2026-11-23", or "–" if the time was not reported. */
 export function formatLocalDate(at: number | null): string {
   if (at === null) return '–';
   const date = new Date(at);
-  return [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('-');
+  return [date.getFullYear(), padTwoDigits(date.getMonth() + 1), padTwoDigits(date.getDate())].join('-');
 }
 
 /** Times older than this include the year, because a machine may run for years. */
-const halfYear = 183 * 86_400_000;
+const halfYearMs = 183 * 86_400_000;
 
 /**
  * Returns the local time as "11-23 04:58:18", as "2025-11-23 04:58" if it is long ago, or "–" if it was not reported.
  * Unlike an age, a time does not keep changing on the screen.
  */
-export function momentText(at: number | null, now: number): string {
+export function formatMoment(at: number | null, now: number): string {
   if (at === null) return '–';
   const date = new Date(at);
-  const [hours, minutes, seconds] = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two);
+  const [hours, minutes, seconds] = [date.getHours(), date.getMinutes(), date.getSeconds()].map(padTwoDigits);
   const day = formatLocalDate(at);
-  return Math.abs(now - at) > halfYear
+  return Math.abs(now - at) > halfYearMs
     ? `${day} ${hours}:${minutes}`
     : `${day.slice('2026-'.length)} ${hours}:${minutes}:${seconds}`;
 }
 
-const reachNode = 'Check its power, its console, and whether its port 50000 is reachable.';
+const unreachableNodeRemedy = 'Check its power, its console, and whether its port 50000 is reachable.';
 
 /** Returns advice for a failed read, or null if the user can only retry. */
-export function failureAdvice({ kind, message, hint }: Failure, { address, contact }: NodeRecord): string | null {
+export function getFailureAdvice({ kind, message, hint }: Failure, { address, contact }: NodeRecord): string | null {
   if (hint !== null) return hint;
   switch (kind) {
     case 'no-route':
     case 'refused':
-      return reachNode;
+      return unreachableNodeRemedy;
     case 'timeout':
       // If the node responds to other requests, this one was just slow.
-      return contact.state === 'answering' ? null : reachNode;
+      return contact.state === 'answering' ? null : unreachableNodeRemedy;
     case 'name':
       return message.includes(address)
         ? 'The endpoint cannot resolve this name. Use the node’s IP address.'
@@ -80,13 +80,13 @@ export function failureAdvice({ kind, message, hint }: Failure, { address, conta
 }
 
 /** Returns null if the node responds, or if there is nothing to add to the hint from `contactProblemText`. */
-export function stepOfSilence(node: NodeRecord): string | null {
+export function getUnresponsiveAdvice(node: NodeRecord): string | null {
   const { state, error } = node.contact;
-  return state === 'failing' && error?.hint === null ? failureAdvice(error, node) : null;
+  return state === 'failing' && error?.hint === null ? getFailureAdvice(error, node) : null;
 }
 
 /** Formats bytes per second, e.g. "1.2 MB/s". */
-export const rateText = (bytes: number | null | undefined): string =>
+export const byteRateText = (bytes: number | null | undefined): string =>
   bytes === null || bytes === undefined ? '–' : `${formatBytes(Math.round(bytes))}/s`;
 
 /** Returns e.g. "✔ up" or "▲ lowerLayerDown". An unknown state is shown as the kernel names it. */
@@ -97,14 +97,14 @@ export function linkStateText(link: NetworkLink): string {
 }
 
 /** Returns e.g. "2500 Mbit/s" or "25 Gbit/s", or an empty string if the link has no speed. */
-export function speedText({ speedMegabits }: NetworkLink): string {
+export function linkSpeedText({ speedMegabits }: NetworkLink): string {
   if (speedMegabits === null) return '';
-  const isWhole = speedMegabits >= 10_000 && speedMegabits % 1000 === 0;
-  return isWhole ? `${speedMegabits / 1000} Gbit/s` : `${speedMegabits} Mbit/s`;
+  const isWholeGigabits = speedMegabits >= 10_000 && speedMegabits % 1000 === 0;
+  return isWholeGigabits ? `${speedMegabits / 1000} Gbit/s` : `${speedMegabits} Mbit/s`;
 }
 
 /** Shortens digests, schematics and container IDs, because the useful text comes after them. */
-export const shortHashes = (text: string): string => text.replace(/([0-9a-f]{8})[0-9a-f]{56}/g, '$1…');
+export const shortenHashes = (text: string): string => text.replace(/([0-9a-f]{8})[0-9a-f]{56}/g, '$1…');
 
 /** Returns null until the part has been read twice. */
 export function getLastTwoReadings<T>({ loaded, at, previous }: PartReading<T>): ReadingPair<T> | null {
@@ -118,13 +118,13 @@ export interface TonedText {
   readonly tone?: SheetTone;
 }
 
-export const unknown = '–';
+export const unknownText = '–';
 
 /** `share` is the CPU usage of a process or container, in percent of one core. */
-export function cpuUseText(share: number | null | undefined, seconds: number | undefined): string {
+export function cpuUsageText(share: number | null | undefined, seconds: number | undefined): string {
   const now = share == null ? [] : [`${share.toFixed(1)} % of one core`];
   const total = seconds === undefined ? [] : [`${formatDuration(seconds * 1000)} of CPU time since it started`];
-  return [...now, ...total].join(' · ') || unknown;
+  return [...now, ...total].join(' · ') || unknownText;
 }
 
 /** The column fits "100.0 %", so that a table does not shift when its first figures arrive. */
@@ -133,21 +133,21 @@ export const cpuColumn: SheetColumn = { title: 'CPU', align: 'right', min: 7 };
 /** The column has the same width in every section, so that their values line up. */
 export const labelColumn: SheetColumn = { title: '', min: 10, isLabel: true };
 
-export const pairs: readonly SheetColumn[] = [labelColumn, { title: '', grows: true, hasTone: true }];
+export const labelValueColumns: readonly SheetColumn[] = [labelColumn, { title: '', grows: true, hasTone: true }];
 
-export function factRow(
+export function labelValueRow(
   label: string,
   { text, tone }: TonedText,
   key: string = label,
-  more: () => readonly Detail[] = () => [],
+  extraDetails: () => readonly DetailLine[] = () => [],
 ): SheetRow {
-  const displayText = text === '' ? unknown : text;
-  const own = tone === undefined ? {} : { tone };
+  const displayText = text === '' ? unknownText : text;
+  const toneProps = tone === undefined ? {} : { tone };
   return {
     key: `fact:${key}`,
     cells: [label, displayText],
-    ...own,
-    details: () => [{ label: label === '' ? null : label, text: displayText, ...own }, ...more()],
+    ...toneProps,
+    details: () => [{ label: label === '' ? null : label, text: displayText, ...toneProps }, ...extraDetails()],
   };
 }
 
@@ -156,9 +156,9 @@ export function explainMissingValue(loaded: Loaded<unknown>, { contact }: NodeRe
   const error = getLoadError(loaded);
   if (error?.kind === 'permission') return { text: `– not allowed: ${error.message}`, tone: 'dim' };
   if (error?.kind === 'unimplemented') return { text: `– ${error.message}`, tone: 'dim' };
-  const isAway = contact.state === 'failing';
-  if (isAway && getLastValue(loaded) === null) return { text: '– the node is not responding', tone: 'dim' };
-  if (error === null) return { text: loaded.status === 'loading' ? '… loading' : unknown, tone: 'dim' };
+  const isUnresponsive = contact.state === 'failing';
+  if (isUnresponsive && getLastValue(loaded) === null) return { text: '– the node is not responding', tone: 'dim' };
+  if (error === null) return { text: loaded.status === 'loading' ? '… loading' : unknownText, tone: 'dim' };
   return { text: `✖ could not be read: ${error.message}`, tone: 'bad' };
 }
 
@@ -173,7 +173,7 @@ export function describeLoadedValue<T>(
 }
 
 /** Removes the layers that gRPC wraps around an error message. */
-export const withoutRpc = (error: string): string =>
+export const withoutRpcWrapping = (error: string): string =>
   error.replace(
     /rpc error: code = \w+ desc = |connection error: desc = |"transport: (?:Error while dialing: )?(.*)"/g,
     '$1',

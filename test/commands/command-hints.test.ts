@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readArguments } from '../../source/commands/arguments.ts';
 import { AppError } from '../../source/text/errors.ts';
-import { bindingFor } from '../../source/ui/keys/keymap.ts';
+import { findBinding } from '../../source/ui/keys/keymap.ts';
 
 /** What is said of a command line that is refused. */
 function refusal(...argv: string[]): { readonly message: string; readonly hint: string | null } {
@@ -69,7 +69,7 @@ it.each([
 it('names keys that do what it says', () => {
   const keys = ['shutdown', 'rollback', 'reset', 'start', 'stop'].map((command) => {
     const key = refusal(command).hint?.at(-1) ?? '';
-    return [command, bindingFor(key, command.startsWith('st') ? 'services' : 'table')?.description];
+    return [command, findBinding(key, command.startsWith('st') ? 'services' : 'table')?.description];
   });
   expect(keys).toEqual([
     ['shutdown', expect.stringMatching(/^shut/)],

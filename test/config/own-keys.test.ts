@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { loadConfig, loadPracticeKeyBindings } from '../../source/config/load.ts';
 import { listCustomKeyErrors, parseKeyName, rebindableActionNames } from '../../source/config/own-keys.ts';
 import { withCustomKeys } from '../../source/domain/own-keys.ts';
-import { bindings } from '../../source/ui/keys/keymap.ts';
+import { defaultBindings } from '../../source/ui/keys/keymap.ts';
 import { errorOf, put, temporaryPlaces } from './temporary-places.ts';
 
 /** The places of a user with these keys in config.json. */
@@ -18,9 +18,9 @@ async function placesWith(keys: object) {
 const standard = Object.fromEntries(
   rebindableActionNames.map((name) => {
     const probe = '\u0000';
-    const at = withCustomKeys(bindings, { [name]: probe }).findIndex(({ keys }) => keys.includes(probe));
-    const changed = withCustomKeys(bindings, { [name]: probe })[at]?.keys.indexOf(probe) ?? -1;
-    return [name, bindings[at]?.keys[changed] ?? ''];
+    const at = withCustomKeys(defaultBindings, { [name]: probe }).findIndex(({ keys }) => keys.includes(probe));
+    const changed = withCustomKeys(defaultBindings, { [name]: probe })[at]?.keys.indexOf(probe) ?? -1;
+    return [name, defaultBindings[at]?.keys[changed] ?? ''];
   }),
 );
 
@@ -57,7 +57,7 @@ describe('own keys', () => {
     const own = { 'log-pane': 'o', sort: 'O' };
     expect(listCustomKeyErrors(own)).toEqual([]);
     const keysOf = (name: string) =>
-      withCustomKeys(bindings, own).flatMap((row) =>
+      withCustomKeys(defaultBindings, own).flatMap((row) =>
         row.name === name && row.focus.includes('table') ? row.keys : [],
       );
     expect([keysOf('cordon'), keysOf('drain'), keysOf('log-pane')]).toEqual([[], [], ['o']]);
@@ -65,7 +65,7 @@ describe('own keys', () => {
 
   it('may be the standard ones', () => {
     expect(listCustomKeyErrors(standard)).toEqual([]);
-    expect(withCustomKeys(bindings, standard)).toEqual(bindings);
+    expect(withCustomKeys(defaultBindings, standard)).toEqual(defaultBindings);
   });
 
   it('never take away Escape, Ctrl+C and Ctrl+Z', () => {
@@ -73,8 +73,8 @@ describe('own keys', () => {
       for (const name of rebindableActionNames) expect(listCustomKeyErrors({ [name]: key })).toHaveLength(1);
     }
     const own = Object.fromEntries(rebindableActionNames.map((name, at) => [name, `alt+${at}`]));
-    const left = withCustomKeys(bindings, own);
-    for (const [at, { keys }] of bindings.entries()) {
+    const left = withCustomKeys(defaultBindings, own);
+    for (const [at, { keys }] of defaultBindings.entries()) {
       for (const key of keys.filter((one) => /^(escape|ctrl\+[cz])$/.test(one))) {
         expect(left[at]?.keys).toContain(key);
       }

@@ -9,16 +9,16 @@ import { selectNodes } from '../../source/state/selectors.ts';
 import { App } from '../../source/ui/app.tsx';
 import type { PageSources } from '../../source/ui/core/data-sources.ts';
 import type {
-  Deploying,
-  ExportSource,
-  Faults,
-  ReadContainers,
+  ContainerReader,
+  DeploySession,
+  LineExporter,
+  PracticeFaults,
   Screen,
   UpgradeSource,
 } from '../../source/ui/core/screen.ts';
 import { StoresProvider } from '../../source/ui/core/stores.tsx';
 import type { ViewState } from '../../source/ui/core/view-state.ts';
-import { makeScreen } from '../../source/ui/make-screen.ts';
+import { createScreen } from '../../source/ui/make-screen.ts';
 import { fakeEveryday } from './everyday.ts';
 import { appendLines } from './log-lines.ts';
 import { readAt } from './nodes.ts';
@@ -49,13 +49,13 @@ export interface AppFrameOptions {
   readonly keys?: CustomKeysByAction;
   /** What the user had at the last time. */
   readonly start?: Partial<ViewState>;
-  readonly faults?: Faults;
-  readonly readContainers?: ReadContainers;
-  readonly exporter?: Partial<ExportSource>;
+  readonly faults?: PracticeFaults;
+  readonly readContainers?: ContainerReader;
+  readonly exporter?: Partial<LineExporter>;
   readonly memoryBytes?: number;
   readonly upgrade?: UpgradeSource;
   readonly sources?: Partial<PageSources>;
-  readonly deploy?: Deploying;
+  readonly deploy?: DeploySession;
 }
 
 const nameOf = ({ address, name }: LogSource): string => `${address} ${name}`;
@@ -66,7 +66,7 @@ async function gathered(lines: AsyncIterable<string>): Promise<readonly string[]
   return all;
 }
 
-function strictTakeAway(asked: string[]): ExportSource {
+function strictTakeAway(asked: string[]): LineExporter {
   return {
     folder: '~/a-long-name/of-a-folder/talos',
     copy: async (text, what) => {
@@ -127,7 +127,7 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
   const logs: string[] = [];
   const clock = createClock();
   const tell = () => log.setState({ version: archive.version });
-  const screen = makeScreen({
+  const screen = createScreen({
     cluster,
     log,
     archive,

@@ -1,18 +1,18 @@
 import { getPartCommand, type PartRequest } from '../../source/talosctl/tabs/parts.ts';
-import { initialChoices, type TabChoices } from '../../source/views/tabs/tab.ts';
-import { wantedKey } from '../../source/views/tabs/wanted.ts';
+import { initialTabChoices, type TabChoices } from '../../source/views/tabs/tab.ts';
+import { getPartRequestKey } from '../../source/views/tabs/wanted.ts';
 import { simulate, start } from './simulate.ts';
 import { partValue, type Readings, reported, ryzen } from './tabs.tsx';
 
 export const fileChoices = (files: Partial<TabChoices['files']>): Pick<TabChoices, 'files'> => ({
-  files: { ...initialChoices.files, ...files },
+  files: { ...initialTabChoices.files, ...files },
 });
 
 /** The keys of what the files tab reads. */
 export const printed = {
-  list: (path: string) => wantedKey('list', path),
-  usage: (path: string) => wantedKey('usage', path),
-  mounts: wantedKey('mounts'),
+  list: (path: string) => getPartRequestKey('list', path),
+  usage: (path: string) => getPartRequestKey('usage', path),
+  mounts: getPartRequestKey('mounts'),
 };
 
 /** What the practice cluster tells of a folder of ryzen: nothing of it is recorded. */
@@ -25,7 +25,9 @@ export async function fileReadings(
       const wanted: PartRequest = { part, words: part === 'mounts' ? [] : [path] };
       const { stdout, exitCode } = await simulate(`${getPartCommand(wanted).join(' ')} -n ${ryzen}`);
       const isFile = part === 'usage' && exitCode === 0 && stdout.split('\n').length < 3;
-      return isFile ? [] : [[wantedKey(part, ...wanted.words), reported(partValue(wanted, stdout, start))] as const];
+      return isFile
+        ? []
+        : [[getPartRequestKey(part, ...wanted.words), reported(partValue(wanted, stdout, start))] as const];
     }),
   );
   return Object.fromEntries(readings.flat());

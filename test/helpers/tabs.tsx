@@ -6,9 +6,9 @@ import { getPartReading, type PartReading, type TabsState } from '../../source/s
 import { getPart, type PartRequest } from '../../source/talosctl/tabs/parts.ts';
 import type { TabsSource } from '../../source/ui/core/data-sources.ts';
 import type { Sheet, TabName } from '../../source/views/sheet.ts';
-import { initialChoices, type TabChoices, type TabInput } from '../../source/views/tabs/tab.ts';
-import { tabs } from '../../source/views/tabs/tabs.ts';
-import { wantedKey } from '../../source/views/tabs/wanted.ts';
+import { initialTabChoices, type TabChoices, type TabInput } from '../../source/views/tabs/tab.ts';
+import { tabsByName } from '../../source/views/tabs/tabs.ts';
+import { getPartRequestKey } from '../../source/views/tabs/wanted.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from './app.tsx';
 import { fakeEveryday } from './everyday.ts';
 import { readAt } from './nodes.ts';
@@ -60,11 +60,11 @@ export function stale({ loaded, ...rest }: PartReading<unknown>, message: string
 export function recordedReadings(
   version: string,
   tab: TabName,
-  { scenario = 'healthy', choices = initialChoices, state = states.healthy as ClusterState } = {},
+  { scenario = 'healthy', choices = initialTabChoices, state = states.healthy as ClusterState } = {},
 ): Readings {
   const recordings = readRecordings(version, scenario);
   const node = state.nodes.byId[ryzen] ?? null;
-  const wanted = tabs[tab].parts(choices, node);
+  const wanted = tabsByName[tab].parts(choices, node);
   return Object.fromEntries(
     wanted.flatMap((one) => {
       const own = getPart(one.part);
@@ -73,7 +73,7 @@ export function recordedReadings(
       const found = recordings.find(({ argv }) => withoutNodes(argv) === words);
       if (!found) return [];
       const value = partValue(one, found.stdout, readAt, nodesOf(found.argv));
-      return [[wantedKey(one.part, ...one.words), reported(value)]];
+      return [[getPartRequestKey(one.part, ...one.words), reported(value)]];
     }),
   );
 }
@@ -100,14 +100,14 @@ export function tabInput(
   return {
     node,
     cluster: state,
-    choices: { ...initialChoices, ...choices },
+    choices: { ...initialTabChoices, ...choices },
     read: (part, words) => getPartReading({ readings }, part, words),
     now: readAt,
   };
 }
 
 export const sheetOf = (tab: TabName, readings: Readings, options?: SheetOptions): Sheet =>
-  tabs[tab].sheet(tabInput(readings, options));
+  tabsByName[tab].sheet(tabInput(readings, options));
 
 /** A sheet as plain lines: cells between bars, for snapshots that are read by people. */
 export function sheetText({ summary, notes, sections }: Sheet): string {

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { openNode } from '../../source/ui/tabs/commands.ts';
+import { openNodeScreen } from '../../source/ui/tabs/commands.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';
 import { homelabNode, readAt } from '../helpers/nodes.ts';
@@ -22,7 +22,7 @@ async function open(filter: string) {
 describe('the faults of the practice cluster', () => {
   it('are those of the node whose screen is open, also if the filter hides it', async () => {
     const { app, toggled } = await open('ryzen');
-    openNode(app.screen, intel.address);
+    openNodeScreen(app.screen, intel.address);
     await app.press('F');
     await app.press('\r');
     expect(app.lastFrame()).toContain('Practice faults of intel');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
-import { firstPicture } from '../../source/ui/first-picture.ts';
+import { renderLoadingScreen } from '../../source/ui/first-picture.ts';
 
 const picture = {
   context: 'homelab',
@@ -16,7 +16,7 @@ const running = { stage: 'running', ready: true };
 
 describe('the first picture', () => {
   it('names the nodes as they were called the last time', () => {
-    expect(firstPicture(picture).split('\n')).toEqual([
+    expect(renderLoadingScreen(picture).split('\n')).toEqual([
       ' homelab · 2 nodes · connecting',
       heading,
       '   ryzen          –',
@@ -29,22 +29,22 @@ describe('the first picture', () => {
       ['192.168.1.101', running],
       ['192.168.1.102', { stage: 'booting', ready: false }],
     ]);
-    expect(firstPicture({ ...picture, states }).split('\n')).toEqual([
+    expect(renderLoadingScreen({ ...picture, states }).split('\n')).toEqual([
       ' homelab · 2 nodes · loading',
       heading,
       '   ryzen          ● ready',
       '   192.168.1.102  ▲ booting',
     ]);
     const notReady = new Map([['192.168.1.101', { ...running, ready: false }]]);
-    expect(firstPicture({ ...picture, states: notReady })).toContain('▲ not ready');
+    expect(renderLoadingScreen({ ...picture, states: notReady })).toContain('▲ not ready');
   });
 
   it('has colours only where they are wanted, and grey for what is remembered', () => {
     const states = new Map([['192.168.1.101', running]]);
-    const coloured = firstPicture({ ...picture, states, colours: true });
+    const coloured = renderLoadingScreen({ ...picture, states, colours: true });
     expect(coloured).toContain('\u001b[32m● ready\u001b[39m');
     expect(coloured).toContain('\u001b[2m   ryzen');
-    expect(firstPicture({ ...picture, states })).not.toContain('\u001b');
+    expect(renderLoadingScreen({ ...picture, states })).not.toContain('\u001b');
   });
 
   it.each([
@@ -55,7 +55,7 @@ describe('the first picture', () => {
   ])('fits into %i columns and %i rows', (columns, rows) => {
     const nodes = Array.from({ length: 500 }, (_, index) => `10.0.${index >> 8}.${index & 255}`);
     const states = new Map(nodes.map((node) => [node, running]));
-    const lines = firstPicture({ ...picture, nodes, states, columns, rows }).split('\n');
+    const lines = renderLoadingScreen({ ...picture, nodes, states, columns, rows }).split('\n');
     expect(lines.length).toBeLessThanOrEqual(rows);
     for (const line of lines) expect(displayWidth(line)).toBeLessThanOrEqual(columns);
   });

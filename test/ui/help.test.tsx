@@ -1,9 +1,9 @@
 import { afterEach, expect, it } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
 import { pageNames } from '../../source/ui/core/page-names.ts';
-import { isMinorKey, keysByUse } from '../../source/ui/help/key-order.ts';
-import { placeKeyLines } from '../../source/ui/help/place-keys.ts';
-import { briefly } from '../../source/ui/text/briefly.ts';
+import { isMinorKey, listBindingsByUsage } from '../../source/ui/help/key-order.ts';
+import { pageKeysHelpLines } from '../../source/ui/help/place-keys.ts';
+import { shortenDescription } from '../../source/ui/text/briefly.ts';
 import { lineToText } from '../../source/ui/text/lines.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -33,10 +33,10 @@ it('fits 80 by 24 on every page, with all keys but the minor ones', async () => 
       ...screen.view,
       getState: () => ({ ...nodes, ...(isPane ? { pane: place } : { pages: [place] }) }),
     };
-    const lines = placeKeyLines({ ...screen, view, bindings }, 80, 20).map(lineToText);
+    const lines = pageKeysHelpLines({ ...screen, view, bindings }, 80, 20).map(lineToText);
     expect(lines.length, place).toBeLessThanOrEqual(20);
     expect(Math.max(...lines.map(displayWidth)), place).toBeLessThanOrEqual(80);
-    const missing = keysByUse(bindings, place)
+    const missing = listBindingsByUsage(bindings, place)
       .filter((one) => !isMinorKey(one))
       .map(
         ({ description }) =>
@@ -57,5 +57,5 @@ it.each([
   [35, 'no nodes', 'sort nodes (not now: no nodes)'],
   [6, 'no nodes', 'sort …'],
 ])('shortens a description to %i columns at a clause', (columns, reason, expected) => {
-  expect(briefly('sort nodes: by name, CPU or memory; asks first', reason, columns)).toBe(expected);
+  expect(shortenDescription('sort nodes: by name, CPU or memory; asks first', reason, columns)).toBe(expected);
 });

@@ -2,10 +2,10 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { formatTimeSince } from '../../source/domain/age.ts';
 import { getLastValue } from '../../source/domain/loaded.ts';
 import { pickClusterNotice } from '../../source/ui/components/notice.tsx';
-import { stateLine } from '../../source/ui/core/services.ts';
+import { serviceStateLine } from '../../source/ui/core/services.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
-import { listedOrder } from '../../source/ui/format/rows.ts';
-import { tableContent } from '../../source/ui/format/table-content.ts';
+import { inventoryOrderSort } from '../../source/ui/format/rows.ts';
+import { buildTableContent } from '../../source/ui/format/table-content.ts';
 import { noDrift } from '../helpers/everyday.ts';
 import { standardPoll, startLab } from '../helpers/feed-lab.ts';
 
@@ -16,13 +16,13 @@ it('says the same for ten minutes in which nothing changes, though everything is
   const lab = startLab({ poll: standardPoll });
   const texts = (): string => {
     const state = lab.state();
-    const { cells } = tableContent(state, { filter: '', sort: listedOrder }, 120, noDrift);
+    const { cells } = buildTableContent(state, { filter: '', sort: inventoryOrderSort }, 120, noDrift);
     const services = Object.values(state.nodes.byId).flatMap((node) => getLastValue(node.facts.services) ?? []);
     return JSON.stringify({
       header: headerTexts(state),
       notice: pickClusterNotice(state, [], null),
       cells,
-      services: services.map((one) => [stateLine(one, 80), formatTimeSince(one.changedAt, state.clock)]),
+      services: services.map((one) => [serviceStateLine(one, 80), formatTimeSince(one.changedAt, state.clock)]),
     });
   };
   await vi.advanceTimersByTimeAsync(2 * 60_000);

@@ -7,7 +7,7 @@ import { type ReactElement, useState } from 'react';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import { openInkTerminal } from '../../source/terminal/ink-terminal.ts';
 import { unmountInk } from '../../source/terminal/restore.ts';
-import { inkOptions } from '../../source/ui/start.tsx';
+import { buildInkOptions } from '../../source/ui/start.tsx';
 import { Screen } from '../helpers/screen.ts';
 
 /** A terminal without a program between: what Ink writes is painted on it, and it answers. */
@@ -84,7 +84,7 @@ const listFrom = (first: number, rows: number) => Array.from({ length: rows }, (
 
 it('understands all that Ink writes, and keeps the answers of the terminal from it', async () => {
   const { screen, stdin, stdout, terminal, raw } = openTerminal();
-  const instance = render(<List />, { ...inkOptions(terminal), patchConsole: false });
+  const instance = render(<List />, { ...buildInkOptions(terminal), patchConsole: false });
   const shows = (rows: string[]) => vi.waitFor(() => expect(screen.rows()).toEqual(rows), { timeout: 60_000 });
   await shows(listFrom(1, 6));
   await vi.waitFor(() => expect(screen.takesPaste()).toBe(true), { timeout: 60_000 });
@@ -111,7 +111,7 @@ it('understands all that Ink writes, and keeps the answers of the terminal from 
 
 it('stays in raw mode between two screens, so that no answer is echoed, and leaves it for another program', async () => {
   const { screen, stdin, terminal, isRaw, answers } = openTerminal();
-  const options = { ...inkOptions(terminal), patchConsole: false };
+  const options = { ...buildInkOptions(terminal), patchConsole: false };
   const shows = (rows: string[]) => vi.waitFor(() => expect(screen.rows()).toEqual(rows), { timeout: 60_000 });
   const first = render(<List />, options);
   await shows(listFrom(1, 6));

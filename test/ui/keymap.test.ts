@@ -3,29 +3,29 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { formatKey } from '../../source/domain/own-keys.ts';
 import { displayWidth } from '../../source/text/width.ts';
-import { deployPages, tabPages } from '../../source/ui/core/page-names.ts';
-import type { Focus } from '../../source/ui/core/view-state.ts';
-import { getKeyGroups, groupOfFocus } from '../../source/ui/help/key-words.ts';
-import { bindingFor, bindings } from '../../source/ui/keys/keymap.ts';
+import { deployPageNames, tabPages } from '../../source/ui/core/page-names.ts';
+import type { KeyboardFocus } from '../../source/ui/core/view-state.ts';
+import { getKeyGroups, keyGroupByFocus } from '../../source/ui/help/key-words.ts';
+import { defaultBindings, findBinding } from '../../source/ui/keys/keymap.ts';
 import { footerLine } from '../../source/ui/screens/footer.tsx';
 import { lineToText } from '../../source/ui/text/lines.ts';
 import { viewNames } from '../../source/views/views.ts';
 
-const focuses = Object.keys(groupOfFocus) as readonly Focus[];
+const focuses = Object.keys(keyGroupByFocus) as readonly KeyboardFocus[];
 
 it('every key has one binding in a focus', () => {
   for (const focus of focuses) {
-    const keys = bindings.filter((binding) => binding.focus.includes(focus)).flatMap(({ keys: own }) => own);
+    const keys = defaultBindings.filter((binding) => binding.focus.includes(focus)).flatMap(({ keys: own }) => own);
     expect(keys.length).toBe(new Set(keys).size);
   }
 });
 
 it('Enter does something with every row that only shows something', () => {
-  for (const page of [...tabPages, ...viewNames]) expect(bindingFor('enter', page), page).toBeDefined();
+  for (const page of [...tabPages, ...viewNames]) expect(findBinding('enter', page), page).toBeDefined();
 });
 
 it('every binding is documented', () => {
-  for (const { keys, description, focus } of bindings) {
+  for (const { keys, description, focus } of defaultBindings) {
     expect(keys.length).toBeGreaterThan(0);
     expect(focus.length).toBeGreaterThan(0);
     expect(description.length).toBeGreaterThan(3);
@@ -33,20 +33,20 @@ it('every binding is documented', () => {
 });
 
 it('Escape is never the only way out', () => {
-  const ways = bindings.filter(({ keys }) => keys.includes('escape') && keys.length === 1);
+  const ways = defaultBindings.filter(({ keys }) => keys.includes('escape') && keys.length === 1);
   expect(ways.map(({ focus }) => focus.join())).toEqual([
     'log',
     'logs',
     'sources',
-    deployPages.join(),
+    deployPageNames.join(),
     'table',
     'services',
   ]);
-  for (const pane of ['services', 'log'] as const) expect(bindingFor('tab', pane)).toBeDefined();
-  expect(bindingFor('q', 'logs')).toBeDefined();
+  for (const pane of ['services', 'log'] as const) expect(findBinding('tab', pane)).toBeDefined();
+  expect(findBinding('q', 'logs')).toBeDefined();
   // Ctrl+C leaves the program from everywhere; where logs are chosen, Enter leaves with what is under the cursor.
-  for (const focus of focuses) expect(bindingFor('ctrl+c', focus)).toBeDefined();
-  expect(bindingFor('enter', 'sources')).toBeDefined();
+  for (const focus of focuses) expect(findBinding('ctrl+c', focus)).toBeDefined();
+  expect(findBinding('enter', 'sources')).toBeDefined();
 });
 
 it.each([
@@ -58,9 +58,9 @@ it.each([
 });
 
 it('every binding is listed in a group', () => {
-  for (const binding of bindings) expect(getKeyGroups(binding).length).toBeGreaterThan(0);
-  const listed = (key: string, focus: Focus) => {
-    const binding = bindingFor(key, focus);
+  for (const binding of defaultBindings) expect(getKeyGroups(binding).length).toBeGreaterThan(0);
+  const listed = (key: string, focus: KeyboardFocus) => {
+    const binding = findBinding(key, focus);
     return binding ? getKeyGroups(binding) : [];
   };
   expect(listed('enter', 'table')).toEqual(['nodes']);
@@ -121,7 +121,7 @@ it('texts name keys by actions that have them', () => {
       ...readFileSync(join('source', name), 'utf8').matchAll(/(?:userKey|keyNow)\('([\w-]+)', '(.)'\)/g),
     ])
     .map(([, name, key]) => `${name} ${key}`);
-  const there = bindings.flatMap(({ name, keys }) => keys.map((key) => `${name} ${key}`));
+  const there = defaultBindings.flatMap(({ name, keys }) => keys.map((key) => `${name} ${key}`));
   expect(named.length).toBeGreaterThan(50);
   expect(named.filter((one) => !there.includes(one))).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
-import { commandLines, hanging, labelled, lineToText } from '../../source/ui/text/lines.ts';
+import { indentedCommandLines, labelledLines, lineToText, wrapHanging } from '../../source/ui/text/lines.ts';
 
 const image = `factory.talos.dev/metal-installer/${'b8e8fbbe'.repeat(8)}:v1.13.9`;
 
 it('tears no tag apart where it fits on a line of its own', () => {
-  const lines = labelled('image', image, 116).map(lineToText);
+  const lines = labelledLines('image', image, 116).map(lineToText);
   expect(lines).toEqual([
     ` image        factory.talos.dev/metal-installer/${'b8e8fbbe'.repeat(8)}:`,
     '              v1.13.9',
@@ -13,7 +13,9 @@ it('tears no tag apart where it fits on a line of its own', () => {
 });
 
 it('indents what belongs to the command above', () => {
-  const [first, ...others] = commandLines(`talosctl -e 192.168.1.101 upgrade --image ${image}`, 60).map(lineToText);
+  const [first, ...others] = indentedCommandLines(`talosctl -e 192.168.1.101 upgrade --image ${image}`, 60).map(
+    lineToText,
+  );
   expect(first).toMatch(/^ {3}talosctl/);
   for (const line of others) expect(line).toMatch(/^ {7}\S/);
 });
@@ -22,7 +24,7 @@ it.each([image, '节点'.repeat(40), 'a:b/c@d '.repeat(30), ':'.repeat(90), ''])
   'fits %j into any width, and loses nothing',
   (text) => {
     for (let columns = 20; columns < 130; columns += 3) {
-      for (const lines of [hanging(' → ', text, columns), labelled('command', text, columns)]) {
+      for (const lines of [wrapHanging(' → ', text, columns), labelledLines('command', text, columns)]) {
         for (const line of lines) expect(displayWidth(lineToText(line))).toBeLessThanOrEqual(columns);
         const whole = lines
           .map(lineToText)

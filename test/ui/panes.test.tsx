@@ -4,7 +4,7 @@ import { serviceLogSource } from '../../source/domain/logs/source.ts';
 import type { TalosService } from '../../source/domain/node.ts';
 import { applyAddressChange } from '../../source/state/updates.ts';
 import { displayWidth } from '../../source/text/width.ts';
-import type { FaultLine } from '../../source/ui/core/page-states.ts';
+import type { FaultListItem } from '../../source/ui/core/page-states.ts';
 import { type AppFrame, renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';
 import { denied, failingContact, homelabNode, makeNode, readAt } from '../helpers/nodes.ts';
@@ -424,7 +424,7 @@ describe('the faults of the practice cluster', () => {
   function faulty() {
     const active = new Set<string>();
     const names = ['node-down', 'service-failed'];
-    const list = (address: string): readonly FaultLine[] =>
+    const list = (address: string): readonly FaultListItem[] =>
       names.map((name) => ({
         name,
         description: `what ${name} is`,

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { getFocus } from '../../source/ui/core/view-state.ts';
-import { readRememberedView, reopenPage, viewToRemember } from '../../source/ui/remembered-view.ts';
+import { parseRememberedView, reopenPage, toRememberedView } from '../../source/ui/remembered-view.ts';
 import { type AppFrame, renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { unmountAllFrames } from '../helpers/render.tsx';
@@ -10,7 +10,7 @@ afterEach(unmountAllFrames);
 const ryzen = '192.168.1.101';
 const place = ({ screen }: AppFrame) => getFocus(screen.view.getState());
 const kept = ({ screen }: AppFrame) =>
-  readRememberedView(JSON.parse(JSON.stringify(viewToRemember(screen.view.getState()))));
+  parseRememberedView(JSON.parse(JSON.stringify(toRememberedView(screen.view.getState()))));
 
 /** Opens this page as at the start. Returns what new data of the cluster does. */
 function reopen({ screen }: AppFrame, page: 'etcd' | 'node-etcd', node: string | null): () => void {
@@ -77,8 +77,8 @@ it.each([
   [{ sort: 'health', filter: 1, tableShare: 900, page: 'power', node: {} }],
   [{ sort: { column: 'toString', reversed: true }, tableShare: Number.NaN, page: 'toString' }],
   [{ sort: { column: 'health' }, page: null, node: null }],
-])('uses nothing of %j', (said) => expect(readRememberedView(said)).toEqual({}));
+])('uses nothing of %j', (said) => expect(parseRememberedView(said)).toEqual({}));
 
 it('a remembered filter cannot talk to the terminal', () => {
-  expect(readRememberedView({ filter: '\u001b[31mred\n' }).filter).toBe('red');
+  expect(parseRememberedView({ filter: '\u001b[31mred\n' }).filter).toBe('red');
 });

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import {
-  listedOrder,
-  nextSort,
-  reversedSort,
-  type Sort,
+  cycleSortColumn,
+  describeSort,
+  inventoryOrderSort,
+  type NodeSort,
+  reverseSort,
   type SortColumn,
   selectNodeAddresses,
-  shownNodes,
+  selectVisibleNodes,
   sortNodes,
-  sortText,
 } from '../../source/ui/format/rows.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { failingContact, makeNode } from '../helpers/nodes.ts';
@@ -83,24 +83,24 @@ describe('the table sorted', () => {
 describe('the order', () => {
   it('goes round with one key, and is turned with the other', () => {
     const columns: SortColumn[] = [];
-    let sort: Sort = reversedSort(listedOrder);
-    expect(sortText(sort)).toBe('as listed, reversed');
+    let sort: NodeSort = reverseSort(inventoryOrderSort);
+    expect(describeSort(sort)).toBe('as listed, reversed');
     do {
-      sort = nextSort(sort);
+      sort = cycleSortColumn(sort);
       columns.push(sort.column);
       expect(sort.reversed).toBe(false);
     } while (sort.column !== 'listed');
     expect(columns).toEqual(['health', 'name', 'talos', 'cpu', 'memory', 'uptime', 'listed']);
-    expect(sortText(sort)).toBeNull();
-    expect(reversedSort(reversedSort(sort))).toEqual(sort);
+    expect(describeSort(sort)).toBeNull();
+    expect(reverseSort(reverseSort(sort))).toEqual(sort);
   });
 
   it('is made once for the same nodes, filter and sort', () => {
     const { nodes } = clusterOf([node('b'), node('a')]);
-    const sort: Sort = { column: 'name', reversed: false };
-    const shown = shownNodes(nodes, { filter: '', sort });
-    expect(shownNodes(nodes, { filter: '', sort })).toBe(shown);
-    expect(selectNodeAddresses(shownNodes(nodes, { filter: 'b', sort }))).toEqual(['b']);
-    expect(selectNodeAddresses(shownNodes(nodes, { filter: '', sort: reversedSort(sort) }))).toEqual(['b', 'a']);
+    const sort: NodeSort = { column: 'name', reversed: false };
+    const shown = selectVisibleNodes(nodes, { filter: '', sort });
+    expect(selectVisibleNodes(nodes, { filter: '', sort })).toBe(shown);
+    expect(selectNodeAddresses(selectVisibleNodes(nodes, { filter: 'b', sort }))).toEqual(['b']);
+    expect(selectNodeAddresses(selectVisibleNodes(nodes, { filter: '', sort: reverseSort(sort) }))).toEqual(['b', 'a']);
   });
 });

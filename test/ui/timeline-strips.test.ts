@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TimelineEntry } from '../../source/domain/timeline/types.ts';
-import { stripMarks, stripSpan } from '../../source/ui/timeline/strips.ts';
+import { getStripDurationMs, getStripMarks } from '../../source/ui/timeline/strips.ts';
 
 const now = Date.parse('2026-11-23T05:00:00Z');
 const ago = (minutes: number) => now - minutes * 60_000;
@@ -25,12 +25,14 @@ it('draws what happened to a node, and leaves the time that nobody watched empty
     entry(8, { gravity: 'warning', isOngoing: true }),
   ];
   const letters = (address: string) =>
-    stripMarks(entries, address, now, 12)
+    getStripMarks(entries, address, now, 12)
       .map((mark) => mark[0])
       .join('');
   expect([letters('a'), letters('b')]).toEqual(['uucquubuqqww', 'uucquuuuqqqq']);
 });
 
 it('reaches back to the oldest entry', () => {
-  expect([59, 61, 2000].map((minutes) => stripSpan([entry(minutes, {})], now) / 3_600_000)).toEqual([1, 6, 168]);
+  expect([59, 61, 2000].map((minutes) => getStripDurationMs([entry(minutes, {})], now) / 3_600_000)).toEqual([
+    1, 6, 168,
+  ]);
 });

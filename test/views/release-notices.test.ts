@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { jsonOutput, tableOutput } from '../../source/commands/nodes/run.ts';
 import { reportText } from '../../source/commands/views/run.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { placeHeader, practicePart, selectHeader } from '../../source/ui/format/header.ts';
+import { fitHeaderParts, practiceHeaderPart, selectHeader } from '../../source/ui/format/header.ts';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';
 import { securityTab } from '../../source/views/tabs/security-tab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -17,7 +17,7 @@ const muted = { ...withdrawn, muted: ['behind', 'withdrawn', 'unsupported'] };
 const sentence = 'v1.13.1 was withdrawn and is at least 8 patches behind v1.13.9 (built-in list of 2026-08-31)';
 
 const placed = (state: ClusterState, columns: number, isPractice = false) =>
-  placeHeader([...(isPractice ? [practicePart('PRACTICE')] : []), ...selectHeader(state).parts], columns);
+  fitHeaderParts([...(isPractice ? [practiceHeaderPart('PRACTICE')] : []), ...selectHeader(state).parts], columns);
 const talosIn = (...given: Parameters<typeof placed>) => placed(...given).find(({ kind }) => kind === 'talos')?.text;
 
 describe('the header', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { shortValues } from '../../source/views/value-lines.ts';
+import { shortenValuePair } from '../../source/views/value-lines.ts';
 
 it.each([
   ['short ones are whole', '262144', 1, ['262144', '1']],
@@ -18,5 +18,5 @@ it.each([
   ],
   ['control characters are gone', 'a\u001b[31mb', true, ['ab', 'true']],
 ])('values in short: %s', (_, folder, node, texts) => {
-  expect(shortValues(folder, node, 24)).toEqual(texts);
+  expect(shortenValuePair(folder, node, 24)).toEqual(texts);
 });

@@ -6,7 +6,7 @@ import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/
 import { formatLogTime } from '../../domain/logs/times.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { levelColours } from '../../ui/core/theme.ts';
-import { maxSourceLabelWidth, nameSources } from '../../ui/logs/source-names.ts';
+import { buildSourceLabels, maxSourceLabelWidth } from '../../ui/logs/source-names.ts';
 
 export interface LineStyle {
   /** Returns the name of the node with this address. */
@@ -75,7 +75,7 @@ function createPrefixLookup(
   { nodeNames, colours, isOne }: LineStyle,
   label: (source: LogSource, shortLabel: string) => string,
 ): (source: LogSource) => string {
-  const names = nameSources(sources, nodeNames);
+  const names = buildSourceLabels(sources, nodeNames);
   const prefixes = new Map(
     sources.map((source) => {
       const name = names.get(getLogSourceKey(source));
@@ -99,7 +99,9 @@ function rawFormat(sources: readonly LogSource[], style: LineStyle): LineFormat 
 /** Prints lines like "04:58:06.551 W ryzen message  rest", with local times and the shortest possible names. */
 function columnFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
   const { nodeNames, colours, clock } = style;
-  const maxNameWidth = Math.max(...[...nameSources(sources, nodeNames).values()].map(({ text }) => displayWidth(text)));
+  const maxNameWidth = Math.max(
+    ...[...buildSourceLabels(sources, nodeNames).values()].map(({ text }) => displayWidth(text)),
+  );
   const width = Math.min(maxNameWidth, maxSourceLabelWidth);
   const prefix = createPrefixLookup(sources, style, (_, shortLabel) => padEnd(shortLabel, width));
   const dim = (text: string): string => (colours && text !== '' ? coloured('dim', text) : text);

@@ -1,6 +1,6 @@
 import type { WriteStream } from 'node:tty';
 import type { LogSource } from '../../domain/logs/source.ts';
-import { markText } from '../../ui/logs/format.ts';
+import { describeLogMark } from '../../ui/logs/format.ts';
 import { written } from '../shared/print.ts';
 import { type LineFormat, sourceLabel } from './format.ts';
 import type { Entry, Merger } from './merger.ts';
@@ -73,7 +73,7 @@ export function createPrinter(options: PrinterOptions): Printer {
   function printed(entry: Entry): readonly string[] {
     if (entry.kind === 'line') return [`${format(entry.place)}\n`];
     const { source } = entry.ring;
-    if (entry.kind === 'mark') report(source, markText(entry.mark, nodeNames(source.address)));
+    if (entry.kind === 'mark') report(source, describeLogMark(entry.mark, nodeNames(source.address)));
     else reportDropped(source, entry.count);
     return [];
   }

@@ -20,10 +20,10 @@ import { applyContacts } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { fitToWidth } from '../../text/width.ts';
-import { nodeCells, percent } from '../../ui/format/cells.ts';
-import { columnSpaces, wholeColumns } from '../../ui/format/columns.ts';
+import { formatPercentCell, getNodeCells } from '../../ui/format/cells.ts';
+import { columnSeparatorText, sizeColumnsToContent } from '../../ui/format/columns.ts';
 import { headerTexts } from '../../ui/format/header.ts';
-import { releaseLines } from '../../views/releases.ts';
+import { dueReleaseLines } from '../../views/releases.ts';
 import { findPlainly, type Output, openPrint } from '../shared/print.ts';
 import { readCluster } from '../shared/read-cluster.ts';
 
@@ -52,15 +52,15 @@ export function tableOutput(state: ClusterState, now: number): Output {
   };
   const rows = selectNodes(state.nodes).map((node) => {
     const cpu = getLastValue(node.facts.cpu);
-    return { ...nodeCells(node, surroundings), cpu: percent(cpu && getCpuPercentSinceBoot(cpu)) };
+    return { ...getNodeCells(node, surroundings), cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
   });
-  const placed = wholeColumns(rows).map((column) =>
+  const placed = sizeColumnsToContent(rows).map((column) =>
     column.name === 'cpu' ? { ...column, title: sinceBoot, width: sinceBoot.length } : column,
   );
   const line = (cell: (column: (typeof placed)[number]) => string): string =>
     placed
       .map((column) => fitToWidth(cell(column), column.width, column.align))
-      .join(columnSpaces)
+      .join(columnSeparatorText)
       .trimEnd();
   const { reasons } = selectMachinesVerdict(state);
   const incomplete = selectUncertainReason(state);
@@ -69,7 +69,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
     ...selectOtherProblems(state).map((one) => `▲ ${formatProblemWithNode(state, one)}`),
     ...describeUnknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
   ];
-  const due = releaseLines(selectReleaseNotices(state));
+  const due = dueReleaseLines(selectReleaseNotices(state));
   const lines = [
     headerTexts(state).join(' · '),
     '',

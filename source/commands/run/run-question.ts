@@ -7,7 +7,7 @@ import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { choiceQuestion, isTyped } from '../../ui/pages/run-view.ts';
+import { getChoicePrompt, isConfirmedChoice } from '../../ui/pages/run-view.ts';
 import { option, type Question, type QuestionOption } from '../shared/question.ts';
 
 /** The action that an answer triggers. */
@@ -40,7 +40,7 @@ export const getRunStateKey = (state: RunState): string =>
 type Offer = readonly [QuestionOption, Intent];
 
 const toIntent = (choice: RunUserChoice): Intent => ({
-  kind: isTyped(choice) ? 'want' : 'choose',
+  kind: isConfirmedChoice(choice) ? 'want' : 'choose',
   choice,
 });
 
@@ -135,8 +135,8 @@ function busy({ state }: RunProgress): RunQuestion {
 /** Asks the user to confirm a choice that ends, skips or changes something. */
 function confirmChoiceQuestion({ state, step }: RunProgress, choice: RunUserChoice): RunQuestion {
   const name = getCurrentStep(state)?.node.name ?? 'it';
-  const { word, purpose } = isTyped(choice)
-    ? choiceQuestion(choice, state)
+  const { word, purpose } = isConfirmedChoice(choice)
+    ? getChoicePrompt(choice, state)
     : { word: choice, purpose: `${choice} ${name}` };
   const { does } = describeRunChoice(choice, state, step?.told ?? null);
   const { question, options } = from(`${word} ${getRunStateKey(state)}`, [does], [[option('back'), { kind: 'back' }]]);

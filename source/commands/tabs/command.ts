@@ -1,6 +1,6 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { TabName } from '../../views/sheet.ts';
-import { initialChoices, type TabChoices } from '../../views/tabs/tab.ts';
+import { initialTabChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import { type AnyCommand, defineCommand, type Options, type Values } from '../command.ts';
 import { parseNodeArguments, parseOptionChoice, usage } from '../usage.ts';
 
@@ -42,7 +42,7 @@ function tabCommand<const T extends Options>(tab: Tab<T>): AnyCommand {
       tab: tab.tab,
       section,
       choices: {
-        ...initialChoices,
+        ...initialTabChoices,
         // Printed output has no keys and no page limit, so everything is shown.
         network: { isWhole: true, connections: 'each', hasPrograms: true },
         ...choose?.(values as Values<T>, typed),
@@ -102,7 +102,7 @@ export const tabCommandList: readonly AnyCommand[] = [
     },
     choose({ sort }) {
       const by = parseOptionChoice('sort', sort, orders);
-      return by === null ? {} : { processes: { ...initialChoices.processes, sort: by } };
+      return by === null ? {} : { processes: { ...initialTabChoices.processes, sort: by } };
     },
   }),
   tabCommand({
@@ -126,7 +126,7 @@ export const tabCommandList: readonly AnyCommand[] = [
     tab: 'configuration',
     options: secrets,
     choose: (values) => ({
-      configuration: { ...initialChoices.configuration, showsSecrets: values['show-secrets'] === true },
+      configuration: { ...initialTabChoices.configuration, showsSecrets: values['show-secrets'] === true },
     }),
   }),
   tabCommand({
@@ -143,7 +143,7 @@ export const tabCommandList: readonly AnyCommand[] = [
     },
     choose({ namespace }) {
       const chosen = parseOptionChoice('namespace', namespace, namespaces);
-      return chosen === null ? {} : { images: { ...initialChoices.images, namespace: chosen } };
+      return chosen === null ? {} : { images: { ...initialTabChoices.images, namespace: chosen } };
     },
   }),
   tabCommand({ name: 'diagnostics', summary: 'list the problems that Talos reports', tab: 'diagnostics' }),
@@ -158,7 +158,7 @@ export const tabCommandList: readonly AnyCommand[] = [
     nodesIn: besidePath,
     summary: 'list the files in a directory; default: /var',
     tab: 'files',
-    choose: (_values, words) => ({ files: { ...initialChoices.files, path: parsePathArgument(words) } }),
+    choose: (_values, words) => ({ files: { ...initialTabChoices.files, path: parsePathArgument(words) } }),
   }),
   tabCommand({
     name: 'usage',
@@ -168,7 +168,7 @@ export const tabCommandList: readonly AnyCommand[] = [
     tab: 'files',
     choose: (_values, words) => ({
       // The largest entries come first.
-      files: { ...initialChoices.files, path: parsePathArgument(words), mode: 'usage', sort: 'size' },
+      files: { ...initialTabChoices.files, path: parsePathArgument(words), mode: 'usage', sort: 'size' },
     }),
   }),
   tabCommand({

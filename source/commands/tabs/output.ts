@@ -5,11 +5,11 @@ import { formatNameList } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
 import { formatPlainTable } from '../../text/width.ts';
-import type { Section, Sheet, SheetRow } from '../../views/sheet.ts';
+import type { Sheet, SheetRow, SheetSection } from '../../views/sheet.ts';
 import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
-import { tabs } from '../../views/tabs/tabs.ts';
+import { tabsByName } from '../../views/tabs/tabs.ts';
 import { partCommandText } from '../../views/tabs/wanted.ts';
-import { failureAdvice } from '../../views/words.ts';
+import { getFailureAdvice } from '../../views/words.ts';
 import { jsonText, type Output, readExitCode } from '../shared/print.ts';
 import type { TabCommand } from './command.ts';
 
@@ -35,7 +35,7 @@ function toTabInput(
 }
 
 /** Returns all sections of the tab, or only the one that the command asks for. */
-function selectPrintedSections({ sections }: Sheet, { section }: TabCommand): readonly Section[] {
+function selectPrintedSections({ sections }: Sheet, { section }: TabCommand): readonly SheetSection[] {
   return section === null ? sections : sections.filter(({ key }) => key === section);
 }
 
@@ -73,7 +73,7 @@ function listPartFailures(node: NodeTabReadings): readonly PartFailure[] {
     const error = getLoadError(loaded);
     const words: readonly string[] = JSON.parse(key);
     return error
-      ? [{ part: words.join(' '), asked: partCommandText(key), ...error, hint: failureAdvice(error, node.node) }]
+      ? [{ part: words.join(' '), asked: partCommandText(key), ...error, hint: getFailureAdvice(error, node.node) }]
       : [];
   });
   const known = all.filter(({ kind, message }) => kind !== 'unimplemented' || isOfTalosctl.test(message));
@@ -86,14 +86,14 @@ function getExitCode(nodes: readonly NodeTabReadings[]): number {
 }
 
 /** Returns true for a section that is plain text rather than a table, such as a configuration or a resource. */
-const isText = ({ columns }: Section): boolean => columns.length === 1 && columns[0]?.title === '';
+const isText = ({ columns }: SheetSection): boolean => columns.length === 1 && columns[0]?.title === '';
 
 const indented = ({ cells, depth = 0 }: SheetRow): readonly string[] =>
   cells.map((cell, at) => (at === 0 ? `${'  '.repeat(depth)}${cell}` : cell));
 
 interface OfNode {
   readonly name: string;
-  readonly section: Section;
+  readonly section: SheetSection;
 }
 
 function mergedSectionLines(sections: readonly OfNode[]): readonly string[] {
@@ -123,7 +123,7 @@ function emptySectionLines(sections: readonly OfNode[]): readonly string[] {
   return words.length === 1 ? words : formatPlainTable(sections.map(({ name, section }) => [name, section.none ?? '']));
 }
 
-const isTree = ({ rows }: Section): boolean => rows.some(({ depth = 0 }) => depth > 0);
+const isTree = ({ rows }: SheetSection): boolean => rows.some(({ depth = 0 }) => depth > 0);
 
 /** Each failure reason is listed once, because a node that is down fails for every part. */
 function nodeFailureMessages(node: NodeTabReadings): readonly string[] {
@@ -150,10 +150,10 @@ function allNotes(nodes: readonly NodeTabReadings[]): readonly string[] {
 }
 
 /** Such a section uses the live view's data, so it can be shown even for a node whose parts were not read. */
-const isOfLiveView = ({ from = [], isOfAll }: Section): boolean => from.length === 0 && !isOfAll;
+const isOfLiveView = ({ from = [], isOfAll }: SheetSection): boolean => from.length === 0 && !isOfAll;
 
 /** "No disks" would be wrong if the disks could not be read. The reason is printed below the tables. */
-function withReason(section: Section, { state }: NodeTabReadings): Section {
+function withReason(section: SheetSection, { state }: NodeTabReadings): SheetSection {
   const errors = (section.from ?? []).map((key) => getLoadError(state.readings[key]?.loaded ?? loadingState));
   const [main] = errors;
   if (main?.kind === 'unimplemented') return { ...section, none: `– ${main.message}` };
@@ -169,7 +169,7 @@ export function tabText(
   now: number,
 ): Output {
   const nodeSections = nodes.flatMap((node): readonly OfNode[] => {
-    const sheet = tabs[command.tab].sheet(toTabInput(node, cluster, command.choices, now));
+    const sheet = tabsByName[command.tab].sheet(toTabInput(node, cluster, command.choices, now));
     return selectPrintedSections(sheet, command)
       .filter((section) => isRead(node) || isOfLiveView(section))
       .map((section) => ({ name: nodeName(node.node), section: withReason(section, node) }));
@@ -205,7 +205,7 @@ export function tabJson(
   cluster: ClusterState,
   now: number,
 ): Output {
-  const { json } = tabs[command.tab];
+  const { json } = tabsByName[command.tab];
   const all = nodes.map((node) => ({
     address: node.node.address,
     hostname: getLastValue(node.node.facts.hostname) ?? node.node.announced.hostname,

@@ -7,7 +7,7 @@ import { readTabs } from '../../state/tabs/read-tabs.ts';
 import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
 import { getPartKey, type TabsState } from '../../state/tabs/tab-store.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import { tabs } from '../../views/tabs/tabs.ts';
+import { tabsByName } from '../../views/tabs/tabs.ts';
 import type { PartRequest } from '../../views/tabs/wanted.ts';
 import { withCluster } from '../shared/print.ts';
 import { readNodes } from '../shared/read-cluster.ts';
@@ -15,7 +15,7 @@ import type { TabCommand } from './command.ts';
 import { type NodeTabReadings, partsOfSection, tabJson, tabText } from './output.ts';
 
 function wantedParts(nodes: readonly NodeRecord[], command: TabCommand, engine: Engine): readonly PartRequest[] {
-  const tab = tabs[command.tab];
+  const tab = tabsByName[command.tab];
   const [first = null] = nodes;
   // Nodes with another version or role may need other parts. Parts that a node does not support are not read.
   const wanted = nodes.flatMap((node) => tab.parts(command.choices, node));
@@ -33,7 +33,7 @@ async function readTabOnNodes(
   const options = { client: engine.client, readFromNodes: engine.feed.readFromNodes, signal, now: () => Date.now() };
   const parts = wantedParts(nodes, command, engine);
   let readings: ReadonlyMap<string, TabsState> = await readTabs(nodes, parts, options);
-  if (tabs[command.tab].hasRates) {
+  if (tabsByName[command.tab].hasRates) {
     await abortableDelay(minRateSampleGapMs, signal);
     readings = await readTabs(nodes, parts, options, readings);
   }

@@ -2,7 +2,7 @@ import type { ProgramOptions } from '../../program/program-options.ts';
 import { readTimeline } from '../../program/timeline/timeline.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { timelineReport } from '../../views/timeline/timeline.ts';
-import { reachesInto } from '../../views/timeline/words.ts';
+import { isActiveSince } from '../../views/timeline/words.ts';
 import { timeFrom } from '../logs/wanted.ts';
 import { warn, withCluster } from '../shared/print.ts';
 import { readNodes } from '../shared/read-cluster.ts';
@@ -24,7 +24,7 @@ export async function runTimeline(
     const all = await readTimeline(engine, setup, limit);
     const input = {
       cluster: engine.store.getState(),
-      own: { ...all, entries: all.entries.filter((entry) => reachesInto(entry, since)) },
+      own: { ...all, entries: all.entries.filter((entry) => isActiveSince(entry, since)) },
       nodes: nodes.map(({ address }) => address),
       now: Date.now(),
     };

@@ -11,7 +11,13 @@ import type { TalosctlIdentity } from '../../talosctl/commands.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { roleText } from '../../ui/format/cells.ts';
-import { countsText, findingLines, pathLines, planVerdict, upgradePathText } from '../../ui/pages/plan-lines.ts';
+import {
+  checkCountsText,
+  findingLines,
+  longVerdictLabel,
+  upgradePathLines,
+  upgradePathText,
+} from '../../ui/pages/plan-lines.ts';
 import { lineToText, statusGlyphs } from '../../ui/text/lines.ts';
 
 export interface PlanOutcome {
@@ -91,7 +97,7 @@ function pathSection({ path, step }: UpgradePlan): readonly string[] {
   if (path.steps.length === 0) return [];
   return [
     `Path: ${upgradePathText(path, step)}`,
-    ...pathLines(path, columns).map((line) => ` ${lineToText(line)}`),
+    ...upgradePathLines(path, columns).map((line) => ` ${lineToText(line)}`),
     '',
   ];
 }
@@ -110,7 +116,7 @@ function checkLines({ status, title, summary, findings }: Check, plan: UpgradePl
 }
 
 function checksSection(plan: UpgradePlan): readonly string[] {
-  return [`Checks: ${countsText(plan)}`, ...plan.checks.flatMap((check) => checkLines(check, plan)), ''];
+  return [`Checks: ${checkCountsText(plan)}`, ...plan.checks.flatMap((check) => checkLines(check, plan)), ''];
 }
 
 /** The lines are valid shell input, with comments that say what the commands are for. */
@@ -146,7 +152,7 @@ function commandsSection(plan: UpgradePlan, { identity, isPractice }: Heading): 
 
 function verdictText({ plan, isAnswered }: PlanOutcome): string {
   if (!isAnswered) return '✖ no node responds';
-  if (plan.verdict !== 'reading') return planVerdict(plan).text;
+  if (plan.verdict !== 'reading') return longVerdictLabel(plan).text;
   const unread = plan.checks.filter(({ status }) => status === 'reading').map(({ title }) => title);
   return `✖ timed out: ${unread.join(', ')}`;
 }

@@ -6,10 +6,10 @@ import { startEarlyChild } from '../../talosctl/early-child.ts';
 import { parseInitialNodeStates } from '../../talosctl/parse/json-stream.ts';
 import { enterAltScreenSequence, hideCursorSequence } from '../../terminal/painter/ink-writes.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type FirstPicture, firstPicture } from '../../ui/first-picture.ts';
+import { type LoadingScreenOptions, renderLoadingScreen } from '../../ui/first-picture.ts';
 import type { ViewTerminal } from './terminal.ts';
 
-type Shown = Pick<FirstPicture, 'context' | 'nodes' | 'remembered' | 'states'>;
+type Shown = Pick<LoadingScreenOptions, 'context' | 'nodes' | 'remembered' | 'states'>;
 
 /** Loading blocks the event loop, so it waits this long for the nodes to say how they are. In ms. */
 export const maxStateWaitMs = 150;
@@ -20,7 +20,7 @@ export function drawPicture({ terminal, colours }: ViewTerminal, shown: Shown): 
   const { columns, rows } = stdout;
   const context = sanitizeLine(shown.context);
   for (const bytes of [enterAltScreenSequence, hideCursorSequence]) stdout.write(bytes);
-  stdout.write(firstPicture({ ...shown, context, columns, rows, colours }));
+  stdout.write(renderLoadingScreen({ ...shown, context, columns, rows, colours }));
 }
 
 /**

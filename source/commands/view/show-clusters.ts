@@ -14,7 +14,7 @@ import { enterAltScreenSequence } from '../../terminal/painter/ink-writes.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { StartedScreen } from '../../ui/start.tsx';
+import type { ScreenHandle } from '../../ui/start.tsx';
 import type { NotifyOptions } from '../shared/notify.ts';
 import { drawPicture, maxStateWaitMs } from './head-start.ts';
 import type { ViewTerminal } from './terminal.ts';
@@ -28,7 +28,7 @@ interface Notified extends Pick<NotifyOptions, 'run' | 'actions'> {
 /** Notifies the user while they are away, if notifications are configured. */
 async function notifyUser(
   { keyPressedAt, onceKeyPressed }: InkTerminal,
-  { showNote }: StartedScreen,
+  { showNote }: ScreenHandle,
   { setup, engine, shutdown, run, actions }: Notified,
 ): Promise<void> {
   const { notify: settings } = setup.settings;

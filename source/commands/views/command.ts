@@ -22,7 +22,7 @@ export interface ReportWanted {
 
 export type ReportName = 'doctor' | 'etcd' | 'services' | 'drift';
 
-/** Defines a command that prints a `Report`. By default, it takes nodes as arguments. */
+/** Defines a command that prints a `CommandReport`. By default, it takes nodes as arguments. */
 function reportCommand(
   report: Partial<AnyCommand> & { readonly name: ReportName; readonly summary: string },
 ): AnyCommand {

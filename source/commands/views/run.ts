@@ -14,9 +14,9 @@ import { formatPlainTable, wrapWords } from '../../text/width.ts';
 import { doctorReport } from '../../views/doctor.ts';
 import { driftView } from '../../views/drift/drift.ts';
 import { etcdView } from '../../views/etcd.ts';
-import { type Detail, linesOfDetail } from '../../views/sheet.ts';
+import { type DetailLine, splitDetailLines } from '../../views/sheet.ts';
 import { servicesReport } from '../../views/tabs/services-tab.ts';
-import type { Report, ReportSection, ViewInput } from '../../views/view.ts';
+import type { CommandReport, ReportSection, ViewInput } from '../../views/view.ts';
 import { planRestore } from '../recovery/restore.ts';
 import { saveSnapshot } from '../recovery/snapshot.ts';
 import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
@@ -30,10 +30,10 @@ const columns = 80;
 const maxLinesPerValue = 12;
 
 /** Formats details such as "folder   262144". Further lines of a value are aligned below the first. */
-function detailLines(details: readonly Detail[]): readonly string[] {
+function detailLines(details: readonly DetailLine[]): readonly string[] {
   const width = Math.max(...details.map(({ label }) => (label ?? '').length)) + 2;
   return details.flatMap((detail) => {
-    const shown = linesOfDetail(
+    const shown = splitDetailLines(
       detail,
       maxLinesPerValue,
       (lines) => `… ${pluralize(lines - maxLinesPerValue, 'more line')}`,
@@ -63,7 +63,7 @@ function formatSection(section: ReportSection): readonly string[] {
 }
 
 /** `part` is the key of the only section to print. If it is missing, all sections are printed. */
-export function reportText<Own>(report: Report<Own>, input: ViewInput<Own>, part?: string): Output {
+export function reportText<Own>(report: CommandReport<Own>, input: ViewInput<Own>, part?: string): Output {
   const sections = report.sections(input).filter(({ key }) => part === undefined || key === part);
   const isAlone = part !== undefined && sections.every((section) => section.isAlone);
   const blocks = [
@@ -76,7 +76,7 @@ export function reportText<Own>(report: Report<Own>, input: ViewInput<Own>, part
 }
 
 /** The fields are listed in docs/dev/json.md. */
-export const reportJson = <Own>(report: Report<Own>, input: ViewInput<Own>): Output => ({
+export const reportJson = <Own>(report: CommandReport<Own>, input: ViewInput<Own>): Output => ({
   text: jsonText(report.json(input)),
   exitCode: report.exitCode(input),
 });
@@ -112,7 +112,7 @@ async function readDoctor(engine: Engine, setup: ClusterSetup): Promise<DoctorSt
 
 /** A report and a reader for its extra data. If `isWhole`, all nodes are read even if only some are named. */
 interface Entry<Own> {
-  readonly report: Report<Own>;
+  readonly report: CommandReport<Own>;
   readonly isWhole: boolean;
   read(engine: Engine, setup: ClusterSetup, wanted: ReportWanted): Promise<Own>;
 }

@@ -13,7 +13,7 @@ import { restoreSecrets } from '../../talosctl/parse/with-secrets.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { describeFileError, toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { ConfigurationEditor, EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
+import type { ConfigurationEditor, EditorLauncher, EditResult } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { hashEditBase, readEdit, runEditSession } from './edit-session.ts';
@@ -127,7 +127,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
     }));
   }
 
-  async function edit(address: string, name: string, open: OpenEditor): Promise<EditResult> {
+  async function edit(address: string, name: string, open: EditorLauncher): Promise<EditResult> {
     const start = await readNode(address);
     if ('problem' in start) return ended(`cannot edit the configuration of ${name}: ${start.problem}`);
     const file = editFileFor(setup.stateFolder, store.getState(), name);

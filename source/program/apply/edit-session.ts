@@ -6,7 +6,7 @@ import { readTextFile } from '../../config/read-file.ts';
 import type { ConfigurationParseError } from '../../talosctl/parse/configuration-documents.ts';
 import { normalizeLineEndings } from '../../talosctl/parse/editable-configuration.ts';
 import { formatDisplayPath, formatFileTimestamp } from '../../text/file-words.ts';
-import type { EditResult, OpenEditor } from '../../ui/core/data-sources.ts';
+import type { EditorLauncher, EditResult } from '../../ui/core/data-sources.ts';
 
 /** This matches the size limit for reading configurations. */
 const maxFileSizeMiB = 8;
@@ -101,7 +101,7 @@ interface EditSession {
   readonly name: string;
   /** This is the node's configuration in its editable form. */
   readonly start: string;
-  readonly open: OpenEditor;
+  readonly open: EditorLauncher;
   /** Returns the errors in an edited text. */
   readonly check: (text: string) => Promise<ConfigurationErrors>;
   readonly now: () => number;

@@ -6,7 +6,7 @@ import { createFileAtomically, replaceFileAtomically } from '../../config/privat
 import { getLastValue } from '../../domain/loaded.ts';
 import { createKubeconfigExporter, type KubeconfigExporter } from '../../state/kubeconfig/kubeconfig.ts';
 import { describeFileError, formatDisplayPath, toFileNamePart } from '../../text/file-words.ts';
-import type { KubeconfigSource, KubeconfigWanted } from '../../ui/core/data-sources.ts';
+import type { KubeconfigFormValues, KubeconfigSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
@@ -35,7 +35,7 @@ export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterS
   const files = kubeconfigFiles(engine);
   const places = getHostEnvironment();
   const { workingDirectory, homeDirectory } = places;
-  const toRequest = ({ typed, ...wishes }: KubeconfigWanted) => ({
+  const toRequest = ({ typed, ...wishes }: KubeconfigFormValues) => ({
     ...wishes,
     path: expandPath(typed.trim(), workingDirectory, homeDirectory),
   });

@@ -27,7 +27,7 @@ import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { removeFolderOnExit } from '../../talosctl/guard.ts';
 import { openProgramServer } from '../../talosctl/serving-program.ts';
 import { AppError } from '../../text/errors.ts';
-import type { Faults } from '../../ui/core/screen.ts';
+import type { PracticeFaults } from '../../ui/core/screen.ts';
 import type { Demo } from '../program-options.ts';
 import { readOwnCluster } from './practice-snapshot.ts';
 
@@ -165,7 +165,7 @@ async function startApi({ directory }: Practice): Promise<KubernetesApi | null> 
 }
 
 /** Lets the screen list and toggle faults. A fault that affects one node applies to the selected node. */
-export function createFaultControls(practice: Practice): Faults {
+export function createFaultControls(practice: Practice): PracticeFaults {
   const at = (name: Fault['name'], address: string): Fault => ({
     name,
     node: isOfCluster(name) ? null : address,

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { publicFactoryHost } from '../../domain/image-reference.ts';
 import { builtInReleases, extendReleases, type ReleaseTable } from '../../domain/releases.ts';
 import { createReleaseSource, type ReleaseSource } from '../../state/releases/release-source.ts';
-import type { ReleaseList } from '../../ui/core/screen.ts';
+import type { ReleaseListUpdater } from '../../ui/core/screen.ts';
 import type { ClusterSetup } from '../find.ts';
 
 type Setup = Pick<ClusterSetup, 'settings' | 'stateFolder' | 'faults'>;
@@ -12,7 +12,7 @@ interface OpenReleases extends Pick<ReleaseSource, 'getState' | 'subscribe'> {
   /** This object keeps its identity, and its fields are always current. */
   readonly table: ReleaseTable;
   /** This is null for a practice cluster, which makes no network requests. */
-  readonly list: ReleaseList | null;
+  readonly list: ReleaseListUpdater | null;
 }
 
 /** Users with their own Image Factory may not want internet requests, so they must set this URL themselves. */

@@ -10,7 +10,7 @@ import {
 } from '../../state/support/support-bundle.ts';
 import { buildSupportCommand } from '../../talosctl/run-client.ts';
 import { formatDisplayPath } from '../../text/file-words.ts';
-import type { SupportPlan, SupportSource, SupportWanted } from '../../ui/core/data-sources.ts';
+import type { SupportBundlePlan, SupportBundleRequest, SupportBundleSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
@@ -21,7 +21,7 @@ export function supportFiles({ client, feed, survey, beforeStop }: Engine): Bund
   return files;
 }
 
-export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportSource {
+export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportBundleSource {
   const { workingDirectory, homeDirectory } = getHostEnvironment();
   const files = supportFiles(engine);
 
@@ -30,7 +30,7 @@ export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSe
     return version === null ? null : canEncryptBundles(version);
   }
 
-  function plan({ addresses, folder, encrypts, at }: SupportWanted): readonly SupportPlan[] {
+  function plan({ addresses, folder, encrypts, at }: SupportBundleRequest): readonly SupportBundlePlan[] {
     const place = expandPath(folder.trim(), workingDirectory, homeDirectory);
     const { nodes, endpoint, endpoints } = engine.store.getState();
     const isPlain = canEncrypt() === true && !encrypts;

@@ -5,172 +5,188 @@ import { formatDuration } from '../../domain/duration.ts';
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, fitToWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
-import { pageView } from '../pages/commands.ts';
-import { type ConfirmQuestion, confirmField, confirmHint } from '../pages/confirm-field.ts';
+import { getPageViewState } from '../pages/commands.ts';
+import { type ConfirmPrompt, defineConfirmField, formatConfirmHint } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { exactCommandLines } from '../text/commands.ts';
-import { keyLines } from '../text/key-lines.ts';
-import { blank, hanging, type Line, span, statusGlyphs, type Tone, toLine } from '../text/lines.ts';
-import { wheelAt } from '../text/progress.ts';
+import { fullCommandLines } from '../text/commands.ts';
+import { keyHintLines } from '../text/key-lines.ts';
+import { blankLine, type Line, span, statusGlyphs, type Tone, toLine, wrapHanging } from '../text/lines.ts';
+import { getSpinnerFrame } from '../text/progress.ts';
 import {
   type ActionStepStatus,
   actionStatusGlyphs,
   actionStatusLabels,
   actionStatusTones,
-  capital,
+  capitalize,
   describeActionProgress,
+  findSelectedStepLog,
   getActionStepStatus,
+  getCurrentActionStep,
+  getSelectedActionStep,
+  getUnfinishedAction,
   listActionSteps,
-  logOfStep,
-  openRequest,
-  type StepAt,
-  stepAtCursor,
-  stepAtTurn,
+  type StepWithProgress,
 } from './action-view.ts';
-import { leaveAction, skipStep } from './commands.ts';
+import { onActionPageClose, skipStepAction } from './commands.ts';
 
-interface DetailsInput {
+interface StepDetailsContext {
   readonly screen: Screen;
-  readonly at: StepAt;
+  readonly at: StepWithProgress;
   readonly columns: number;
 }
 
-const items = (texts: readonly string[], sign: string, columns: number, tone: Tone): readonly Line[] =>
-  texts.flatMap((text) => hanging(` ${sign} `, text, columns, tone));
+const bulletLines = (texts: readonly string[], glyph: string, columns: number, tone: Tone): readonly Line[] =>
+  texts.flatMap((text) => wrapHanging(` ${glyph} `, text, columns, tone));
 
-const doesLines = ({ at, columns }: DetailsInput): readonly Line[] => items(at.step.does, '•', columns, 'plain');
+const stepEffectLines = ({ at, columns }: StepDetailsContext): readonly Line[] =>
+  bulletLines(at.step.does, '•', columns, 'plain');
 
-const warningLines = ({ at, columns }: DetailsInput): readonly Line[] =>
-  items(at.step.warnings, statusGlyphs.warning, columns, 'warning');
+const warningLines = ({ at, columns }: StepDetailsContext): readonly Line[] =>
+  bulletLines(at.step.warnings, statusGlyphs.warning, columns, 'warning');
 
 /** Shows the step's result, or what it is waiting for. */
-function progressMessageLines({ at, columns }: DetailsInput, sign: string, tone: Tone): readonly Line[] {
-  return at.progress.words === null ? [] : hanging(` ${sign} `, at.progress.words, columns, tone);
+function progressMessageLines({ at, columns }: StepDetailsContext, glyph: string, tone: Tone): readonly Line[] {
+  return at.progress.words === null ? [] : wrapHanging(` ${glyph} `, at.progress.words, columns, tone);
 }
 
-function exactly({ screen, at, columns }: DetailsInput, before: string): readonly Line[] {
+function stepCommandLines({ screen, at, columns }: StepDetailsContext, heading: string): readonly Line[] {
   const { command, instead }: ActionStep = at.step;
   const text = command ? screen.upgrade.shown(command) : instead;
   if (text === null) return [toLine(' no command, because no endpoint reaches this node', 'dim')];
   const how = command ? ':' : ' through the Kubernetes API; same as:';
-  return [toLine(` ${before}${how}`, 'dim'), ...exactCommandLines(text, columns)];
+  return [toLine(` ${heading}${how}`, 'dim'), ...fullCommandLines(text, columns)];
 }
 
-function choiceLines({ screen, columns }: DetailsInput): readonly Line[] {
+function failureChoiceLines({ screen, columns }: StepDetailsContext): readonly Line[] {
   if (screen.cluster().readOnly) return [];
   return [
-    blank,
+    blankLine,
     toLine(' What you can do:', 'bold'),
-    ...keyLines(actionKeyLabel('retry', 'r'), 'retry; checks and asks again', columns),
-    ...(skipStep.unavailable(screen) === null ? keyLines(actionKeyLabel('skip', 's'), 'skip this one', columns) : []),
-    ...(logOfStep(screen) === null ? [] : keyLines(actionKeyLabel('service-log', 'l'), 'open the log', columns)),
+    ...keyHintLines(actionKeyLabel('retry', 'r'), 'retry; checks and asks again', columns),
+    ...(skipStepAction.unavailable(screen) === null
+      ? keyHintLines(actionKeyLabel('skip', 's'), 'skip this one', columns)
+      : []),
+    ...(findSelectedStepLog(screen) === null
+      ? []
+      : keyHintLines(actionKeyLabel('service-log', 'l'), 'open the log', columns)),
   ];
 }
 
-function refusedLines(input: DetailsInput): readonly Line[] {
+function refusedLines(input: StepDetailsContext): readonly Line[] {
   const { at, columns } = input;
   // The machine's message may only repeat the blockers.
-  const own = at.progress.words;
-  const isDuplicate = own === null || at.step.blocked.includes(own) || own === at.step.blocked.join('; ');
+  const message = at.progress.words;
+  const isDuplicate = message === null || at.step.blocked.includes(message) || message === at.step.blocked.join('; ');
   return [
-    ...items(at.step.blocked, statusGlyphs.blocked, columns, 'blocked'),
+    ...bulletLines(at.step.blocked, statusGlyphs.blocked, columns, 'blocked'),
     ...(isDuplicate ? [] : progressMessageLines(input, '•', 'plain')),
-    ...choiceLines(input),
+    ...failureChoiceLines(input),
   ];
 }
 
-const lines: Readonly<Record<ActionStepStatus, (input: DetailsInput) => readonly Line[]>> = {
+const detailBuildersByStatus: Readonly<Record<ActionStepStatus, (input: StepDetailsContext) => readonly Line[]>> = {
   waiting: (input) => [
     toLine(' Waiting for its turn. It is checked first, and you confirm it.', 'dim'),
-    ...items(input.at.step.blocked, statusGlyphs.warning, input.columns, 'warning'),
-    ...doesLines(input),
+    ...bulletLines(input.at.step.blocked, statusGlyphs.warning, input.columns, 'warning'),
+    ...stepEffectLines(input),
     ...warningLines(input),
-    ...exactly(input, 'Would run'),
+    ...stepCommandLines(input, 'Would run'),
   ],
   checking: (input) => [
     ...(input.at.progress.words === null
       ? [toLine(' … refreshing the cluster before asking')]
       : progressMessageLines(input, '…', 'plain')),
-    ...doesLines(input),
+    ...stepEffectLines(input),
   ],
   confirming: (input) => [
     ...warningLines(input),
-    ...exactly(input, 'Will run'),
-    ...doesLines(input),
+    ...stepCommandLines(input, 'Will run'),
+    ...stepEffectLines(input),
     ...progressMessageLines(input, '•', 'plain'),
   ],
-  working: (input) => [...progressMessageLines(input, '…', 'plain'), ...doesLines(input), ...exactly(input, 'Running')],
-  watching: (input) => [...progressMessageLines(input, '…', 'plain'), ...doesLines(input), ...exactly(input, 'Ran')],
-  done: (input) => [...progressMessageLines(input, '✔', 'passed'), ...exactly(input, 'Ran')],
+  working: (input) => [
+    ...progressMessageLines(input, '…', 'plain'),
+    ...stepEffectLines(input),
+    ...stepCommandLines(input, 'Running'),
+  ],
+  watching: (input) => [
+    ...progressMessageLines(input, '…', 'plain'),
+    ...stepEffectLines(input),
+    ...stepCommandLines(input, 'Ran'),
+  ],
+  done: (input) => [...progressMessageLines(input, '✔', 'passed'), ...stepCommandLines(input, 'Ran')],
   failed: (input) => [
     ...progressMessageLines(input, '✖', 'blocked'),
     ...warningLines(input),
-    ...exactly(input, 'Command'),
-    ...choiceLines(input),
+    ...stepCommandLines(input, 'Command'),
+    ...failureChoiceLines(input),
   ],
   refused: refusedLines,
   skipped: (input) => [
     toLine(' – skipped, nothing changed'),
     ...progressMessageLines(input, '•', 'plain'),
-    ...exactly(input, 'Would have run'),
+    ...stepCommandLines(input, 'Would have run'),
   ],
 };
 
-function stepDetails(screen: Screen, at: StepAt, columns: number): readonly Line[] {
-  return lines[getActionStepStatus(at)]({ screen, at, columns });
+function stepDetailLines(screen: Screen, at: StepWithProgress, columns: number): readonly Line[] {
+  return detailBuildersByStatus[getActionStepStatus(at)]({ screen, at, columns });
 }
 
-const gap = '  ';
+const columnGapText = '  ';
 const maxNameWidth = 40;
 
-function isTicking(screen: Screen): boolean {
-  const state = openRequest(screen);
-  return state !== null && (isActionInProgress(state) || stepAtTurn(state)?.progress.state === 'checking');
+function needsLiveClock(screen: Screen): boolean {
+  const state = getUnfinishedAction(screen);
+  return state !== null && (isActionInProgress(state) || getCurrentActionStep(state)?.progress.state === 'checking');
 }
 
-const getDisplayTime = (screen: Screen): number => (isTicking(screen) ? screen.now() : screen.cluster().clock);
+const getDisplayTime = (screen: Screen): number => (needsLiveClock(screen) ? screen.now() : screen.cluster().clock);
 
-function timeText({ progress: { startedAt, endedAt, state } }: StepAt, now: number): string {
+function stepDurationText({ progress: { startedAt, endedAt, state } }: StepWithProgress, now: number): string {
   const end = endedAt ?? (state === 'working' || state === 'watching' ? now : null);
   return startedAt === null || end === null ? '' : formatDuration(end - startedAt);
 }
 
 /** With several steps, each row also shows its last event. A single step's event is in the details below. */
-function stepRows(steps: readonly StepAt[], now: number): readonly Line[] {
+function stepRows(steps: readonly StepWithProgress[], now: number): readonly Line[] {
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const nameWidth = Math.min(maxNameWidth, width(steps.map(({ step }) => step.name)));
   const statusWidth = width(steps.map((at) => actionStatusLabels[getActionStepStatus(at)]));
-  const times = steps.map((at) => timeText(at, now));
+  const times = steps.map((at) => stepDurationText(at, now));
   const timeWidth = width(times);
   return steps.map((at, index) => {
     const status = getActionStepStatus(at);
     const tone = actionStatusTones[status];
-    const time = timeWidth === 0 ? '' : `${fitToWidth(times[index] ?? '', timeWidth, 'right')}${gap}`;
+    const time = timeWidth === 0 ? '' : `${fitToWidth(times[index] ?? '', timeWidth, 'right')}${columnGapText}`;
     return [
-      span(`${actionStatusGlyphs[status] ?? wheelAt(now)} `, tone),
-      span(`${padEnd(truncateMiddle(at.step.name, nameWidth), nameWidth)}${gap}`, tone === 'dim' ? 'plain' : tone),
-      span(`${fitToWidth(actionStatusLabels[status], statusWidth)}${gap}${time}`, tone),
+      span(`${actionStatusGlyphs[status] ?? getSpinnerFrame(now)} `, tone),
+      span(
+        `${padEnd(truncateMiddle(at.step.name, nameWidth), nameWidth)}${columnGapText}`,
+        tone === 'dim' ? 'plain' : tone,
+      ),
+      span(`${fitToWidth(actionStatusLabels[status], statusWidth)}${columnGapText}${time}`, tone),
       span(steps.length > 1 ? (at.progress.words ?? '') : '', 'dim'),
     ];
   });
 }
 
-function getStepQuestion(state: ActionState | null): ConfirmQuestion | null {
-  const step = state && stepAtTurn(state)?.step;
+function getStepQuestion(state: ActionState | null): ConfirmPrompt | null {
+  const step = state && getCurrentActionStep(state)?.step;
   return step ? { word: step.word, purpose: describeStepPurpose(state.plan, step) } : null;
 }
 
 /** These lines show the question or the available keys, and never scroll. */
-function nextLine(screen: Screen, state: ActionState, columns: number): readonly Line[] {
-  const turn = stepAtTurn(state);
-  if (!turn) return [toLine(' Enter goes back.', 'dim')];
-  const status = getActionStepStatus(turn);
+function promptLines(screen: Screen, state: ActionState, columns: number): readonly Line[] {
+  const current = getCurrentActionStep(state);
+  if (!current) return [toLine(' Enter goes back.', 'dim')];
+  const status = getActionStepStatus(current);
   if (screen.cluster().readOnly) return [toLine(' this context is read-only', 'warning')];
-  const isOnly = state.plan.steps.length === 1;
+  const isSingleStep = state.plan.steps.length === 1;
   if (status === 'refused' || status === 'failed') {
-    if (isOnly) return [toLine(' Esc goes back.', 'dim')];
-    const ways = `${actionKeyLabel('retry', 'r')} retries, ${actionKeyLabel('skip', 's')} skips, Esc cancels the rest`;
-    return hanging(' ', `${turn.step.name}: ${ways}`, columns, 'bold');
+    if (isSingleStep) return [toLine(' Esc goes back.', 'dim')];
+    const choices = `${actionKeyLabel('retry', 'r')} retries, ${actionKeyLabel('skip', 's')} skips, Esc cancels the rest`;
+    return wrapHanging(' ', `${current.step.name}: ${choices}`, columns, 'bold');
   }
   if (status !== 'confirming') {
     const escapeHint = isActionInProgress(state)
@@ -181,15 +197,15 @@ function nextLine(screen: Screen, state: ActionState, columns: number): readonly
   const { question, isHeld } = screen.view.getState().action;
   const asked = getStepQuestion(state);
   if (!asked || question === null || isHeld) return [toLine(' … preparing the question', 'dim')];
-  const isOpen = pageView(screen, 'action').field !== null;
-  if (isOnly && isOpen) return [toLine(' Confirm below, or press Esc twice to cancel.')];
-  const hint = confirmHint(asked, isOpen, 'skip');
-  return hanging(' ', isOnly ? hint : `${turn.step.name}: ${hint}`, columns, 'bold');
+  const isOpen = getPageViewState(screen, 'action').field !== null;
+  if (isSingleStep && isOpen) return [toLine(' Confirm below, or press Esc twice to cancel.')];
+  const hint = formatConfirmHint(asked, isOpen, 'skip');
+  return wrapHanging(' ', isSingleStep ? hint : `${current.step.name}: ${hint}`, columns, 'bold');
 }
 
-function content(screen: Screen, columns: number): PageContent {
+function buildPageContent(screen: Screen, columns: number): PageContent {
   const state = screen.sources.actions.getState();
-  const at = stepAtCursor(screen);
+  const at = getSelectedActionStep(screen);
   if (!state || !at) {
     return {
       head: [toLine(' No action', 'bold')],
@@ -202,22 +218,27 @@ function content(screen: Screen, columns: number): PageContent {
   const steps = listActionSteps(state);
   // With a single step, its row already shows the request's status.
   const status = steps.length === 1 ? [] : [describeActionProgress(state)];
-  const title = [capital(state.plan.title), clusterTitle(screen), ...status].join(' · ');
+  const title = [capitalize(state.plan.title), clusterTitle(screen), ...status].join(' · ');
   return {
-    head: [toLine(` ${title}`, 'bold'), ...nextLine(screen, state, columns)],
+    head: [toLine(` ${title}`, 'bold'), ...promptLines(screen, state, columns)],
     rows: stepRows(steps, getDisplayTime(screen)),
     keys: steps.map(({ step }) => step.key),
     initial: at.step.key,
     title: at.step.name,
-    details: stepDetails(screen, at, columns),
+    details: stepDetailLines(screen, at, columns),
   };
 }
 
-const field = confirmField('action', {
-  ask: (screen) => getStepQuestion(openRequest(screen)),
+const confirmationField = defineConfirmField('action', {
+  ask: (screen) => getStepQuestion(getUnfinishedAction(screen)),
   confirmed: ({ sources }, { ticket, state }) =>
     sources.actions.confirm(ticket, state.text) ? null : 'something has changed; checking again',
 });
 
 /** This page shows a running action's steps, confirmation question and results. */
-export const actionPage: PageDefinition = { content, field, isTicking, onClose: leaveAction };
+export const actionPage: PageDefinition = {
+  content: buildPageContent,
+  field: confirmationField,
+  isTicking: needsLiveClock,
+  onClose: onActionPageClose,
+};

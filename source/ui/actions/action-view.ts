@@ -1,53 +1,53 @@
 import { isActionInProgress } from '../../domain/actions/machine.ts';
 import type { ActionState, ActionStep, ActionStepProgress } from '../../domain/actions/types.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
-import { initialPageView, type PageView } from '../core/page-states.ts';
+import { initialPageViewState, type PageViewState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getFocus, type ViewStore } from '../core/view-state.ts';
-import { pageView } from '../pages/commands.ts';
-import type { AskingPage } from '../pages/silence.ts';
+import { getPageViewState } from '../pages/commands.ts';
+import type { PromptPageAdapter } from '../pages/silence.ts';
 import type { Tone } from '../text/lines.ts';
 
-export interface StepAt {
+export interface StepWithProgress {
   readonly step: ActionStep;
   readonly progress: ActionStepProgress;
   readonly index: number;
 }
 
-export function listActionSteps({ plan, progress }: ActionState): readonly StepAt[] {
+export function listActionSteps({ plan, progress }: ActionState): readonly StepWithProgress[] {
   return plan.steps.flatMap((step, index) => {
-    const own = progress[index];
-    return own ? { step, progress: own, index } : [];
+    const stepProgress = progress[index];
+    return stepProgress ? { step, progress: stepProgress, index } : [];
   });
 }
 
 /** Returns undefined once all steps are done or cancelled. */
-export function stepAtTurn(state: ActionState): StepAt | undefined {
+export function getCurrentActionStep(state: ActionState): StepWithProgress | undefined {
   return state.isOver && !isActionInProgress(state) ? undefined : listActionSteps(state)[state.at];
 }
 
-export function openRequest(screen: Screen): ActionState | null {
+export function getUnfinishedAction(screen: Screen): ActionState | null {
   const state = screen.sources.actions.getState();
-  return state && stepAtTurn(state) ? state : null;
+  return state && getCurrentActionStep(state) ? state : null;
 }
 
 function getQuestionTicket(state: ActionState | null): number | null {
-  return state && stepAtTurn(state)?.progress.state === 'confirming' ? state.ticket : null;
+  return state && getCurrentActionStep(state)?.progress.state === 'confirming' ? state.ticket : null;
 }
 
 /** This is the current step until the user moves the cursor, and undefined if there is no action. */
-export function stepAtCursor(screen: Screen): StepAt | undefined {
+export function getSelectedActionStep(screen: Screen): StepWithProgress | undefined {
   const state = screen.sources.actions.getState();
   if (!state) return undefined;
   const steps = listActionSteps(state);
-  const { cursor } = pageView(screen, 'action');
-  return steps.find(({ step }) => step.key === cursor) ?? stepAtTurn(state) ?? steps.at(-1);
+  const { cursor } = getPageViewState(screen, 'action');
+  return steps.find(({ step }) => step.key === cursor) ?? getCurrentActionStep(state) ?? steps.at(-1);
 }
 
 /** Returns the service whose log shows what the selected step did, or null if there is none. */
-export function logOfStep(screen: Screen): { readonly address: string; readonly service: string } | null {
+export function findSelectedStepLog(screen: Screen): { readonly address: string; readonly service: string } | null {
   const request = screen.sources.actions.getState()?.plan.request;
-  const at = stepAtCursor(screen);
+  const at = getSelectedActionStep(screen);
   if (!request || !at || at.step.address === null) return null;
   const { address } = at.step;
   if (request.kind === 'delete node') return null;
@@ -60,7 +60,7 @@ export function logOfStep(screen: Screen): { readonly address: string; readonly 
 /** The status shown to the user. A step that was not allowed counts as refused rather than failed. */
 export type ActionStepStatus = ActionStepProgress['state'] | 'refused';
 
-export function getActionStepStatus({ step, progress }: StepAt): ActionStepStatus {
+export function getActionStepStatus({ step, progress }: StepWithProgress): ActionStepStatus {
   const isRefused = progress.state === 'failed' && step.blocked.length > 0;
   return isRefused ? 'refused' : progress.state;
 }
@@ -102,25 +102,25 @@ export const actionStatusTones: Readonly<Record<ActionStepStatus, Tone>> = {
   skipped: 'dim',
 };
 
-export const capital = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
+export const capitalize = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
 
 /** Returns a summary such as "2 done, 1 failed, 1 skipped". */
 function describeOutcomes(state: ActionState): string {
   const counts = new Map<string, number>();
   for (const at of listActionSteps(state)) {
-    const how = at.progress.state === 'waiting' ? 'not started' : actionStatusLabels[getActionStepStatus(at)];
-    counts.set(how, (counts.get(how) ?? 0) + 1);
+    const label = at.progress.state === 'waiting' ? 'not started' : actionStatusLabels[getActionStepStatus(at)];
+    counts.set(label, (counts.get(label) ?? 0) + 1);
   }
-  return [...counts].map(([how, count]) => `${count} ${how}`).join(', ');
+  return [...counts].map(([label, count]) => `${count} ${label}`).join(', ');
 }
 
 /** Returns the status for the page title, e.g. "1 of 2 · waiting for confirmation" or "done". */
 export function describeActionProgress(state: ActionState): string {
   const all = listActionSteps(state);
-  const turn = stepAtTurn(state);
-  if (turn) {
-    const place = all.length > 1 ? `${turn.index + 1} of ${all.length} · ` : '';
-    return `${place}${actionStatusLabels[getActionStepStatus(turn)]}`;
+  const current = getCurrentActionStep(state);
+  if (current) {
+    const position = all.length > 1 ? `${current.index + 1} of ${all.length} · ` : '';
+    return `${position}${actionStatusLabels[getActionStepStatus(current)]}`;
   }
   const isDone = all.length > 0 && all.every(({ progress }) => progress.state === 'done');
   return isDone ? 'done' : describeOutcomes(state);
@@ -129,25 +129,25 @@ export function describeActionProgress(state: ActionState): string {
 /** Returns the text for the header of other pages, e.g. "restart kubelet 1/2: kubelet on intel · in progress". */
 export function actionHeaderText(state: ActionState | null): { readonly text: string; readonly short: string } | null {
   if (!state) return null;
-  const turn = stepAtTurn(state);
-  if (!turn) return { text: `${state.plan.title}: ${describeActionProgress(state)}`, short: state.plan.title };
-  const short = `${state.plan.title} ${turn.index + 1}/${state.plan.steps.length}`;
-  return { text: `${short}: ${turn.step.name} · ${actionStatusLabels[getActionStepStatus(turn)]}`, short };
+  const current = getCurrentActionStep(state);
+  if (!current) return { text: `${state.plan.title}: ${describeActionProgress(state)}`, short: state.plan.title };
+  const short = `${state.plan.title} ${current.index + 1}/${state.plan.steps.length}`;
+  return { text: `${short}: ${current.step.name} · ${actionStatusLabels[getActionStepStatus(current)]}`, short };
 }
 
 /** Adapts the action page to the guard that drops keys typed before the user could have read a question. */
-export function actionSilencePage(
+export function createActionAskingPage(
   view: ViewStore,
   actions: Pick<ActionsSource, 'getState'>,
   openField: () => void,
-): AskingPage {
-  const getPageView = (): PageView => view.getState().pageViews.action ?? initialPageView;
+): PromptPageAdapter {
+  const getPageView = (): PageViewState => view.getState().pageViews.action ?? initialPageViewState;
   const isHere = (): boolean => getFocus(view.getState()) === 'action';
 
-  function changePage(change: Partial<PageView>, note?: string): void {
+  function changePage(change: Partial<PageViewState>, note?: string): void {
     view.setState(({ pageViews, note: before }) => ({
       note: note ?? before,
-      pageViews: { ...pageViews, action: { ...initialPageView, ...pageViews.action, ...change } },
+      pageViews: { ...pageViews, action: { ...initialPageViewState, ...pageViews.action, ...change } },
     }));
   }
 

@@ -2,21 +2,21 @@ import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
 import { formatKey } from '../../domain/own-keys.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
-import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
-import type { Focus } from '../core/view-state.ts';
-import type { Key } from '../input/keys.ts';
-import { changePage, closePage, pageView } from '../pages/commands.ts';
+import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
+import type { KeyboardFocus } from '../core/view-state.ts';
+import type { KeyName } from '../input/keys.ts';
+import { closePage, getPageViewState, updatePageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line, labelled, span, toLine } from '../text/lines.ts';
-import { capital } from './action-view.ts';
-import { targetServices } from './commands.ts';
-import { targetNodes } from './marks.ts';
+import { type Line, labelledLines, span, toLine, wrapHanging } from '../text/lines.ts';
+import { capitalize } from './action-view.ts';
+import { getTargetServiceIds } from './commands.ts';
+import { getTargetAddresses } from './marks.ts';
 
 /** An action with its key, the equivalent talosctl commands, and an explanation of what is safer here. */
 interface CatalogueEntry {
-  readonly key: Key;
+  readonly key: KeyName;
   /** The pane in which the key works. Its binding provides the description and any blocker. */
-  readonly focus: Extract<Focus, 'table' | 'services'>;
+  readonly focus: Extract<KeyboardFocus, 'table' | 'services'>;
   readonly group: 'service' | 'etcd' | 'cluster' | 'node';
   title(screen: Screen): string;
   /** Returns the commands without their node and cluster flags. */
@@ -25,19 +25,19 @@ interface CatalogueEntry {
 }
 
 /** Returns a text such as "kubelet" or "3 services". */
-function servicesText(screen: Screen): string {
-  const services = targetServices(screen);
+function describeTargetServices(screen: Screen): string {
+  const services = getTargetServiceIds(screen);
   return services.length > 1 ? `${services.length} services` : (services[0] ?? 'a service');
 }
 
-function service(key: Key, verb: ServiceVerb): CatalogueEntry {
+function createServiceEntry(key: KeyName, verb: ServiceVerb): CatalogueEntry {
   return {
     key,
     focus: 'services',
     group: 'service',
-    title: (screen) => `${verb} ${servicesText(screen)}`,
+    title: (screen) => `${verb} ${describeTargetServices(screen)}`,
     commands: (screen) => {
-      const services = targetServices(screen);
+      const services = getTargetServiceIds(screen);
       return (services.length === 0 ? ['ID'] : services).map((id) => `talosctl service ${id} ${verb}`);
     },
     safer:
@@ -45,8 +45,8 @@ function service(key: Key, verb: ServiceVerb): CatalogueEntry {
   };
 }
 
-function entry(
-  key: Key,
+function createEntry(
+  key: KeyName,
   group: CatalogueEntry['group'],
   title: string,
   commands: readonly string[],
@@ -56,11 +56,11 @@ function entry(
 }
 
 /** This lists all node and cluster actions in display order. */
-export const catalogue: readonly CatalogueEntry[] = [
-  service('T', 'restart'),
-  service('U', 'start'),
-  service('x', 'stop'),
-  entry(
+export const actionCatalogue: readonly CatalogueEntry[] = [
+  createServiceEntry('T', 'restart'),
+  createServiceEntry('U', 'start'),
+  createServiceEntry('x', 'stop'),
+  createEntry(
     'e',
     'etcd',
     'members, alarms, snapshot',
@@ -76,126 +76,126 @@ export const catalogue: readonly CatalogueEntry[] = [
     ].map((words) => `talosctl etcd ${words}`),
     'Shows members by name with size, fragmentation and lag. Changes one member at a time, the leader last. Removes only a dead member, and only if quorum stays. Verifies every snapshot.',
   ),
-  entry(
+  createEntry(
     'b',
     'etcd',
     'back up',
     ['talosctl etcd snapshot PATH'],
     'Picks a healthy control plane and verifies the file. Can encrypt it and delete older ones, and checks that you have the cluster’s secrets.',
   ),
-  entry(
+  createEntry(
     'V',
     'etcd',
     'restore',
     ['talosctl bootstrap --recover-from FILE'],
     'Checks the snapshot and every control plane before the first wipe, and saves what each still has. You confirm each step. It continues after an interruption.',
   ),
-  entry(
+  createEntry(
     'h',
     'cluster',
     'doctor',
     ['talosctl health'],
     'Lists each problem with its cause and its remedy. It does not wait for Kubernetes, and a cordoned node does not hang it.',
   ),
-  entry(
+  createEntry(
     'c',
     'cluster',
     'drift',
     ['talosctl get machineconfig -o yaml'],
     'Compares all nodes with your folder, ignoring formatting; secrets stay hidden.',
   ),
-  entry(
+  createEntry(
     'K',
     'cluster',
     'kubeconfig',
     ['talosctl kubeconfig [PATH]'],
     'Asks before it overwrites anything. Only you can read the file (0600). You choose the context name, and see what was written.',
   ),
-  entry(
+  createEntry(
     'u',
     'cluster',
     'upgrade',
     ['talosctl upgrade --image IMAGE'],
     'Plans the whole cluster, then upgrades one node at a time. Checks before each node; you type its name to confirm. talosctl takes all given nodes down at once.',
   ),
-  entry(
+  createEntry(
     'A',
     'node',
     'apply configuration',
     ['talosctl apply-config -f FILE'],
     'Brings nodes in line with your folder, one at a time. New values are on trial first: they revert unless you keep them, even if they make the node unreachable. A reboot asks first, and drains the node.',
   ),
-  entry(
+  createEntry(
     'E',
     'node',
     'edit configuration',
     ['talosctl edit machineconfig'],
     'Hides secrets from the editor. Checks what you have written before the node gets it; if there is a mistake, the editor opens again at its line. Then it is applied like the folder’s configuration: on trial first, or with a reboot that you confirm.',
   ),
-  entry(
+  createEntry(
     'B',
     'node',
     'support bundle',
     ['talosctl support -O FILE'],
     'Writes one file per node that only you can read (0600). Shows what it holds, and what could not be collected.',
   ),
-  entry(
+  createEntry(
     'L',
     'node',
     'logs',
     ['talosctl logs ID -f', 'talosctl dmesg -f', 'talosctl events'],
     'Merges the logs of several nodes and services, with search and filter. No line is lost or repeated when a log stream is interrupted.',
   ),
-  entry(
+  createEntry(
     'R',
     'node',
     'reboot',
     ['talosctl reboot'],
     'Checks quorum and health, then reboots one node at a time. You type its name to confirm, and it is watched until it is back. talosctl reboots all given nodes at once.',
   ),
-  entry(
+  createEntry(
     'X',
     'node',
     'shut down',
     ['talosctl shutdown'],
     'Checks quorum and health, then shuts down one node at a time. You type its name to confirm.',
   ),
-  entry(
+  createEntry(
     'Z',
     'node',
     'roll back',
     ['talosctl rollback'],
     'Checks quorum first. The previous version cannot be known in advance, so the node is watched until it is back, and you are warned if nothing changed. talosctl exits at once without a result.',
   ),
-  entry(
+  createEntry(
     'W',
     'node',
     'reset: wipe',
     ['talosctl reset'],
     'Shows what is wiped and how the machine ends up before it asks. Offers an etcd snapshot first, keeps quorum, and lists what is left in etcd and Kubernetes.',
   ),
-  entry(
+  createEntry(
     'o',
     'node',
     'cordon, uncordon',
     ['kubectl cordon NAME', 'kubectl uncordon NAME'],
     'Warns if new pods have nowhere else to go. You type the node’s name to confirm.',
   ),
-  entry(
+  createEntry(
     'O',
     'node',
     'drain',
     ['kubectl drain NAME'],
     'Lists the pods that a disruption budget protects, and those that do not come back. You type the node’s name to confirm.',
   ),
-  entry(
+  createEntry(
     'D',
     'node',
     'delete Node object',
     ['kubectl delete node NAME'],
     'Only for a machine that is gone. Refused if the node responds or Kubernetes reports it Ready.',
   ),
-  entry(
+  createEntry(
     'P',
     'node',
     'replace a dead machine',
@@ -204,19 +204,19 @@ export const catalogue: readonly CatalogueEntry[] = [
   ),
 ];
 
-interface Action {
+interface BoundAction {
   readonly entry: CatalogueEntry;
   /** This is null if the user has assigned the key to another action. */
-  readonly key: Key | null;
-  readonly binding: Binding;
+  readonly key: KeyName | null;
+  readonly binding: KeyBinding;
   /** The reason why the action is unavailable now, or null if it is available. */
   readonly blocker: string | null;
 }
 
-const getActionId = ({ entry: { focus, key } }: Action): string => `${focus} ${key}`;
+const getActionId = ({ entry: { focus, key } }: BoundAction): string => `${focus} ${key}`;
 
-function listBoundActions(screen: Screen): readonly Action[] {
-  return catalogue.flatMap((entry) => {
+function listBoundActions(screen: Screen): readonly BoundAction[] {
+  return actionCatalogue.flatMap((entry) => {
     const binding = screen.bindingOf(entry.key, entry.focus);
     if (!binding) return [];
     const { keys } = binding;
@@ -225,8 +225,8 @@ function listBoundActions(screen: Screen): readonly Action[] {
   });
 }
 
-function actionAtCursor(screen: Screen): Action | undefined {
-  const { cursor } = pageView(screen, 'actions');
+function getSelectedAction(screen: Screen): BoundAction | undefined {
+  const { cursor } = getPageViewState(screen, 'actions');
   const actions = listBoundActions(screen);
   return (
     actions.find((action) => getActionId(action) === cursor) ??
@@ -237,32 +237,32 @@ function actionAtCursor(screen: Screen): Action | undefined {
 }
 
 export const findSelectedActionBlocker = (screen: Screen): string | null => {
-  const action = actionAtCursor(screen);
+  const action = getSelectedAction(screen);
   return action ? action.blocker : 'nothing to do';
 };
 
 /** Runs the action as its own key would. The list closes first, so new pages open on top of the nodes. */
-export function doAtCursor(screen: Screen): void {
-  const action = actionAtCursor(screen);
+export function runSelectedAction(screen: Screen): void {
+  const action = getSelectedAction(screen);
   if (!action) return;
   closePage(screen);
   action.binding.run(screen);
 }
 
 /** Returns false if no action in the list has this key. */
-export function pressAction(screen: Screen, key: Key): boolean {
-  const meant = listBoundActions(screen).find((action) => action.key === key);
-  if (!meant) return false;
-  changePage(screen, 'actions', { cursor: getActionId(meant) });
-  if (meant.blocker === null) doAtCursor(screen);
+export function runActionByKey(screen: Screen, key: KeyName): boolean {
+  const match = listBoundActions(screen).find((action) => action.key === key);
+  if (!match) return false;
+  updatePageView(screen, 'actions', { cursor: getActionId(match) });
+  if (match.blocker === null) runSelectedAction(screen);
   return true;
 }
 
 /** Returns the equivalent commands for copying. Without -n, talosctl would act on all nodes of the talosconfig. */
-export function commandsAtCursor(screen: Screen): readonly string[] {
-  const [first = 'NODE', ...others] = targetNodes(screen);
+export function getSelectedActionCommands(screen: Screen): readonly string[] {
+  const [first = 'NODE', ...others] = getTargetAddresses(screen);
   const node = others.length === 0 ? first : 'NODE';
-  return (actionAtCursor(screen)?.entry.commands(screen) ?? []).map((command) => {
+  return (getSelectedAction(screen)?.entry.commands(screen) ?? []).map((command) => {
     const [program, ...words] = command.split(' ').filter((word) => !word.startsWith('['));
     return program === 'kubectl' ? kubectlLine(...words) : talosctlLine(...words, '-n', node);
   });
@@ -272,19 +272,19 @@ export function commandsAtCursor(screen: Screen): readonly string[] {
 const maxNamedNodes = 4;
 
 /** Returns a text such as "for 2 marked nodes: ryzen, intel". */
-function targetsText(screen: Screen): string {
+function describeTargetNodes(screen: Screen): string {
   const { marked } = screen.view.getState();
-  const targets = targetNodes(screen);
+  const targets = getTargetAddresses(screen);
   const names = targets.map(screen.nodeName);
-  const listed = names.length > maxNamedNodes ? '' : names.join(', ');
+  const nameList = names.length > maxNamedNodes ? '' : names.join(', ');
   // Marks are ignored on a node's own screen.
   const areMarked = marked.length > 0 && marked.every((address) => targets.includes(address));
-  if (!areMarked) return names.length === 0 ? 'no node' : `for ${listed}`;
+  if (!areMarked) return names.length === 0 ? 'no node' : `for ${nameList}`;
   const count = `for ${marked.length} marked node${marked.length === 1 ? '' : 's'}`;
-  return listed === '' ? count : `${count}: ${listed}`;
+  return nameList === '' ? count : `${count}: ${nameList}`;
 }
 
-function actionRows(screen: Screen, actions: readonly Action[]): readonly Line[] {
+function actionRows(screen: Screen, actions: readonly BoundAction[]): readonly Line[] {
   const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const titles = actions.map(({ entry }) => entry.title(screen));
   const titleWidth = width(titles);
@@ -302,19 +302,19 @@ function actionRows(screen: Screen, actions: readonly Action[]): readonly Line[]
   });
 }
 
-function actionDetailLines(screen: Screen, { entry, binding, blocker }: Action, columns: number): readonly Line[] {
+function actionDetailLines(screen: Screen, { entry, binding, blocker }: BoundAction, columns: number): readonly Line[] {
   return [
-    ...(blocker === null ? [] : hanging(' – ', `not now: ${blocker}`, columns, 'warning')),
-    ...hanging(' ', `${capital(binding.description)}.`, columns),
-    ...entry.commands(screen).flatMap((text, index) => labelled(index === 0 ? 'instead of' : '', text, columns)),
-    ...labelled('safer here', entry.safer, columns),
+    ...(blocker === null ? [] : wrapHanging(' – ', `not now: ${blocker}`, columns, 'warning')),
+    ...wrapHanging(' ', `${capitalize(binding.description)}.`, columns),
+    ...entry.commands(screen).flatMap((text, index) => labelledLines(index === 0 ? 'instead of' : '', text, columns)),
+    ...labelledLines('safer here', entry.safer, columns),
   ];
 }
 
-function content(screen: Screen, columns: number): PageContent {
+function buildPageContent(screen: Screen, columns: number): PageContent {
   const actions = listBoundActions(screen);
-  const action = actionAtCursor(screen);
-  const title = ['Actions', clusterTitle(screen), targetsText(screen)].join(' · ');
+  const action = getSelectedAction(screen);
+  const title = ['Actions', clusterTitle(screen), describeTargetNodes(screen)].join(' · ');
   return {
     head: [toLine(` ${title}`, 'bold')],
     rows: actionRows(screen, actions),
@@ -326,4 +326,4 @@ function content(screen: Screen, columns: number): PageContent {
 }
 
 /** This page lists all actions for the marked nodes (or the selected one) and for the cluster. */
-export const actionsPage: PageDefinition = { content };
+export const actionListPage: PageDefinition = { content: buildPageContent };

@@ -1,32 +1,32 @@
 import type { NodeRecord } from '../../domain/node.ts';
-import { tabOfPage } from '../core/page-names.ts';
+import { getTabForPage } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
-import { serviceIndex } from '../core/services.ts';
-import { chosenService, moveSelection } from '../core/view-state.ts';
+import { getServiceCursorIndex } from '../core/services.ts';
+import { getSelectedService, moveSelection } from '../core/view-state.ts';
 
-const toggled = (list: readonly string[], one: string): readonly string[] =>
+const toggleItem = (list: readonly string[], one: string): readonly string[] =>
   list.includes(one) ? list.filter((other) => other !== one) : [...list, one];
 
 /** The node's screen counts as open even if other pages cover it. */
-export function openedNode({ view }: Screen): string | null {
+export function getOpenNodeAddress({ view }: Screen): string | null {
   const { pages, node } = view.getState();
-  return pages.some((page) => tabOfPage(page) !== null) ? node.address : null;
+  return pages.some((page) => getTabForPage(page) !== null) ? node.address : null;
 }
 
 /** A command acts on the node whose screen is open, or else on the marked nodes, or else on the selected one. */
-export function targetNodes(screen: Screen): readonly string[] {
+export function getTargetAddresses(screen: Screen): readonly string[] {
   const { byId } = screen.cluster().nodes;
-  const opened = openedNode(screen);
-  const isThere = (address: string): boolean => byId[address] !== undefined;
-  if (opened !== null) return [opened].filter(isThere);
-  const known = screen.view.getState().marked.filter(isThere);
+  const opened = getOpenNodeAddress(screen);
+  const isKnown = (address: string): boolean => byId[address] !== undefined;
+  if (opened !== null) return [opened].filter(isKnown);
+  const known = screen.view.getState().marked.filter(isKnown);
   const selected = screen.selectedId();
   return known.length > 0 || selected === null ? known : [selected];
 }
 
 /** Returns undefined unless there is exactly one target node. */
-export function onlyTarget(screen: Screen): NodeRecord | undefined {
-  const [address, ...others] = targetNodes(screen);
+export function getSingleTargetNode(screen: Screen): NodeRecord | undefined {
+  const [address, ...others] = getTargetAddresses(screen);
   return address === undefined || others.length > 0 ? undefined : screen.cluster().nodes.byId[address];
 }
 
@@ -36,46 +36,46 @@ export function toggleNodeMark(screen: Screen): void {
   if (selected === null) return;
   const ids = screen.shownIds();
   screen.view.setState(({ marked }) => ({
-    marked: toggled(marked, selected),
+    marked: toggleItem(marked, selected),
     selected: moveSelection(ids, selected, 1),
   }));
 }
 
 /** Nodes hidden by a filter retain their mark. */
-export function markAllShown(screen: Screen): void {
+export function markAllVisibleNodes(screen: Screen): void {
   const ids = screen.shownIds();
   screen.view.setState(({ marked }) => ({ marked: [...new Set([...marked, ...ids])] }));
 }
 
-export function endNodeMarks(screen: Screen): void {
+export function clearNodeMarks(screen: Screen): void {
   screen.view.setState({ marked: [] });
 }
 
 /** A node that disappears loses its mark, and does not get it back if it returns. */
-export function dropGoneMarks(screen: Screen): void {
+export function pruneNodeMarks(screen: Screen): void {
   const { byId } = screen.cluster().nodes;
   const { marked } = screen.view.getState();
-  const left = marked.filter((address) => byId[address] !== undefined);
-  if (left.length < marked.length) screen.view.setState({ marked: left });
+  const remaining = marked.filter((address) => byId[address] !== undefined);
+  if (remaining.length < marked.length) screen.view.setState({ marked: remaining });
 }
 
-export function serviceAtCursor(screen: Screen): string | null {
+export function getSelectedServiceId(screen: Screen): string | null {
   const services = screen.shownServices();
-  const chosen = chosenService(screen.view.getState(), screen.selectedId() ?? undefined);
-  return services[serviceIndex(services, chosen)]?.id ?? null;
+  const chosen = getSelectedService(screen.view.getState(), screen.selectedId() ?? undefined);
+  return services[getServiceCursorIndex(services, chosen)]?.id ?? null;
 }
 
 /** Toggles the mark of the selected service and moves down. */
 export function toggleServiceMark(screen: Screen): void {
-  const service = serviceAtCursor(screen);
+  const service = getSelectedServiceId(screen);
   if (service === null) return;
   const names = screen.shownServices().map(({ id }) => id);
   screen.view.setState(({ markedServices }) => ({
-    markedServices: toggled(markedServices, service),
+    markedServices: toggleItem(markedServices, service),
     service: moveSelection(names, service, 1),
   }));
 }
 
-export function endServiceMarks(screen: Screen): void {
+export function clearServiceMarks(screen: Screen): void {
   screen.view.setState({ markedServices: [] });
 }

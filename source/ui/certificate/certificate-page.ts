@@ -4,21 +4,21 @@ import { findPermissionBlocker } from '../../domain/roles.ts';
 import { talosconfigPlaceholder } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type Binding, clusterTitle, nameOfCluster, type Screen } from '../core/screen.ts';
-import type { Focus } from '../core/view-state.ts';
+import { clusterTitle, getClusterDisplayName, type KeyBinding, type Screen } from '../core/screen.ts';
+import type { KeyboardFocus } from '../core/view-state.ts';
 import { openPage, openPageField } from '../pages/commands.ts';
-import { confirmField } from '../pages/confirm-field.ts';
+import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, statusGlyphs, toLine } from '../text/lines.ts';
+import { fullCommandLines } from '../text/commands.ts';
+import { blankLine, type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
 
 /** The renewal key only works in these panes, although the header shows the expiry date everywhere. */
-const hasKey = (focus: Focus): boolean => focus === 'table' || focus === 'services';
+const isRenewKeyActive = (focus: KeyboardFocus): boolean => focus === 'table' || focus === 'services';
 
 /** The hint names the key that shows this cluster's commands, because they are too long for one line. */
-export function withShortRemedy(state: ClusterState, focus: Focus): ClusterState {
+export function withRenewKeyHint(state: ClusterState, focus: KeyboardFocus): ClusterState {
   const { trouble } = state;
-  if (trouble?.kind !== 'certificate-expired' || !hasKey(focus)) return state;
+  if (trouble?.kind !== 'certificate-expired' || !isRenewKeyActive(focus)) return state;
   return {
     ...state,
     trouble: { ...trouble, hint: `press ${actionKeyLabel('renew-certificate', 'N')} to create a new one` },
@@ -26,10 +26,15 @@ export function withShortRemedy(state: ClusterState, focus: Focus): ClusterState
 }
 
 /** The warning starts 30 days before expiry. After expiry, the failing connections report the problem. */
-export function expiryNotice({ certificateNotAfter: notAfter, clock }: ClusterState, focus: Focus): string | null {
-  if (!hasKey(focus) || notAfter === null || notAfter <= clock) return null;
-  const soon = describeCertificateExpiry(notAfter, clock);
-  return soon === null ? null : `the client ${soon} → press ${actionKeyLabel('renew-certificate', 'N')} to renew it`;
+export function certificateExpiryNotice(
+  { certificateNotAfter: notAfter, clock }: ClusterState,
+  focus: KeyboardFocus,
+): string | null {
+  if (!isRenewKeyActive(focus) || notAfter === null || notAfter <= clock) return null;
+  const expiryText = describeCertificateExpiry(notAfter, clock);
+  return expiryText === null
+    ? null
+    : `the client ${expiryText} → press ${actionKeyLabel('renew-certificate', 'N')} to renew it`;
 }
 
 /** An expired certificate can no longer be used to renew itself. */
@@ -39,7 +44,7 @@ function isExpired(screen: Screen): boolean {
 }
 
 /** Returns the renewal command or, after expiry, the command that creates a new talosconfig from the secrets. */
-export function commandsShown(screen: Screen): readonly string[] {
+export function getCertificateCommands(screen: Screen): readonly string[] {
   const { certificate } = screen.sources;
   if (isExpired(screen)) return [certificate.recoveryCommand()];
   const command = certificate.command();
@@ -58,7 +63,8 @@ export function findRenewalBlocker(screen: Screen): string | null {
   return certificate.command() === null ? 'no control plane responds' : null;
 }
 
-const getConfirmationWord = (screen: Screen): string => (screen.cluster().production ? nameOfCluster(screen) : 'y');
+const getConfirmationWord = (screen: Screen): string =>
+  screen.cluster().production ? getClusterDisplayName(screen) : 'y';
 
 function openConfirm(screen: Screen): void {
   openPageField(screen, 'certificate', 'confirm');
@@ -84,29 +90,29 @@ function validityLine(screen: Screen): Line {
       );
 }
 
-const shownLines = (screen: Screen, columns: number): readonly Line[] =>
-  commandsShown(screen).flatMap((command) => exactCommandLines(sanitizeLine(command), columns));
+const certificateCommandLines = (screen: Screen, columns: number): readonly Line[] =>
+  getCertificateCommands(screen).flatMap((command) => fullCommandLines(sanitizeLine(command), columns));
 
 /** Explains how to regain access, since an expired certificate cannot renew itself. */
 const expiredLines = (screen: Screen, columns: number): readonly Line[] => [
-  ...hanging(' ', 'In another terminal, create a new one from the cluster’s secrets:', columns),
-  ...shownLines(screen, columns),
-  ...hanging(' ', 'The live view uses it within seconds.', columns),
+  ...wrapHanging(' ', 'In another terminal, create a new one from the cluster’s secrets:', columns),
+  ...certificateCommandLines(screen, columns),
+  ...wrapHanging(' ', 'The live view uses it within seconds.', columns),
 ];
 
-function questionLines(screen: Screen, columns: number): readonly Line[] {
+function renewalPromptLines(screen: Screen, columns: number): readonly Line[] {
   const { certificate } = screen.sources;
   const blocker = findRenewalBlocker(screen);
-  const commands = shownLines(screen, columns);
+  const commands = certificateCommandLines(screen, columns);
   return [
-    ...(commands.length === 0 ? [] : [toLine(' Will run:', 'dim'), ...commands, blank]),
+    ...(commands.length === 0 ? [] : [toLine(' Will run:', 'dim'), ...commands, blankLine]),
     ...[
       'A control plane creates a certificate with the same roles, valid for a year.',
       `${talosconfigPlaceholder} is a private temporary file.`,
       `The certificate goes into ${sanitizeLine(certificate.file)}.`,
       'Its other contexts stay as they are, and a backup is kept next to it.',
-    ].flatMap((text) => hanging(' • ', text, columns)),
-    ...(blocker === null ? [] : [blank, ...hanging(` ${statusGlyphs.blocked} `, blocker, columns, 'blocked')]),
+    ].flatMap((text) => wrapHanging(' • ', text, columns)),
+    ...(blocker === null ? [] : [blankLine, ...wrapHanging(` ${statusGlyphs.blocked} `, blocker, columns, 'blocked')]),
   ];
 }
 
@@ -115,23 +121,28 @@ function certificateDetailLines(screen: Screen, columns: number): readonly Line[
   const state = certificate.getState();
   if (state.kind === 'running') return [toLine(` ${statusGlyphs.reading} renewing it`, 'reading')];
   if (state.kind === 'done') {
-    const kept = state.backup === null ? '' : ` The old file is ${sanitizeLine(state.backup)}.`;
-    const text = `Renewed in ${sanitizeLine(certificate.file)}. The live view uses it within seconds.${kept}`;
-    return hanging(` ${statusGlyphs.passed} `, text, columns, 'passed');
+    const backupText = state.backup === null ? '' : ` The old file is ${sanitizeLine(state.backup)}.`;
+    const text = `Renewed in ${sanitizeLine(certificate.file)}. The live view uses it within seconds.${backupText}`;
+    return wrapHanging(` ${statusGlyphs.passed} `, text, columns, 'passed');
   }
   if (isExpired(screen)) return expiredLines(screen, columns);
   const failure =
     state.kind === 'failed'
       ? [
-          ...hanging(` ${statusGlyphs.blocked} `, `not renewed: ${sanitizeLine(state.problem)}`, columns, 'blocked'),
-          ...(state.hint === null ? [] : hanging('   → ', sanitizeLine(state.hint), columns)),
-          blank,
+          ...wrapHanging(
+            ` ${statusGlyphs.blocked} `,
+            `not renewed: ${sanitizeLine(state.problem)}`,
+            columns,
+            'blocked',
+          ),
+          ...(state.hint === null ? [] : wrapHanging('   → ', sanitizeLine(state.hint), columns)),
+          blankLine,
         ]
       : [];
-  return [...failure, ...questionLines(screen, columns)];
+  return [...failure, ...renewalPromptLines(screen, columns)];
 }
 
-function content(screen: Screen, columns: number): PageContent {
+function buildPageContent(screen: Screen, columns: number): PageContent {
   return {
     head: [toLine(` Client certificate · ${clusterTitle(screen)}`, 'bold'), validityLine(screen)],
     gapAfter: 2,
@@ -144,14 +155,14 @@ function content(screen: Screen, columns: number): PageContent {
 
 /** This page shows the talosconfig's client certificate and how to renew it. */
 export const certificatePage: PageDefinition = {
-  content,
-  field: confirmField('certificate', {
+  content: buildPageContent,
+  field: defineConfirmField('certificate', {
     ask: (screen) => ({ word: getConfirmationWord(screen), purpose: 'renew the certificate' }),
     confirmed: (screen) => findRenewalBlocker(screen) ?? screen.sources.certificate.renew(),
   }),
 };
 
-export const certificateBindings: readonly Binding[] = [
+export const certificateBindings: readonly KeyBinding[] = [
   {
     name: 'renew-certificate',
     keys: ['N'],

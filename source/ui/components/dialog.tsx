@@ -1,8 +1,8 @@
 import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
-import { dialogRoom } from '../format/layout.ts';
-import { Rule } from './lines.tsx';
-import { notchOfRows, notchOfText, rowAt, useMouseArea } from './mouse-areas.tsx';
+import { getDialogTextHeight } from '../format/layout.ts';
+import { TitleRule } from './lines.tsx';
+import { createRowWheelSteps, findRowTarget, getTextWheelSteps, useMouseArea } from './mouse-areas.tsx';
 
 export interface DialogProps {
   readonly title: string;
@@ -18,18 +18,18 @@ export interface DialogProps {
 
 /** A full-width page over the table that scrolls by line. */
 export function Dialog({ title, columns, rows, lines, top, cursor }: DialogProps): ReactElement {
-  const room = dialogRoom(rows);
-  const end = Math.min(lines.length, top + room);
+  const capacity = getDialogTextHeight(rows);
+  const end = Math.min(lines.length, top + capacity);
   const visible = { heights: lines.map(() => 1), top, end, cursor: cursor ?? 0 };
   const area = useMouseArea({
     pane: null,
-    targetAt: (line) => (cursor === undefined ? null : rowAt(visible, line - 1)),
-    wheelSteps: cursor === undefined ? notchOfText : notchOfRows(visible),
+    targetAt: (line) => (cursor === undefined ? null : findRowTarget(visible, line - 1)),
+    wheelSteps: cursor === undefined ? getTextWheelSteps : createRowWheelSteps(visible),
   });
-  const rest = lines.length > room ? `${top + 1}–${end} of ${lines.length}` : '';
+  const rangeText = lines.length > capacity ? `${top + 1}–${end} of ${lines.length}` : '';
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
-      <Rule title={title} columns={columns} />
+      <TitleRule title={title} columns={columns} />
       <Box flexDirection="column" flexGrow={1} overflow="hidden">
         {lines.slice(top, end).map((line, index) => {
           if (typeof line !== 'string') return line;
@@ -41,7 +41,7 @@ export function Dialog({ title, columns, rows, lines, top, cursor }: DialogProps
           );
         })}
       </Box>
-      <Rule title={rest} columns={columns} />
+      <TitleRule title={rangeText} columns={columns} />
     </Box>
   );
 }

@@ -1,10 +1,10 @@
 import { Box, Text } from 'ink';
 import type { ReactElement, ReactNode } from 'react';
 import { displayWidth, truncate } from '../../text/width.ts';
-import { selectedProblems, selectedRow, stylesByTone } from '../core/theme.ts';
+import { selectedProblemColours, selectedRowColour, stylesByTone } from '../core/theme.ts';
 import type { Line, Tone } from '../text/lines.ts';
 
-interface Props {
+interface RowProps {
   readonly isSelected: boolean;
   /** The tone of the row's worst problem. */
   readonly tone?: Tone | undefined;
@@ -12,26 +12,26 @@ interface Props {
 }
 
 /** Draws a full-width background behind the selected row, which can have several lines. */
-export function Bar({ isSelected, tone = 'plain', children }: Props): ReactNode {
+export function SelectionBar({ isSelected, tone = 'plain', children }: RowProps): ReactNode {
   if (!isSelected) return children;
   return (
-    <Box flexDirection="column" backgroundColor={selectedProblems[tone] ?? selectedRow}>
+    <Box flexDirection="column" backgroundColor={selectedProblemColours[tone] ?? selectedRowColour}>
       {children}
     </Box>
   );
 }
 
-export function ListRow({ isSelected, tone, children }: Props): ReactElement {
+export function ListRow({ isSelected, tone, children }: RowProps): ReactElement {
   return (
-    <Bar isSelected={isSelected} tone={tone}>
+    <SelectionBar isSelected={isSelected} tone={tone}>
       <Text wrap="truncate" bold={isSelected}>
         {children}
       </Text>
-    </Bar>
+    </SelectionBar>
   );
 }
 
-interface RuleProps {
+interface TitleRuleProps {
   readonly title: string;
   readonly columns: number;
   /** Marks the pane that has the focus. */
@@ -40,7 +40,7 @@ interface RuleProps {
   readonly joint?: number | undefined;
 }
 
-export function Rule({ title, columns, focused = false, joint }: RuleProps): ReactElement {
+export function TitleRule({ title, columns, focused = false, joint }: TitleRuleProps): ReactElement {
   const marked = focused ? `▸ ${title}` : title;
   const text = title === '' ? '' : ` ${truncate(marked, Math.max(0, columns - 4))} `;
   const rest = Math.max(0, columns - 1 - displayWidth(text));
@@ -65,7 +65,7 @@ export function Spans({ line }: { readonly line: Line }): ReactNode {
   ));
 }
 
-const worstTone = (line: Line): Tone | undefined =>
+const findWorstTone = (line: Line): Tone | undefined =>
   (['blocked', 'warning'] as const).find((worst) => line.some(({ tone }) => tone === worst));
 
 /** Renders one line, truncated if it is too wide. */
@@ -77,7 +77,7 @@ export function LineText({
   readonly isSelected?: boolean;
 }): ReactElement {
   return (
-    <ListRow isSelected={isSelected} tone={worstTone(line)}>
+    <ListRow isSelected={isSelected} tone={findWorstTone(line)}>
       {line.length === 0 ? ' ' : null}
       <Spans line={line} />
     </ListRow>
@@ -94,12 +94,12 @@ export function PaneLines({
 }): ReactElement {
   return (
     <Box flexDirection="column" width={columns} paddingX={1}>
-      <Lines lines={lines} />
+      <LineList lines={lines} />
     </Box>
   );
 }
 
-export function Lines({ lines }: { readonly lines: readonly Line[] }): ReactElement {
+export function LineList({ lines }: { readonly lines: readonly Line[] }): ReactElement {
   return (
     <>
       {lines.map((line, index) => (

@@ -3,53 +3,56 @@ import { type ReactElement, type ReactNode, type RefObject, useEffect, useRef } 
 import { displayWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import type { Pane } from '../format/layout.ts';
-import type { Line, Press } from '../text/lines.ts';
+import type { ClickAction, Line } from '../text/lines.ts';
 
 /** A click either triggers a key or command, or moves the selection by a number of rows. */
-type Spot = { readonly press: Press | ((screen: Screen) => void) } | { readonly steps: number };
+type ClickTarget = { readonly press: ClickAction | ((screen: Screen) => void) } | { readonly steps: number };
 
 interface MouseArea {
   /** A click gives the focus to this pane. It is null on a page. */
   readonly pane: Pane | null;
   /** The line and column are relative to the top left corner of the area. */
-  readonly targetAt: (line: number, column: number) => Spot | null;
+  readonly targetAt: (line: number, column: number) => ClickTarget | null;
   /** Returns how many steps one notch of the wheel moves, or 0 if the wheel does nothing here. */
   readonly wheelSteps: (direction: 1 | -1) => number;
 }
 
-interface Mounted {
+interface MountedArea {
   readonly element: RefObject<DOMElement | null>;
   area: MouseArea;
 }
 
 /** Areas are measured only when the mouse is used. */
-const mounted = new Set<Mounted>();
+const mountedAreas = new Set<MountedArea>();
 
 /** Returns a ref to attach to the area's box. */
 export function useMouseArea(area: MouseArea): RefObject<DOMElement | null> {
   const element = useRef<DOMElement>(null);
-  const own = useRef<Mounted>({ element, area });
+  const own = useRef<MountedArea>({ element, area });
   own.current.area = area;
   useEffect(() => {
     const { current } = own;
-    mounted.add(current);
-    return () => void mounted.delete(current);
+    mountedAreas.add(current);
+    return () => void mountedAreas.delete(current);
   }, []);
   return element;
 }
 
 /** Returns the area and click target at a zero-based screen position, or null if there is no area. */
-export function hitAt(column: number, row: number): { readonly area: MouseArea; readonly spot: Spot | null } | null {
-  for (const { element, area } of mounted) {
+export function hitTest(
+  column: number,
+  row: number,
+): { readonly area: MouseArea; readonly spot: ClickTarget | null } | null {
+  for (const { element, area } of mountedAreas) {
     if (!element.current) continue;
     const { x, y, width, height } = measureElement(element.current);
-    const isIn = row >= y && row < y + height && column >= x && column < x + width;
-    if (isIn) return { area, spot: area.targetAt(row - y, column - x) };
+    const isInside = row >= y && row < y + height && column >= x && column < x + width;
+    if (isInside) return { area, spot: area.targetAt(row - y, column - x) };
   }
   return null;
 }
 
-export function textAt(line: Line, column: number): Spot | null {
+export function findTextTarget(line: Line, column: number): ClickTarget | null {
   let end = 0;
   for (const { text, press } of line) {
     end += displayWidth(text);
@@ -58,10 +61,10 @@ export function textAt(line: Line, column: number): Spot | null {
   return null;
 }
 
-const textNotch = 3;
+const linesPerWheelNotch = 3;
 
 /** This step size applies to text and to lists that do not fit on the screen. */
-export const notchOfText = (direction: 1 | -1): number => direction * textNotch;
+export const getTextWheelSteps = (direction: 1 | -1): number => direction * linesPerWheelNotch;
 
 interface VisibleRows {
   /** This holds the height in lines of every row, including those that are not visible. */
@@ -71,7 +74,7 @@ interface VisibleRows {
   readonly cursor: number;
 }
 
-export function rowAt({ heights, top, end, cursor }: VisibleRows, line: number): Spot | null {
+export function findRowTarget({ heights, top, end, cursor }: VisibleRows, line: number): ClickTarget | null {
   let bottom = 0;
   for (let row = top; row < end; row++) {
     bottom += heights[row] ?? 1;
@@ -81,23 +84,23 @@ export function rowAt({ heights, top, end, cursor }: VisibleRows, line: number):
 }
 
 /** The wheel moves one row at a time if all rows are visible. */
-export const notchOfRows =
+export const createRowWheelSteps =
   ({ heights, top, end }: VisibleRows) =>
   (direction: 1 | -1): number =>
-    end - top < heights.length ? notchOfText(direction) : direction;
+    end - top < heights.length ? getTextWheelSteps(direction) : direction;
 
-interface Props {
+interface MouseRowsProps {
   readonly pane: Pane | null;
   readonly visible: VisibleRows;
   readonly children: ReactNode;
 }
 
 /** A click selects a row, and the wheel moves through the rows. */
-export function MouseRows({ pane, visible, children }: Props): ReactElement {
+export function ClickableRows({ pane, visible, children }: MouseRowsProps): ReactElement {
   const area = useMouseArea({
     pane,
-    targetAt: (line) => rowAt(visible, line),
-    wheelSteps: notchOfRows(visible),
+    targetAt: (line) => findRowTarget(visible, line),
+    wheelSteps: createRowWheelSteps(visible),
   });
   return (
     <Box ref={area} flexDirection="column" flexGrow={1} overflow="hidden">

@@ -21,11 +21,11 @@ import { truncate, wrapWords } from '../../text/width.ts';
 const maxVisibleNodes = 20;
 
 /** A notice is a plain string, so that an unchanged one causes no redraw. Its first glyph gives its severity. */
-const errorMark = '✖';
-const isError = (notice: string): boolean => notice.startsWith(errorMark);
+const errorGlyph = '✖';
+const isErrorNotice = (notice: string): boolean => notice.startsWith(errorGlyph);
 
 /** Without quorum, most members have a reason of their own, and all of those would not fit on one line. */
-function etcdReasons(etcd: EtcdSummary): readonly string[] {
+function listEtcdReasons(etcd: EtcdSummary): readonly string[] {
   const { reasons } = assessEtcd(etcd);
   const unhealthy = (etcd.members ?? []).filter(({ healthy }) => !healthy).map(({ name }) => name);
   if (etcd.quorum?.held !== false || unhealthy.length < 2) return reasons;
@@ -33,33 +33,33 @@ function etcdReasons(etcd: EtcdSummary): readonly string[] {
 }
 
 /** The reason why an unhealthy node may be off-screen. It is null if there is none or the table's keys are inactive. */
-type HiddenBy = 'order' | 'filter' | null;
+type HiddenNodeCause = 'order' | 'filter' | null;
 
-function unwellNode({ nodes }: ClusterState, hiddenBy: HiddenBy): string | null {
+function unhealthyNodeNotice({ nodes }: ClusterState, hiddenBy: HiddenNodeCause): string | null {
   if (hiddenBy === null || nodes.ids.length <= maxVisibleNodes) return null;
-  const unwell = selectNodes(nodes).filter((node) => selectNodeVerdict(node).health === 'unhealthy');
-  const [first, ...others] = unwell;
+  const unhealthy = selectNodes(nodes).filter((node) => selectNodeVerdict(node).health === 'unhealthy');
+  const [first, ...others] = unhealthy;
   if (!first) return null;
   const remedy = hiddenBy === 'order' ? ` → press ${actionKeyLabel('sort', 's')} to sort by health` : '';
   return `▲ ${nodeName(first)} is unhealthy${andMore(others.length, ', ')}${remedy}`;
 }
 
 /** An unhealthy node that is off-screen comes first, unless data is unavailable. */
-function otherProblem(state: ClusterState, hiddenBy: HiddenBy): string | null {
-  const unwell = selectUnavailableData(state).length > 0 ? null : unwellNode(state, hiddenBy);
-  if (unwell !== null) return unwell;
+function otherProblemNotice(state: ClusterState, hiddenBy: HiddenNodeCause): string | null {
+  const unhealthy = selectUnavailableData(state).length > 0 ? null : unhealthyNodeNotice(state, hiddenBy);
+  if (unhealthy !== null) return unhealthy;
   const [first, ...others] = selectOtherHealthReasons(state);
   if (!first) return null;
   return `▲ ${first}${andMore(others.length, ', ')}`;
 }
 
 /** Without the jump host, no node can be reached. */
-function jumpNotice({ jump }: ClusterState): string | null {
+function jumpHostNotice({ jump }: ClusterState): string | null {
   if (jump?.state.kind !== 'lost') return null;
   const { failure, retryInSeconds } = jump.state;
   const next =
     retryInSeconds === null ? `press ${actionKeyLabel('refresh', 'r')} to retry` : `retrying in ${retryInSeconds} s`;
-  return `${errorMark} ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
+  return `${errorGlyph} ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
 }
 
 function tipNotice(state: ClusterState): string | null {
@@ -79,29 +79,29 @@ export function pickClusterNotice(
   state: ClusterState,
   warnings: readonly string[],
   unfinished: string | null,
-  away: string | null = null,
-  hiddenBy: HiddenBy = 'order',
+  outageText: string | null = null,
+  hiddenBy: HiddenNodeCause = 'order',
   isPlanned = false,
 ): string | null {
-  const lost = jumpNotice(state);
+  const lost = jumpHostNotice(state);
   if (lost !== null) return lost;
   const { trouble } = state;
-  if (away !== null && (trouble === null || !isClientSideFailure(trouble))) return `▲ ${away}`;
+  if (outageText !== null && (trouble === null || !isClientSideFailure(trouble))) return `▲ ${outageText}`;
   const failure = trouble ?? state.reloadFailure;
-  if (failure) return `${errorMark} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
+  if (failure) return `${errorGlyph} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
   // The run comes first, because other problems may be a result of it.
   if (unfinished !== null) return `▲ ${unfinished}`;
-  const reasons = etcdReasons(selectEtcd(state));
+  const reasons = listEtcdReasons(selectEtcd(state));
   if (reasons.length > 0 && !isPlanned) return `▲ ${reasons.join(' · ')}`;
-  const unwell = otherProblem(state, isPlanned ? null : hiddenBy);
-  if (unwell !== null) return unwell;
+  const unhealthy = otherProblemNotice(state, isPlanned ? null : hiddenBy);
+  if (unhealthy !== null) return unhealthy;
   return warnings[0] ? `! ${warnings[0]}` : tipNotice(state);
 }
 
 /** Errors are wrapped and shown in full, while other notices get one line. */
 export function noticeLines(notice: string | null, columns: number): readonly string[] {
   if (notice === null) return [];
-  return isError(notice) ? wrapWords(notice, columns - 4) : [notice];
+  return isErrorNotice(notice) ? wrapWords(notice, columns - 4) : [notice];
 }
 
 export interface NoticeProps {
@@ -114,7 +114,7 @@ export interface NoticeProps {
 export function Notice({ lines, columns, rows }: NoticeProps): ReactElement | null {
   const [first = ''] = lines;
   if (rows === 0) return null;
-  const colour = isError(first) ? 'red' : 'yellow';
+  const colour = isErrorNotice(first) ? 'red' : 'yellow';
   const shown = lines.slice(0, rows);
   return (
     <Text color={colour} wrap="truncate">

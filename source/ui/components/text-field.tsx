@@ -13,15 +13,15 @@ export interface TextFieldProps {
   readonly colours: boolean;
 }
 
-const bar = '▏';
+const cursorGlyph = '▏';
 
-/** A single-line text field. It handles no keys itself, because `editText` and `pasteText` produce its state. */
+/** A single-line text field. It handles no keys itself, because `applyKeyToField` and `pasteIntoField` produce its state. */
 export function TextField({ label, state, columns, colours }: TextFieldProps): ReactElement {
-  const { before, at, after } = visiblePart(state, colours ? columns : columns - displayWidth(bar));
+  const { before, at, after } = getVisibleText(state, colours ? columns : columns - displayWidth(cursorGlyph));
   return (
     <Text wrap="truncate">
       {label} {before}
-      {colours ? <Text inverse>{at}</Text> : bar + at}
+      {colours ? <Text inverse>{at}</Text> : cursorGlyph + at}
       {after}
     </Text>
   );
@@ -31,17 +31,17 @@ export function TextField({ label, state, columns, colours }: TextFieldProps): R
  * Returns the part of the text that fits, centred on the cursor if the text overflows on both sides. `at` is the
  * character under the cursor, or a space at the end of the text.
  */
-function visiblePart(state: TextFieldState, columns: number): { before: string; at: string; after: string } {
+function getVisibleText(state: TextFieldState, columns: number): { before: string; at: string; after: string } {
   const characters = [...splitGraphemes(state.text), ' '];
   const widths = characters.map(displayWidth);
   let start = state.cursor;
   let end = state.cursor + 1;
-  let room = columns - (widths[state.cursor] ?? 0);
+  let remainingWidth = columns - (widths[state.cursor] ?? 0);
   const takeLeft = (limit: number) => {
-    while (start > 0 && room - (widths[start - 1] ?? 0) >= limit) room -= widths[--start] ?? 0;
+    while (start > 0 && remainingWidth - (widths[start - 1] ?? 0) >= limit) remainingWidth -= widths[--start] ?? 0;
   };
-  takeLeft(Math.ceil(room / 2));
-  while (end < characters.length && room - (widths[end] ?? 0) >= 0) room -= widths[end++] ?? 0;
+  takeLeft(Math.ceil(remainingWidth / 2));
+  while (end < characters.length && remainingWidth - (widths[end] ?? 0) >= 0) remainingWidth -= widths[end++] ?? 0;
   takeLeft(0);
   return {
     before: characters.slice(start, state.cursor).join(''),

@@ -1,19 +1,19 @@
 import type { ContextEntry } from '../../domain/contexts/types.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { Binding, Screen } from '../core/screen.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
 import { isOwnRunInProgress } from '../pages/run-view.ts';
-import { viewRowAtCursor } from '../pages/view-table.ts';
-import { getRunningOperationName, whatStays } from '../run/quit.ts';
-import { hanging, type Line } from '../text/lines.ts';
+import { getViewRowAtCursor } from '../pages/view-table.ts';
+import { describeWhatKeepsRunning, getRunningOperationName } from '../run/quit.ts';
+import { type Line, wrapHanging } from '../text/lines.ts';
 import { openView } from '../views/commands.ts';
-import { viewPage } from '../views/view-page.ts';
+import { createViewPage } from '../views/view-page.ts';
 
-const contextAtCursor = (screen: Screen): ContextEntry | undefined =>
-  viewRowAtCursor(screen, 'contexts') as ContextEntry | undefined;
+const getSelectedContext = (screen: Screen): ContextEntry | undefined =>
+  getViewRowAtCursor(screen, 'contexts') as ContextEntry | undefined;
 
 function findSwitchBlocker(screen: Screen): string | null {
-  const entry = contextAtCursor(screen);
+  const entry = getSelectedContext(screen);
   if (!entry) return 'no context selected';
   if (entry.isCurrent) return null;
   if (entry.problem !== null) return sanitizeLine(entry.problem);
@@ -23,23 +23,23 @@ function findSwitchBlocker(screen: Screen): string | null {
 
 /** Opens the selected cluster. If it is already the current one, this only returns to it. */
 function switchContext(screen: Screen): void {
-  const entry = contextAtCursor(screen);
+  const entry = getSelectedContext(screen);
   if (!entry) return;
   closeAllPages(screen);
   if (!entry.isCurrent) screen.sources.contexts.open(entry.name);
 }
 
 /** Explains what switching does to a run in progress, so that the user need not worry about it. */
-function runLines(screen: Screen, columns: number): readonly Line[] {
+function activeRunWarningLines(screen: Screen, columns: number): readonly Line[] {
   if (!isOwnRunInProgress(screen.upgrade.run.getState())) return [];
-  const text = `A run is in progress here. If you switch: ${whatStays(screen).join('; ')}. Come back to confirm its next step.`;
-  return hanging(' ▲ ', text, columns, 'warning');
+  const text = `A run is in progress here. If you switch: ${describeWhatKeepsRunning(screen).join('; ')}. Come back to confirm its next step.`;
+  return wrapHanging(' ▲ ', text, columns, 'warning');
 }
 
 /** This page lists all clusters of the talosconfig. */
-export const contextsPage = viewPage('contexts', { head: runLines });
+export const contextsPage = createViewPage('contexts', { head: activeRunWarningLines });
 
-export const contextsBindings: readonly Binding[] = [
+export const contextsBindings: readonly KeyBinding[] = [
   {
     name: 'contexts',
     keys: ['C'],
@@ -62,9 +62,9 @@ export const contextsBindings: readonly Binding[] = [
     focus: ['contexts'],
     footer: null,
     description: 'copy the name of the context',
-    unavailable: (screen) => (contextAtCursor(screen) ? null : 'nothing to copy here'),
+    unavailable: (screen) => (getSelectedContext(screen) ? null : 'nothing to copy here'),
     run: (screen) => {
-      const name = contextAtCursor(screen)?.name ?? '';
+      const name = getSelectedContext(screen)?.name ?? '';
       void screen.exporter.copy(name, name).then(screen.showNote);
     },
   },

@@ -1,4 +1,4 @@
-import { layoutScreen, nextShare, type Pane, panes } from '../format/layout.ts';
+import { layoutScreen, type Pane, panesInTabOrder, stepTableShare } from '../format/layout.ts';
 import type { Screen } from './screen.ts';
 
 export function focusPane(screen: Screen, pane: Pane): void {
@@ -11,24 +11,26 @@ export function focusPane(screen: Screen, pane: Pane): void {
 
 /** Moves the focus to the next or previous pane, wrapping around. */
 export function cyclePane(screen: Screen, direction: 1 | -1): void {
-  const next = (panes.indexOf(screen.view.getState().pane) + direction + panes.length) % panes.length;
-  focusPane(screen, panes[next] ?? 'table');
+  const next =
+    (panesInTabOrder.indexOf(screen.view.getState().pane) + direction + panesInTabOrder.length) %
+    panesInTabOrder.length;
+  focusPane(screen, panesInTabOrder[next] ?? 'table');
 }
 
-export function changeShare(screen: Screen, direction: 1 | -1): void {
-  screen.view.setState({ tableShare: nextShare(screen.layout(), direction) });
+export function resizeNodeTable(screen: Screen, direction: 1 | -1): void {
+  screen.view.setState({ tableShare: stepTableShare(screen.layout(), direction) });
 }
 
 export function findTableResizeBlocker(screen: Screen, direction: 1 | -1): string | null {
   const layout = screen.layout();
   if (layout.table === 0 || layout.log === 0) return 'only one pane fits';
-  const { table } = layoutScreen({ ...layout.needs, tableShare: nextShare(layout, direction) });
+  const { table } = layoutScreen({ ...layout.needs, tableShare: stepTableShare(layout, direction) });
   if (table !== layout.table) return null;
   return direction === 1 ? 'the node table cannot grow further' : 'the node table cannot shrink further';
 }
 
 /** The dialog offers these faults plus any that are active. `--fault` also accepts all the others. */
-const featuredFaults: readonly string[] = [
+const featuredFaultNames: readonly string[] = [
   'node-down',
   'rebooting',
   'disk-full',
@@ -44,23 +46,23 @@ const featuredFaults: readonly string[] = [
   'upgrade-breaks-network',
 ];
 
-export function openFaults({ faults, view }: Screen, address: string): void {
+export function openFaultsDialog({ faults, view }: Screen, address: string): void {
   if (!faults) return;
   const all = faults.list(address);
   const shown = [
-    ...featuredFaults.flatMap((name) => all.filter((fault) => fault.name === name)),
-    ...all.filter(({ name, active }) => active && !featuredFaults.includes(name)),
+    ...featuredFaultNames.flatMap((name) => all.filter((fault) => fault.name === name)),
+    ...all.filter(({ name, active }) => active && !featuredFaultNames.includes(name)),
   ];
   view.setState({ dialog: 'faults', faults: shown, faultIndex: 0, faultsNodeAddress: address });
 }
 
 /** Everything is refreshed afterwards to show the fault's effect. */
-export function switchFault(screen: Screen): void {
+export function toggleSelectedFault(screen: Screen): void {
   const { faults, faultIndex, faultsNodeAddress: address } = screen.view.getState();
   const fault = faults[faultIndex];
   if (!screen.faults || !fault) return;
   screen.faults.toggle(fault.name, address);
-  const now = screen.faults.list(address);
-  screen.view.setState({ faults: faults.map((old) => now.find(({ name }) => name === old.name) ?? old) });
+  const updated = screen.faults.list(address);
+  screen.view.setState({ faults: faults.map((old) => updated.find(({ name }) => name === old.name) ?? old) });
   screen.refresh();
 }

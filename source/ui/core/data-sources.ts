@@ -43,7 +43,7 @@ export interface ActionsSource extends DataSource<ActionState | null> {
    */
   begin(request: ActionRequest): string | null;
   /** Answers the question with this ticket, and returns whether the text confirms it. */
-  confirm(ticket: number, typed: string): boolean;
+  confirm(ticket: number, input: string): boolean;
   /** Tries a failed or refused step again, with new checks and a new confirmation. */
   retry(): void;
   /** Skips a step that is waiting, was refused or failed, and continues with the next. */
@@ -83,13 +83,13 @@ export interface FilesSource {
   /** Returns this account's newest saved snapshot, null if none is known, or undefined until that has been read. */
   newestSnapshot(): NewestBackup | null | undefined;
   /** Saves and verifies an etcd snapshot from this control plane. After `refused`, another path may work. */
-  takeSnapshot(address: string, path: string): Promise<Written>;
+  takeSnapshot(address: string, path: string): Promise<FileWriteResult>;
   readonly kubeconfig: KubeconfigSource;
-  readonly support: SupportSource;
+  readonly support: SupportBundleSource;
 }
 
 /** The user's settings for the kubeconfig, exactly as typed. */
-export interface KubeconfigWanted extends KubeconfigWriteOptions {
+export interface KubeconfigFormValues extends KubeconfigWriteOptions {
   /** The path of the file. */
   readonly typed: string;
 }
@@ -99,16 +99,16 @@ export interface KubeconfigSource extends DataSource<KubeconfigState> {
   /** Returns the abbreviated paths of kubectl's own file and of a suggested separate one. */
   paths(): { readonly merge: string; readonly own: string };
   /** Requests the kubeconfig from the cluster, then plans the changes. */
-  open(wanted: KubeconfigWanted): void;
+  open(requested: KubeconfigFormValues): void;
   /** Plans the changes for these settings and puts them into the state. */
-  look(wanted: KubeconfigWanted): void;
+  look(requested: KubeconfigFormValues): void;
   /** Writes the last plan. */
   write(): Promise<KubeconfigWriteResult>;
   /** Discards the kubeconfig and stops reading. */
   close(): void;
 }
 
-export interface SupportWanted {
+export interface SupportBundleRequest {
   readonly addresses: readonly string[];
   /** The path as the user typed it. */
   readonly folder: string;
@@ -118,32 +118,32 @@ export interface SupportWanted {
   readonly at: number;
 }
 
-export interface SupportPlan extends SupportTarget {
+export interface SupportBundlePlan extends SupportTarget {
   readonly command: PlannedCommand;
 }
 
 /** Collects support bundles, one node at a time. */
-export interface SupportSource extends DataSource<BundleCollectorState> {
+export interface SupportBundleSource extends DataSource<BundleCollectorState> {
   /** Returns the suggested directory as an abbreviated path. */
   folder(): string;
   /** Returns whether this talosctl encrypts by default, or null while its version is unknown. */
   canEncrypt(): boolean | null;
-  plan(wanted: SupportWanted): readonly SupportPlan[];
+  plan(requested: SupportBundleRequest): readonly SupportBundlePlan[];
   /** Reads what users should know before collecting. */
   open(): void;
-  start(wanted: SupportWanted): void;
+  start(requested: SupportBundleRequest): void;
   /** Cancels the collection, deletes the incomplete file and resets the state. */
   close(): void;
 }
 
-export type Written =
+export type FileWriteResult =
   | { readonly sentences: readonly string[] }
   | { readonly problem: string; readonly isRefused?: true };
 
 /** Provides the data for the node screen's tabs, which is only read while a tab is visible. */
 export interface TabsSource extends DataSource<TabsState> {
   /** Starts reading this tab, or stops if it is null. Has no effect if the tab is already being read. */
-  want(wanted: TabReadRequest | null): void;
+  want(requested: TabReadRequest | null): void;
   /** Refreshes now. */
   again(): void;
   /** Reads a file from the node. Cancels the previous read if it is still running. */
@@ -155,7 +155,7 @@ export interface TabsSource extends DataSource<TabsState> {
 /** Supplies the `meters` of the cluster's state. */
 export interface MetersSource {
   /** Declares which meters are on the screen. No others are read. */
-  want(wanted: VisibleMeters): void;
+  want(requested: VisibleMeters): void;
   /** Signals user activity, after which the graphs are sampled every few seconds for a while. */
   wake(): void;
   /** The terminal has gained the focus, which counts as looking, or lost it. */
@@ -235,7 +235,7 @@ export interface PageSources {
 }
 
 /** Opens a file at this line in the user's editor and waits for it to exit. Returns an error message or null. */
-export type OpenEditor = (file: string, line: number) => Promise<string | null>;
+export type EditorLauncher = (file: string, line: number) => Promise<string | null>;
 
 /** With `changed`, the file holds a valid new configuration, with placeholders for secrets. */
 export type EditResult =
@@ -246,7 +246,7 @@ export type EditResult =
 /** Edits machine configurations without changing anything on a node. */
 export interface ConfigurationEditor {
   /** Reopens the editor until the configuration is valid or the user gives up. */
-  edit(address: string, name: string, open: OpenEditor): Promise<EditResult>;
+  edit(address: string, name: string, open: EditorLauncher): Promise<EditResult>;
 }
 
 /** A patch for the configuration folder itself. */
@@ -290,7 +290,7 @@ export interface DriftSource extends DataSource<DriftState> {
     /** Puts the current assignment into the state, as a proposal. */
     propose(): void;
     /** Returns the reason why the input is invalid, or null. */
-    change(typed: string, nodes: readonly string[]): string | null;
+    change(input: string, nodes: readonly string[]): string | null;
     /** Saves the proposal in config.json, and returns a message for the footer. */
     save(): Promise<string>;
   };

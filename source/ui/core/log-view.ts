@@ -3,11 +3,11 @@ import { type LogLevel, noLevel } from '../../domain/logs/level.ts';
 import type { LogLinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { LogTimeMode } from '../../domain/logs/times.ts';
-import { type TextFieldState, textField } from '../input/text-field.ts';
-import type { Field } from './page-states.ts';
+import { createTextFieldState, type TextFieldState } from '../input/text-field.ts';
+import type { FieldState } from './page-states.ts';
 
 /** The position of a log that is not following. New lines do not move it. */
-export interface LogPause {
+export interface PausedLogPosition {
   /** The first visible line. */
   readonly top: LogLinePosition;
   /** The line that keys act on. */
@@ -25,7 +25,7 @@ export interface LineCountsAtPause {
 
 export type LogFieldKind = 'search' | 'filter' | 'time' | 'save' | 'save chosen' | 'save everything';
 
-export interface LogField extends Field {
+export interface LogField extends FieldState {
   readonly kind: LogFieldKind;
   /** The state that Escape restores. */
   readonly before: Pick<LogView, 'search' | 'filter' | 'pause'>;
@@ -37,7 +37,7 @@ export interface LogView {
   /** Whether the log takes the whole page. */
   readonly isFull: boolean;
   /** This is null while the view follows the newest lines. */
-  readonly pause: LogPause | null;
+  readonly pause: PausedLogPosition | null;
   /** The filter text as typed (see domain/logs/filter.ts). */
   readonly filter: string;
   /** Lines below this level are hidden. */
@@ -79,12 +79,12 @@ export const initialLogView: LogView = {
 };
 
 /** Drops all positions, which belong to the old logs, and retains the display settings. */
-export function atNewLogs(view: LogView): LogView {
+export function resetForNewLogs(view: LogView): LogView {
   const field = view.field && { ...view.field, before: { ...view.field.before, pause: null } };
   return { ...view, pause: null, seeking: null, marks: [], selectionStart: null, field };
 }
 
-export function samePlace(a: LogLinePosition | null, b: LogLinePosition | null): boolean {
+export function isSameLinePosition(a: LogLinePosition | null, b: LogLinePosition | null): boolean {
   return a === b || (a !== null && b !== null && a.ring === b.ring && a.line === b.line);
 }
 
@@ -95,20 +95,25 @@ export interface ContainerChoice {
 }
 
 /** The state of a request for a node's Kubernetes containers. */
-export type Containers =
+export type ContainerListState =
   | { readonly state: 'reading' }
   | { readonly state: 'read'; readonly found: readonly ContainerChoice[] }
   | { readonly state: 'failed'; readonly message: string };
 
-export interface Picker {
+export interface LogPickerState {
   readonly query: TextFieldState;
   readonly cursor: number;
   readonly chosen: readonly LogSource[];
   /** This is keyed by node address. */
-  readonly containers: Readonly<Record<string, Containers>>;
+  readonly containers: Readonly<Record<string, ContainerListState>>;
 }
 
-export const initialPicker: Picker = { query: textField(''), cursor: 0, chosen: [], containers: {} };
+export const initialLogPicker: LogPickerState = {
+  query: createTextFieldState(''),
+  cursor: 0,
+  chosen: [],
+  containers: {},
+};
 
 /** One row of the log picker. */
 export interface LogChoice {
@@ -123,9 +128,9 @@ export interface LogChoice {
 }
 
 /** Returns the number of screen rows that a line takes, which is at least one. */
-export type LineHeightGetter = (place: LogLinePosition) => number;
+export type LineHeightGetter = (position: LogLinePosition) => number;
 
-export interface WindowSize {
+export interface LogWindowSize {
   readonly rows: number;
   readonly heightOf: LineHeightGetter;
   /** The key changes whenever the line heights may have changed. */
@@ -133,19 +138,19 @@ export interface WindowSize {
 }
 
 /** The number of matches so far, which the log's title shows. */
-export interface SearchHit {
+export interface ScanProgress {
   readonly count: number;
   /** The fraction of the lines that has been scanned, from 0 to 1. */
   readonly progress: number;
 }
 
 /** Offsets are in UTF-16 code units. `from` is inclusive and `to` is exclusive. */
-export interface Range {
+export interface TextRange {
   readonly from: number;
   readonly to: number;
 }
 
-export interface LogPage {
+export interface VisibleLogPage {
   readonly places: readonly LogLinePosition[];
   /** This is null while following. */
   readonly cursor: LogLinePosition | null;
@@ -162,25 +167,25 @@ export interface LogReader {
   lines(view: LogView): LogSequence;
   /** Like `lines`, but first finishes the scan, which may take a while. It is used for copying and saving. */
   allLines(view: LogView): Promise<LogSequence>;
-  page(view: LogView, size: WindowSize): LogPage;
+  page(view: LogView, size: LogWindowSize): VisibleLogPage;
   /** Returns the line that keys act on, or the nearest visible one if it is filtered out. Null means following. */
   cursor(view: LogView): LogLinePosition | null;
   /** Returns the position after moving this many lines down (or up), or null past the end, where following resumes. */
-  moved(view: LogView, size: WindowSize, steps: number): LogPause | null;
+  moved(view: LogView, size: LogWindowSize, steps: number): PausedLogPosition | null;
   /** Returns the paused position with the cursor on the last line. */
-  atEnd(view: LogView, size: WindowSize): LogPause | null;
+  atEnd(view: LogView, size: LogWindowSize): PausedLogPosition | null;
   /** Returns the paused position with the cursor on this line, or on the nearest visible one. */
-  pausedAt(view: LogView, size: WindowSize, place: LogLinePosition): LogPause | null;
+  pausedAt(view: LogView, size: LogWindowSize, position: LogLinePosition): PausedLogPosition | null;
   /** Returns the next match. If `from` is null, the search begins at the start or the end. */
   nextHit(view: LogView, from: LogLinePosition | null, direction: 1 | -1): LogLinePosition | null;
   /** Returns the search's progress, or null if there is no search. */
-  hits(view: LogView): SearchHit | null;
+  hits(view: LogView): ScanProgress | null;
   /** Returns the filter's progress, or null if there is no filter. */
-  passed(view: LogView): SearchHit | null;
+  passed(view: LogView): ScanProgress | null;
   /** Returns whether the log lines about requests served by machined are hidden. */
   hidesRequests(view: LogView): boolean;
   /** Returns the positions of the search's matches in the text. */
-  hitsIn(view: LogView, text: string): readonly Range[];
+  hitsIn(view: LogView, text: string): readonly TextRange[];
   /** Returns the first visible line written at or after this time (ms since the epoch), or null. */
   lineAt(view: LogView, time: number): LogLinePosition | null;
   /** Stops scanning. */

@@ -3,16 +3,16 @@ import { tabNames } from '../../views/tabs/tabs.ts';
 import { viewNames } from '../../views/views.ts';
 
 /** The pages are listed in the order in which they are shown. */
-export const deployPages = ['deploy-machines', 'deploy-choices', 'deploy-files', 'deploy-run'] as const;
+export const deployPageNames = ['deploy-machines', 'deploy-choices', 'deploy-files', 'deploy-run'] as const;
 
-export type DeployPage = (typeof deployPages)[number];
+export type DeployPageName = (typeof deployPageNames)[number];
 
 /** Each tab of the node screen is a page with its own position and filter. */
 export type TabPage = `node-${TabName}`;
 
 export const tabPages: readonly TabPage[] = tabNames.map((name): TabPage => `node-${name}`);
 
-export const pageOfTab = (tab: TabName): TabPage => `node-${tab}`;
+export const toTabPageName = (tab: TabName): TabPage => `node-${tab}`;
 
 const generalPages = [
   'actions',
@@ -29,20 +29,20 @@ const generalPages = [
 ] as const;
 
 /** These are the steps of the upgrade wizard and of a run. At most one of them is open. */
-export const stepPages = ['target', 'plan', 'preflight', 'commands', 'run', 'report'] as const;
+export const wizardStepPages = ['target', 'plan', 'preflight', 'commands', 'run', 'report'] as const;
 
 /** This adds the pages that open on top of a step: the row details and the prompt about pulling images. */
-const ofWizard = [...stepPages, 'sheet', 'pull'] as const;
+const allWizardPages = [...wizardStepPages, 'sheet', 'pull'] as const;
 
-export const isWizardPage = (page: PageName): boolean => ofWizard.some((one) => one === page);
+export const isWizardPage = (page: PageName): boolean => allWizardPages.some((one) => one === page);
 
 /** Pages open as a stack, and the top page receives the key presses. */
-export const pageNames = [...generalPages, ...ofWizard, ...tabPages, ...deployPages] as const;
+export const pageNames = [...generalPages, ...allWizardPages, ...tabPages, ...deployPageNames] as const;
 
 export type PageName = (typeof pageNames)[number];
 
 /** Returns null if the page is not a tab. */
-export function tabOfPage(page: PageName | undefined | null): TabName | null {
+export function getTabForPage(page: PageName | undefined | null): TabName | null {
   const at = (tabPages as readonly string[]).indexOf(page ?? '');
   return tabNames[at] ?? null;
 }

@@ -3,25 +3,25 @@ import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
 import { defaultUpgradeChoices, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { TabName } from '../../views/sheet.ts';
-import { initialChoices, type TabChoices } from '../../views/tabs/tab.ts';
+import { initialTabChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import type { TextFieldState } from '../input/text-field.ts';
 import type { PageName, WizardPage } from './page-names.ts';
 
 /** Holds the state of a text field at the bottom of the screen. */
-export interface Field {
+export interface FieldState {
   readonly state: TextFieldState;
   /** This is the reason why the submitted text was rejected, or null. */
   readonly problem: string | null;
 }
 
-export interface PageField extends Field {
+export interface PageField extends FieldState {
   /** The kind identifies the field's purpose. Each page defines its own kinds. */
   readonly kind: string;
   /** This identifies the prompt that the field answers, or is 0 if there is none. */
   readonly ticket: number;
 }
 
-export interface PageView {
+export interface PageViewState {
   /** This is the key of the selected row, or null for the first row. */
   readonly cursor: string | null;
   /** On a page without rows, this is the first visible line of the details. */
@@ -33,27 +33,27 @@ export interface PageView {
   readonly filter: string;
 }
 
-export const initialPageView: PageView = { cursor: null, top: 0, isWhole: false, field: null, filter: '' };
+export const initialPageViewState: PageViewState = { cursor: null, top: 0, isWhole: false, field: null, filter: '' };
 
 /** This describes a fault of the practice cluster and whether it is active. */
-export interface FaultLine {
+export interface FaultListItem {
   readonly name: string;
   readonly description: string;
   readonly active: boolean;
 }
 
 /** Tracks a prompt that needs typed text, and whether it accepts keys yet. */
-export interface SilenceQuestion {
+export interface PromptHoldState {
   /** This is the ticket of the visible prompt, or null if there is none. */
   readonly question: number | null;
   /** All keys are dropped while this is true, because a prompt just appeared or a field closed automatically. */
   readonly isHeld: boolean;
 }
 
-export const noPromptState: SilenceQuestion = { question: null, isHeld: false };
+export const noPromptState: PromptHoldState = { question: null, isHeld: false };
 
 /** Holds the node screen's node and the choices in its tabs. The visible tab is the top page. */
-export interface NodeScreenView {
+export interface NodeScreenState {
   /** This is null until the node screen is first opened. */
   readonly address: string | null;
   /** This is the last visible tab. The next node opens on it. */
@@ -63,10 +63,10 @@ export interface NodeScreenView {
   readonly behindLog: TabName | { readonly page: PageName } | null;
 }
 
-export const initialNodeScreen: NodeScreenView = {
+export const initialNodeScreenState: NodeScreenState = {
   address: null,
   tab: 'overview',
-  choices: initialChoices,
+  choices: initialTabChoices,
   behindLog: null,
 };
 
@@ -74,10 +74,10 @@ export interface DeployView {
   /** This is null until the choices page has been opened. */
   readonly choices: DeployChoices | null;
   /** The state of the question that is asked before a machine is changed. */
-  readonly asked: SilenceQuestion;
+  readonly asked: PromptHoldState;
 }
 
-export const initialDeploy: DeployView = { choices: null, asked: noPromptState };
+export const initialDeployView: DeployView = { choices: null, asked: noPromptState };
 
 /** The settings for the kubeconfig while its page is open. */
 export interface KubeconfigView {
@@ -90,7 +90,7 @@ export interface KubeconfigView {
   readonly problem: string | null;
 }
 
-export const initialKubeconfig: KubeconfigView = {
+export const initialKubeconfigView: KubeconfigView = {
   paths: { merge: '', own: '' },
   wishes: { way: 'merge', contextName: null, makesCurrent: false, overwrites: false },
   written: null,
@@ -98,7 +98,7 @@ export const initialKubeconfig: KubeconfigView = {
 };
 
 /** Holds the user's settings on the page for reboot, shutdown, rollback and reset. */
-export interface PowerView {
+export interface PowerViewState {
   /** Until the user chooses whether a reboot drains, `applyDrainDefault` decides from the cluster's state. */
   readonly request: PowerRequest;
   readonly isDrainChosen: boolean;
@@ -110,7 +110,7 @@ export type SnapshotProgress =
   | { readonly state: 'taken'; readonly sentences: readonly string[] }
   | { readonly state: 'failed'; readonly problem: string };
 
-export interface RehearsalRow {
+export interface FaultPickerRow {
   /** This is the fault's name in the practice cluster, or null for the row without a fault. */
   readonly fault: string | null;
   /** This describes in one sentence what the user will see. */
@@ -119,8 +119,8 @@ export interface RehearsalRow {
   readonly isOfNode: boolean;
 }
 
-export interface RehearsalView {
-  readonly rows: readonly RehearsalRow[];
+export interface FaultPickerState {
+  readonly rows: readonly FaultPickerRow[];
   readonly cursor: number;
   /** This maps fault names to node addresses. A fault that is missing here uses the default node. */
   readonly places: Readonly<Record<string, string>>;
@@ -128,38 +128,38 @@ export interface RehearsalView {
   readonly marked: readonly string[];
 }
 
-export const initialRehearsal: RehearsalView = { rows: [], cursor: 0, places: {}, marked: [] };
+export const initialFaultPicker: FaultPickerState = { rows: [], cursor: 0, places: {}, marked: [] };
 
 export type RunLogName = 'none' | 'talosctl' | 'kernel';
 
-export interface RunPageView extends SilenceQuestion {
+export interface RunPageState extends PromptHoldState {
   /** This is the log that the user has chosen, or null before the first choice. */
   readonly log: RunLogName | null;
   /** This is true once the user has dismissed the "While you were away" list. */
   readonly isNewsRead: boolean;
 }
 
-export const initialRunPage: RunPageView = {
+export const initialRunPageState: RunPageState = {
   ...noPromptState,
   log: null,
   isNewsRead: false,
 };
 
 /** The user's position and choices are retained after the wizard closes. */
-export interface UpgradeView {
+export interface UpgradeViewState {
   readonly page: WizardPage;
   /** The wizard returns to this planning page if there is no run to show on the run page. */
   readonly planPage: WizardPage;
   readonly choices: UpgradeChoices;
   /** This blocks a run while the nodes from the command line are being looked up, or if one does not exist. */
   readonly unknownNodes: { readonly verdict: 'reading' | 'blocked'; readonly reason: string } | null;
-  readonly run: RunPageView;
+  readonly run: RunPageState;
 }
 
-export const initialUpgradeView: UpgradeView = {
+export const initialUpgradeView: UpgradeViewState = {
   page: 'target',
   planPage: 'target',
   choices: defaultUpgradeChoices,
   unknownNodes: null,
-  run: initialRunPage,
+  run: initialRunPageState,
 };

@@ -10,26 +10,26 @@ import type { ClusterState } from '../../state/cluster.ts';
 import type { DeploymentController } from '../../state/deploy/deployment.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { RunView } from '../../state/run/run-view.ts';
-import { productionMark } from '../format/header.ts';
-import type { MeasuredLayout } from '../format/layout.ts';
-import type { Key } from '../input/keys.ts';
+import { productionBadgeText } from '../format/header.ts';
+import type { LayoutWithInput } from '../format/layout.ts';
+import type { KeyName } from '../input/keys.ts';
 import type { PageSources } from './data-sources.ts';
-import type { ContainerChoice, LogChoice, LogReader, WindowSize } from './log-view.ts';
+import type { ContainerChoice, LogChoice, LogReader, LogWindowSize } from './log-view.ts';
 import type { PageName } from './page-names.ts';
-import type { FaultLine } from './page-states.ts';
-import type { Focus, ViewStore } from './view-state.ts';
+import type { FaultListItem } from './page-states.ts';
+import type { KeyboardFocus, ViewStore } from './view-state.ts';
 
-export interface Faults {
+export interface PracticeFaults {
   /** This is true if the practice cluster was started with a fault. */
   readonly wereGiven?: boolean;
   /** Lists all faults, and whether each is active for this node (or for the cluster, if it is cluster-wide). */
-  list(address: string): readonly FaultLine[];
+  list(address: string): readonly FaultListItem[];
   /** Toggles a fault. The address is used only if the fault affects a single node. */
   toggle(name: string, address: string): void;
 }
 
 /** Copies, saves or opens lines from the screen. Each result is a single sentence for the user. */
-export interface ExportSource {
+export interface LineExporter {
   /** Relative paths are saved in this folder, e.g. "~/talos". */
   readonly folder: string;
   /** @param what - how the result message names the text; the default is its number of lines */
@@ -53,7 +53,7 @@ export interface ExportSource {
 }
 
 /** Resolves to the Kubernetes containers of a node, or to the reason why they are unknown. */
-export type ReadContainers = (address: string) => Promise<readonly ContainerChoice[] | { readonly message: string }>;
+export type ContainerReader = (address: string) => Promise<readonly ContainerChoice[] | { readonly message: string }>;
 
 /** Gives read-only access to the survey, which holds the data read for a plan. */
 export interface SurveySource {
@@ -61,7 +61,7 @@ export interface SurveySource {
   subscribe(listener: () => void): () => void;
 }
 
-export interface ReleaseList {
+export interface ReleaseListUpdater {
   /**
    * Fetches the releases now and updates the release table. This counts as consent to `refresh`.
    * @returns the result as a sentence
@@ -77,7 +77,7 @@ export interface UpgradeSource {
   /** This table is always current, because it changes when the list of releases is updated. */
   readonly releases: ReleaseTable;
   /** This is null in the practice cluster. */
-  readonly releaseList: ReleaseList | null;
+  readonly releaseList: ReleaseListUpdater | null;
   /** These choices come from the configuration or the command line. */
   readonly defaults: UpgradeChoices;
   /**
@@ -145,21 +145,21 @@ export interface DeploySource extends DeploymentController {
 }
 
 /** The user leaves a deployment either for the live view or to quit the program. */
-export type DeployEnd = 'view' | 'quit';
+export type DeployExitChoice = 'view' | 'quit';
 
 /** A screen has this instead of a cluster while a cluster is being deployed. */
-export interface Deploying {
+export interface DeploySession {
   readonly source: DeploySource;
-  end(how: DeployEnd): void;
+  end(choice: DeployExitChoice): void;
 }
 
 /** One entry in the table that drives the key handler, the footer, the help and the README. */
-export interface Binding {
+export interface KeyBinding {
   /** The name under `keys` in config.json, shared by all bindings of an action. Without it, the keys are fixed. */
   readonly name?: string;
-  readonly keys: readonly Key[];
+  readonly keys: readonly KeyName[];
   /** The panes and pages in which the key works. */
-  readonly focus: readonly Focus[];
+  readonly focus: readonly KeyboardFocus[];
   /** The footer label, of one or two words. With null, the key only appears there through `footerNow`. */
   readonly footer: string | null;
   /** Returns a footer label that depends on the current state, or null to omit the key. */
@@ -188,9 +188,9 @@ export interface Binding {
  * Derives a binding's `unavailable` and `run` from one function.
  * @param plan - returns either the reason why the key is unavailable or the function to run
  */
-export const planned = (
+export const defineKeyAction = (
   plan: (screen: Screen) => string | (() => unknown),
-): Pick<Binding, 'run'> & Required<Pick<Binding, 'unavailable'>> => ({
+): Pick<KeyBinding, 'run'> & Required<Pick<KeyBinding, 'unavailable'>> => ({
   unavailable(screen) {
     const reason = plan(screen);
     return typeof reason === 'string' ? reason : null;
@@ -205,9 +205,9 @@ export const planned = (
 export interface Screen {
   readonly view: ViewStore;
   /** This is null on a real cluster. */
-  readonly faults: Faults | null;
+  readonly faults: PracticeFaults | null;
   /** This deployment is shown instead of a cluster. It is null in the live view. */
-  readonly deploy: Deploying | null;
+  readonly deploy: DeploySession | null;
   /** Returns the addresses of the nodes in the table, in order. */
   shownIds(): readonly string[];
   /** Returns the address of the selected node, or null if the table is empty. */
@@ -216,15 +216,15 @@ export interface Screen {
   shownServices(): readonly TalosService[];
   log(): LogState;
   readonly reader: LogReader;
-  logSize(): WindowSize;
+  logSize(): LogWindowSize;
   /** Returns the log picker's entries that match the typed text. */
   choices(): readonly LogChoice[];
-  readonly readContainers: ReadContainers;
-  readonly exporter: ExportSource;
+  readonly readContainers: ContainerReader;
+  readonly exporter: LineExporter;
   /** Returns the binding whose default key is `key` in this focus, with the user's custom keys applied. */
-  bindingOf(key: Key, focus: Focus): Binding | undefined;
+  bindingOf(key: KeyName, focus: KeyboardFocus): KeyBinding | undefined;
   /** This is the whole key table, with the user's custom keys applied. */
-  readonly bindings: readonly Binding[];
+  readonly bindings: readonly KeyBinding[];
   nodeName(address: string): string;
   /** Returns the notice to show above the nodes, or null if there is none. */
   notice(state: ClusterState): string | null;
@@ -243,7 +243,7 @@ export interface Screen {
   readonly sources: PageSources;
   /** Returns the plan for the current choices in the wizard. */
   plan(): UpgradePlan;
-  layout(): MeasuredLayout;
+  layout(): LayoutWithInput;
   /** Returns how far the open dialog can scroll, in lines. */
   dialogOverflow(): number;
   /** Requests the logs that the screen needs now, e.g. after the terminal was resized. */
@@ -258,10 +258,10 @@ export interface Screen {
 }
 
 /** This marks a simulated cluster, so that nobody confuses it with a real one. */
-export const practiceMark = 'PRACTICE';
+export const practiceBadgeText = 'PRACTICE';
 
 /** Returns the name that users type to confirm an operation on the cluster. */
-export function nameOfCluster({ cluster }: Pick<Screen, 'cluster'>): string {
+export function getClusterDisplayName({ cluster }: Pick<Screen, 'cluster'>): string {
   const { clusterName, context } = cluster();
   return getLastValue(clusterName) ?? context;
 }
@@ -269,8 +269,8 @@ export function nameOfCluster({ cluster }: Pick<Screen, 'cluster'>): string {
 /** Returns the name for page titles: "homelab", "PRACTICE homelab" or "PRODUCTION shop". */
 export function clusterTitle(screen: Pick<Screen, 'cluster' | 'faults'>): string {
   return [
-    ...(screen.faults === null ? [] : [practiceMark]),
-    ...(screen.cluster().production ? [productionMark] : []),
-    nameOfCluster(screen),
+    ...(screen.faults === null ? [] : [practiceBadgeText]),
+    ...(screen.cluster().production ? [productionBadgeText] : []),
+    getClusterDisplayName(screen),
   ].join(' ');
 }

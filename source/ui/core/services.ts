@@ -3,7 +3,7 @@ import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
 import { fitToWidth } from '../../text/width.ts';
-import { clockTime } from '../../views/words.ts';
+import { formatClockTime } from '../../views/words.ts';
 import { type Line, span, toLine } from '../text/lines.ts';
 import type { Screen } from './screen.ts';
 
@@ -17,7 +17,7 @@ export function getServiceStatus(service: TalosService): ServiceStatus {
 }
 
 /** Puts the services that are down first, and keeps talosctl's order otherwise. */
-export const orderServices = memoize((services: readonly TalosService[]): readonly TalosService[] => [
+export const sortServicesForPane = memoize((services: readonly TalosService[]): readonly TalosService[] => [
   ...services.filter((service) => getServiceStatus(service) === 'down'),
   ...services.filter((service) => getServiceStatus(service) !== 'down'),
 ]);
@@ -26,7 +26,7 @@ export const orderServices = memoize((services: readonly TalosService[]): readon
  * Prefers the chosen service, then the first that is down, then the kubelet, then the first. Returns -1 if there are no
  * services.
  */
-export function serviceIndex(ordered: readonly TalosService[], chosen: string | null): number {
+export function getServiceCursorIndex(ordered: readonly TalosService[], chosen: string | null): number {
   const [first] = ordered;
   if (!first) return -1;
   const at = ordered.findIndex(({ id }) => id === chosen);
@@ -38,21 +38,21 @@ export function serviceIndex(ordered: readonly TalosService[], chosen: string | 
   );
 }
 
-const glyphs = { up: '●', down: '▲', over: '○' } as const;
+const glyphsByStatus = { up: '●', down: '▲', over: '○' } as const;
 
 const healthSuffixes = { OK: ', healthy', Fail: ', unhealthy', '?': '' } as const;
 
 /** From this many columns on, services that have ended also show their last event. */
-const roomForEvents = 44;
+const minWidthForEvents = 44;
 
 /** Returns e.g. "● running, healthy" or "▲ failed · exit code 1", in exactly `columns` columns. */
-export function stateLine(service: TalosService, columns: number): Line {
+export function serviceStateLine(service: TalosService, columns: number): Line {
   const status = getServiceStatus(service);
   const health = service.state === 'Running' ? healthSuffixes[service.health] : '';
-  const state = `${glyphs[status]} ${formatServiceState(service)}${health}`;
+  const state = `${glyphsByStatus[status]} ${formatServiceState(service)}${health}`;
   // The event of a running service only says that it has started, or has passed its health check.
-  const isNews = status === 'down' || (columns >= roomForEvents && status === 'over');
-  const event = isNews ? formatLastEvent(service) : '';
+  const showsEvent = status === 'down' || (columns >= minWidthForEvents && status === 'over');
+  const event = showsEvent ? formatLastEvent(service) : '';
   const text = fitToWidth(event === '' ? state : `${state} · ${event}`, columns);
   if (status === 'down') return toLine(text, 'warning');
   return [
@@ -63,30 +63,30 @@ export function stateLine(service: TalosService, columns: number): Line {
 }
 
 /** The notice appears above the list if the services are loading, not allowed or outdated. */
-export function servicesNotice({ contact, facts }: NodeRecord): string | null {
+export function getServicesNotice({ contact, facts }: NodeRecord): string | null {
   const { services } = facts;
   const isKnown = services.status === 'ok' || services.status === 'stale';
   // A slow response is not an outage yet, and the node's row already shows that one is pending.
   if (contact.state === 'waiting' && isKnown) return null;
   if (contact.error && contact.since !== null) {
-    const what = contact.error.kind === 'certificate-expired' ? 'certificate expired, no data' : 'not responding';
-    const since = `${what} since ${clockTime(contact.since)}`;
+    const problem = contact.error.kind === 'certificate-expired' ? 'certificate expired, no data' : 'not responding';
+    const since = `${problem} since ${formatClockTime(contact.since)}`;
     return isKnown ? `${since}; last known state` : since;
   }
   if (isNotAllowed(services)) return 'not allowed: this talosconfig’s role cannot read services';
   const error = getLoadError(services);
   if (error && services.status === 'stale') {
-    return `not refreshed since ${clockTime(services.at)}: ${error.message}`;
+    return `not refreshed since ${formatClockTime(services.at)}: ${error.message}`;
   }
   if (error) return `could not be read: ${error.message}`;
   return services.status === 'loading' ? 'loading' : null;
 }
 
-export function noServicesText(screen: Screen, address = screen.selectedId()): string {
+export function explainNoServices(screen: Screen, address = screen.selectedId()): string {
   const node = screen.cluster().nodes.byId[address ?? ''];
   return node && isUnresponsive(node) ? `${nodeName(node)} is not responding` : 'no services found yet';
 }
 
 /** Returns the reason why the services pane is empty, or null if it has rows. */
 export const findServicesBlocker = (screen: Screen): string | null =>
-  screen.shownServices().length === 0 ? noServicesText(screen) : null;
+  screen.shownServices().length === 0 ? explainNoServices(screen) : null;

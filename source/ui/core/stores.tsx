@@ -3,10 +3,10 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
-import { selectNodeAddresses, shownNodes } from '../format/rows.ts';
+import { selectNodeAddresses, selectVisibleNodes } from '../format/rows.ts';
 import type { LogReader } from './log-view.ts';
 import type { Screen } from './screen.ts';
-import { cursorIndex, type ViewState, type ViewStore } from './view-state.ts';
+import { getCursorIndex, type ViewState, type ViewStore } from './view-state.ts';
 
 /** Gives read-only, rate-limited access to the engine's store (source/terminal/commit-gate.ts). */
 export interface ClusterSource {
@@ -46,12 +46,12 @@ export function useCluster<T>(select: (state: ClusterState) => T): T {
 }
 
 /** Components that draw log lines also need `useLogState` to notice new lines. */
-export function useReader(): LogReader {
+export function useLogReader(): LogReader {
   return useStores().reader;
 }
 
 /** Components that use this hook re-render with every batch of lines. */
-export function useLog(): LogState {
+export function useLogState(): LogState {
   const { log } = useStores();
   return useSyncExternalStore(log.subscribe, log.getState);
 }
@@ -67,8 +67,8 @@ export function useSelectedNode(): NodeRecord | undefined {
   const filter = useView((view) => view.filter);
   const sort = useView((view) => view.sort);
   const selected = useView((view) => view.selected);
-  const shown = shownNodes(nodes, { filter, sort });
-  return shown[cursorIndex(selectNodeAddresses(shown), selected)];
+  const shown = selectVisibleNodes(nodes, { filter, sort });
+  return shown[getCursorIndex(selectNodeAddresses(shown), selected)];
 }
 
 /** Returns the data read for a plan, and re-renders the component when more arrives. */

@@ -10,19 +10,19 @@ export const healthTones: Readonly<Record<Health, Tone>> = {
 };
 
 /** The accent marks keys, the focus and the open tab. It never means that something is good or bad. */
-const accent = 'cyan';
+const accentColour = 'cyan';
 
 /** This background is used for the selected row and nothing else. */
-export const selectedRow = 'blue';
+export const selectedRowColour = 'blue';
 
 /** These backgrounds mark a selected row with a problem. A theme with an inverse bar colours the whole bar. */
-export const selectedProblems: Readonly<Partial<Record<Tone, string>>> = {
+export const selectedProblemColours: Readonly<Partial<Record<Tone, string>>> = {
   warning: 'yellow',
   blocked: 'red',
 };
 
 /** This background marks the part of a selected row whose own colours matter. A theme with an inverse bar omits it. */
-export const selectedTint = 'magenta';
+export const selectedTintColour = 'magenta';
 
 /** A null colour means the terminal's default. */
 export const levelColours: Readonly<Record<LogLevel, 'gray' | 'yellow' | 'red' | null>> = {
@@ -45,7 +45,7 @@ export const stylesByTone: Readonly<Record<Tone, TextStyle>> = {
   plain: {},
   bold: { bold: true },
   dim: { dimColor: true },
-  accent: { color: accent, bold: true },
+  accent: { color: accentColour, bold: true },
   reading: { dimColor: true },
   skipped: { dimColor: true },
   passed: { color: 'green' },

@@ -1,28 +1,28 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogSource } from '../../domain/logs/source.ts';
-import { type Pane, panes, usualShare } from '../format/layout.ts';
-import { listedOrder, type Sort } from '../format/rows.ts';
+import { defaultTableSharePercent, type Pane, panesInTabOrder } from '../format/layout.ts';
+import { inventoryOrderSort, type NodeSort } from '../format/rows.ts';
 import type { TextFieldState } from '../input/text-field.ts';
-import type { SupportWanted } from './data-sources.ts';
-import { initialLogView, initialPicker, type LogView, type Picker } from './log-view.ts';
+import type { SupportBundleRequest } from './data-sources.ts';
+import { initialLogPicker, initialLogView, type LogPickerState, type LogView } from './log-view.ts';
 import type { PageName } from './page-names.ts';
 import {
   type DeployView,
-  type FaultLine,
-  initialDeploy,
-  initialKubeconfig,
-  initialNodeScreen,
-  initialRehearsal,
+  type FaultListItem,
+  type FaultPickerState,
+  initialDeployView,
+  initialFaultPicker,
+  initialKubeconfigView,
+  initialNodeScreenState,
   initialUpgradeView,
   type KubeconfigView,
-  type NodeScreenView,
+  type NodeScreenState,
   noPromptState,
-  type PageView,
-  type PowerView,
-  type RehearsalView,
-  type SilenceQuestion,
+  type PageViewState,
+  type PowerViewState,
+  type PromptHoldState,
   type SnapshotProgress,
-  type UpgradeView,
+  type UpgradeViewState,
 } from './page-states.ts';
 
 /** The view state holds no cluster data and is never rate-limited, so that keys respond immediately. */
@@ -42,7 +42,7 @@ export interface ViewState {
   readonly filter: string;
   /** This is null unless the filter is being edited. */
   readonly filterField: TextFieldState | null;
-  readonly sort: Sort;
+  readonly sort: NodeSort;
   /** This pane receives the keys if no dialog is open. */
   readonly pane: Pane;
   /** The table gets at most this percentage of the lines that it shares with the other panes. */
@@ -53,41 +53,41 @@ export interface ViewState {
   readonly shownLog: LogSource | null;
   readonly log: LogView;
   /** This is the state of the log picker (the `sources` dialog). */
-  readonly picker: Picker;
+  readonly picker: LogPickerState;
   /** This reports the result of the last key if nothing else shows it. The next key clears it. */
   readonly note: string | null;
   /** The `faults` dialog reads this list when it opens and after each toggle. */
-  readonly faults: readonly FaultLine[];
+  readonly faults: readonly FaultListItem[];
   readonly faultIndex: number;
   /** The dialog stays on this node even if the table changes beneath it. */
   readonly faultsNodeAddress: string;
-  readonly rehearsal: RehearsalView;
-  readonly upgrade: UpgradeView;
+  readonly rehearsal: FaultPickerState;
+  readonly upgrade: UpgradeViewState;
   /** The top page is last. Pages cover the node list, and a dialog covers the pages. */
   readonly pages: readonly PageName[];
-  readonly pageViews: Readonly<Partial<Record<PageName, PageView>>>;
+  readonly pageViews: Readonly<Partial<Record<PageName, PageViewState>>>;
   /** These settings for a reboot, shutdown, rollback or reset are null until one is planned. */
-  readonly power: PowerView | null;
+  readonly power: PowerViewState | null;
   readonly kubeconfig: KubeconfigView;
   /** These settings are null until the first support bundle is planned. */
-  readonly support: SupportWanted | null;
+  readonly support: SupportBundleRequest | null;
   /** These are the addresses of the marked nodes, in the order in which they were marked. */
   readonly marked: readonly string[];
   /** This holds the progress of a running etcd snapshot, or the result of the last one. */
   readonly etcdSnapshot: SnapshotProgress | null;
   /** Services are marked by name, so a mark applies to every node. */
   readonly markedServices: readonly string[];
-  readonly node: NodeScreenView;
+  readonly node: NodeScreenState;
   readonly deploy: DeployView;
   /** This holds the question that the action page is asking. */
-  readonly action: SilenceQuestion;
+  readonly action: PromptHoldState;
   /** If this is false, the terminal handles the mouse, e.g. to select text. */
   readonly hasMouse: boolean;
 }
 
 export type ViewStore = StoreApi<ViewState>;
 
-export const initialView: ViewState = {
+export const initialViewState: ViewState = {
   selected: null,
   dialog: 'none',
   dialogTop: 0,
@@ -96,41 +96,41 @@ export const initialView: ViewState = {
   helpField: null,
   filter: '',
   filterField: null,
-  sort: listedOrder,
+  sort: inventoryOrderSort,
   pane: 'table',
-  tableShare: usualShare,
+  tableShare: defaultTableSharePercent,
   service: null,
   shownLog: null,
   log: initialLogView,
-  picker: initialPicker,
+  picker: initialLogPicker,
   note: null,
   faults: [],
   faultIndex: 0,
   faultsNodeAddress: '',
-  rehearsal: initialRehearsal,
+  rehearsal: initialFaultPicker,
   upgrade: initialUpgradeView,
   pages: [],
   pageViews: {},
   power: null,
-  kubeconfig: initialKubeconfig,
+  kubeconfig: initialKubeconfigView,
   support: null,
   marked: [],
   etcdSnapshot: null,
   markedServices: [],
-  node: initialNodeScreen,
-  deploy: initialDeploy,
+  node: initialNodeScreenState,
+  deploy: initialDeployView,
   action: noPromptState,
   hasMouse: false,
 };
 
 export function createViewStore(): ViewStore {
-  return createStore<ViewState>()(() => initialView);
+  return createStore<ViewState>()(() => initialViewState);
 }
 
 /** One part receives the keys at a time, unless a text field is open. `logs` is the full-screen log. */
-export type Focus = Pane | 'logs' | 'line' | 'dialog' | 'faults' | 'rehearsal' | 'sources' | 'quit' | PageName;
+export type KeyboardFocus = Pane | 'logs' | 'line' | 'dialog' | 'faults' | 'rehearsal' | 'sources' | 'quit' | PageName;
 
-export function getFocus({ dialog, pane, log, pages }: ViewState): Focus {
+export function getFocus({ dialog, pane, log, pages }: ViewState): KeyboardFocus {
   const page = pages.at(-1);
   if (dialog === 'none' && page !== undefined) return page;
   if (dialog === 'none') return pane === 'log' && log.isFull ? 'logs' : pane;
@@ -138,20 +138,20 @@ export function getFocus({ dialog, pane, log, pages }: ViewState): Focus {
 }
 
 /** Returns true if no page or dialog covers the first screen. */
-export const isFirstScreen = (view: ViewState): boolean => panes.some((pane) => pane === getFocus(view));
+export const isFirstScreen = (view: ViewState): boolean => panesInTabOrder.some((pane) => pane === getFocus(view));
 
 /** Falls back to the first row if the selected id is not in the list. */
-export function cursorIndex(ids: readonly string[], selected: string | null): number {
+export function getCursorIndex(ids: readonly string[], selected: string | null): number {
   return Math.max(0, selected === null ? 0 : ids.indexOf(selected));
 }
 
 /** Returns the id that is `steps` rows away, stopping at either end, or null if the list is empty. */
 export function moveSelection(ids: readonly string[], selected: string | null, steps: number): string | null {
-  const index = Math.min(ids.length - 1, Math.max(0, cursorIndex(ids, selected) + steps));
+  const index = Math.min(ids.length - 1, Math.max(0, getCursorIndex(ids, selected) + steps));
   return ids[index] ?? null;
 }
 
 /** Falls back to the service whose log is shown for this node, and then to null. */
-export function chosenService({ service, shownLog }: ViewState, address: string | undefined): string | null {
+export function getSelectedService({ service, shownLog }: ViewState, address: string | undefined): string | null {
   return service ?? (shownLog && shownLog.address === address ? shownLog.name : null);
 }

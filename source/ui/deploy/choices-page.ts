@@ -11,25 +11,25 @@ import {
 import { type ChoiceProblem, validateDeployChoices } from '../../domain/deploy/problems.ts';
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { Screen } from '../core/screen.ts';
-import { choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
-import { pageView } from '../pages/commands.ts';
+import { choiceDetailLines, choiceLines, submitChoiceField } from '../pages/choice-rows.ts';
+import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line } from '../text/lines.ts';
-import { getDeploySession, newsLines } from './deploy-view.ts';
-import { after, type ChoicesInput, type DeployRow, machineRows } from './machine-rows.ts';
+import { type Line, wrapHanging } from '../text/lines.ts';
+import { deployStatusLines, getDeploySession } from './deploy-view.ts';
+import { type ChoicesContext, type DeployChoiceRow, machineChoiceRows, nextInCycle } from './machine-rows.ts';
 
-function clusterRows({ choices, releases, problems, machines }: ChoicesInput): readonly DeployRow[] {
+function clusterChoiceRows({ choices, releases, problems, machines }: ChoicesContext): readonly DeployChoiceRow[] {
   const { cluster } = choices;
   const { name, endpoint, isVirtual, talos, kubernetes, schedules } = cluster;
   const change = (changed: Partial<ClusterChoices>): DeployChoices => ({
     ...choices,
     cluster: { ...cluster, ...changed },
   });
-  const problem = (what: ChoiceProblem['what']): string | null =>
-    problems.find((one) => one.about === null && one.what === what)?.text ?? null;
+  const problem = (field: ChoiceProblem['what']): string | null =>
+    problems.find((one) => one.about === null && one.what === field)?.text ?? null;
   const isForeign =
     endpoint !== null && isSingleIpAddress(endpoint) && !machines.some((one) => one.address === endpoint);
-  const planes = listChosenControlPlanes(choices).length;
+  const controlPlaneCount = listChosenControlPlanes(choices).length;
   return [
     {
       key: 'name',
@@ -44,10 +44,10 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
       label: 'endpoint',
       value:
         endpoint === null
-          ? `${getChosenEndpointUrl(choices)} (the ${planes > 1 ? 'first ' : ''}control plane)`
+          ? `${getChosenEndpointUrl(choices)} (the ${controlPlaneCount > 1 ? 'first ' : ''}control plane)`
           : getChosenEndpointUrl(choices),
       help: `kubectl and all nodes find the Kubernetes API there, for the whole life of the cluster. ${
-        planes > 1
+        controlPlaneCount > 1
           ? 'If the first control plane fails, so does this address: type a free address of the same network, which the control planes then share (virtual IP), or a DNS name for all of them.'
           : 'A DNS name lets you add control planes later. Leave it empty to use the address of the control plane.'
       }`,
@@ -111,7 +111,14 @@ function clusterRows({ choices, releases, problems, machines }: ChoicesInput): r
 }
 
 /** This row chooses between joining the existing cluster and creating a new one. */
-function joinRows({ choices, machines, releases, running, patches, problems }: ChoicesInput): readonly DeployRow[] {
+function joinClusterRows({
+  choices,
+  machines,
+  releases,
+  running,
+  patches,
+  problems,
+}: ChoicesContext): readonly DeployChoiceRow[] {
   if (!running) return [];
   const { joins } = choices.cluster;
   const { name, talos, kubernetes, isInFolder } = running;
@@ -131,10 +138,10 @@ function joinRows({ choices, machines, releases, running, patches, problems }: C
 }
 
 /** These rows choose which of the folder's configurations each machine gets. */
-const preparedRows = ({ choices, prepared, problems }: ChoicesInput): readonly DeployRow[] =>
+const preparedMachineRows = ({ choices, prepared, problems }: ChoicesContext): readonly DeployChoiceRow[] =>
   choices.machines.map((choice) => {
     const { address, hostname } = choice;
-    const next = after(prepared, prepared.find(({ name }) => name === hostname) ?? prepared.at(-1));
+    const next = nextInCycle(prepared, prepared.find(({ name }) => name === hostname) ?? prepared.at(-1));
     const changed = next ? { ...choice, hostname: next.name, role: next.role, disk: next.disk } : choice;
     return {
       key: address,
@@ -149,14 +156,14 @@ const preparedRows = ({ choices, prepared, problems }: ChoicesInput): readonly D
     };
   });
 
-const newRows = (input: ChoicesInput): readonly DeployRow[] => [
-  ...joinRows(input),
-  ...(input.choices.cluster.joins ? [] : clusterRows(input)),
-  ...input.choices.machines.flatMap((choice) => machineRows(choice, input)),
+const newConfigurationRows = (input: ChoicesContext): readonly DeployChoiceRow[] => [
+  ...joinClusterRows(input),
+  ...(input.choices.cluster.joins ? [] : clusterChoiceRows(input)),
+  ...input.choices.machines.flatMap((choice) => machineChoiceRows(choice, input)),
 ];
 
 /** Returns null until there is something to choose. */
-export function choicesInput(screen: Screen): ChoicesInput | null {
+export function getChoicesContext(screen: Screen): ChoicesContext | null {
   const { choices } = screen.view.getState().deploy;
   const { source } = getDeploySession(screen);
   if (choices === null) return null;
@@ -171,64 +178,64 @@ export function choicesInput(screen: Screen): ChoicesInput | null {
 }
 
 /** The cluster's choices come first, followed by those of each machine. */
-export function choiceRows(screen: Screen): readonly DeployRow[] {
-  const input = choicesInput(screen);
+export function deployChoiceRows(screen: Screen): readonly DeployChoiceRow[] {
+  const input = getChoicesContext(screen);
   if (input === null) return [];
-  return input.choices.cluster.isPrepared ? preparedRows(input) : newRows(input);
+  return input.choices.cluster.isPrepared ? preparedMachineRows(input) : newConfigurationRows(input);
 }
 
-export function choiceAt(screen: Screen): DeployRow | undefined {
-  const rows = choiceRows(screen);
-  const { cursor } = pageView(screen, 'deploy-choices');
+export function getSelectedDeployChoice(screen: Screen): DeployChoiceRow | undefined {
+  const rows = deployChoiceRows(screen);
+  const { cursor } = getPageViewState(screen, 'deploy-choices');
   return rows.find(({ key }) => key === cursor) ?? rows[0];
 }
 
-export function chooseForDeployment(screen: Screen, choices: DeployChoices): void {
+export function setDeployChoices(screen: Screen, choices: DeployChoices): void {
   getDeploySession(screen).source.clearFailure();
   screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, choices } }));
 }
 
-function headLines({ choices, problems, skipped }: ChoicesInput, columns: number): readonly Line[] {
+function headerLines({ choices, problems, skipped }: ChoicesContext, columns: number): readonly Line[] {
   const { joins, isPrepared } = choices.cluster;
   const tolerance = joins || isPrepared ? '' : ` ${describeFaultTolerance(listChosenControlPlanes(choices).length)}.`;
   const count = problems.length === 1 ? 'one choice needs' : `${problems.length} choices need`;
   return [
     ...(problems.length === 0
-      ? hanging(
+      ? wrapHanging(
           ' ',
           `No changes are needed: press ${actionKeyLabel('continue', 'c')} to continue.${tolerance}`,
           columns,
         )
-      : hanging(' ✖ ', `${count} a change`, columns, 'blocked')),
+      : wrapHanging(' ✖ ', `${count} a change`, columns, 'blocked')),
     ...(skipped.length === 0
       ? []
-      : hanging(' ▲ ', `not included, because not ready: ${skipped.join(', ')}`, columns, 'warning')),
+      : wrapHanging(' ▲ ', `not included, because not ready: ${skipped.join(', ')}`, columns, 'warning')),
   ];
 }
 
-function content(screen: Screen, columns: number): PageContent {
-  const input = choicesInput(screen);
-  const rows = choiceRows(screen);
-  const row = choiceAt(screen);
-  const news = newsLines(getDeploySession(screen).source.store.getState(), columns);
+function buildPageContent(screen: Screen, columns: number): PageContent {
+  const input = getChoicesContext(screen);
+  const rows = deployChoiceRows(screen);
+  const row = getSelectedDeployChoice(screen);
+  const statusLines = deployStatusLines(getDeploySession(screen).source.store.getState(), columns);
   return {
-    head: [...news, ...(input ? headLines(input, columns) : [])],
+    head: [...statusLines, ...(input ? headerLines(input, columns) : [])],
     rows: choiceLines(rows),
     keys: rows.map(({ key }) => key),
     title: row?.label.trim() ?? '',
-    details: row ? choiceDetails(row, columns) : [],
+    details: row ? choiceDetailLines(row, columns) : [],
   };
 }
 
 /** On this page the user chooses the cluster's settings and each machine's configuration. */
-export const choicesPage: PageDefinition = {
-  content,
+export const deployChoicesPage: PageDefinition = {
+  content: buildPageContent,
   field: {
     label: () => ' new value:',
     hint: () => 'Esc cancels',
     submit: (screen, field) =>
-      submitChoice(screen, 'deploy-choices', choiceRows(screen), field, (choices) =>
-        chooseForDeployment(screen, choices),
+      submitChoiceField(screen, 'deploy-choices', deployChoiceRows(screen), field, (choices) =>
+        setDeployChoices(screen, choices),
       ),
     confirms: () => false,
   },

@@ -9,64 +9,66 @@ import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getFocus } from '../core/view-state.ts';
 import {
-  changePage,
   closeAllPages,
   closePage,
   closePageField,
-  keepField,
+  getPageViewState,
+  getTopPage,
   openPage,
   openPageField,
-  pageView,
-  toggleWhole,
-  topPage,
+  showFieldError,
+  toggleFullDetails,
+  updatePageView,
 } from '../pages/commands.ts';
-import type { AskingPage } from '../pages/silence.ts';
-import { choiceRows, choicesInput } from './choices-page.ts';
+import type { PromptPageAdapter } from '../pages/silence.ts';
+import { deployChoiceRows, getChoicesContext } from './choices-page.ts';
 import { getDeploySession } from './deploy-view.ts';
 
 const getDeployState = (screen: Screen): DeployState => getDeploySession(screen).source.store.getState();
 
 /** Returns whether only the details of the selected row are shown. */
-export const isDeploymentWhole = (screen: Screen): boolean => {
-  const page = topPage(screen);
-  return page !== null && pageView(screen, page).isWhole;
+export const isDeployDetailsExpanded = (screen: Screen): boolean => {
+  const page = getTopPage(screen);
+  return page !== null && getPageViewState(screen, page).isWhole;
 };
 
 /** No key can act while an operation is running or the page's rows are hidden. */
 export function findDeployKeyBlocker(screen: Screen): string | null {
   const { busy } = getDeployState(screen);
   if (busy !== null) return `${busy} …`;
-  return isDeploymentWhole(screen) ? `press ${actionKeyLabel('details', 'd')} first to go back to the list` : null;
+  return isDeployDetailsExpanded(screen)
+    ? `press ${actionKeyLabel('details', 'd')} first to go back to the list`
+    : null;
 }
 
-export function addressAt(screen: Screen): string | undefined {
+export function getSelectedDeployAddress(screen: Screen): string | undefined {
   const { addresses } = getDeployState(screen);
-  const { cursor } = pageView(screen, 'deploy-machines');
+  const { cursor } = getPageViewState(screen, 'deploy-machines');
   return addresses.find((one) => one === cursor) ?? addresses[0];
 }
 
 export function submitAddresses(screen: Screen, field: PageField): void {
-  const read = parseTypedAddresses(field.state.text.trim());
-  if ('problem' in read) {
-    keepField(screen, 'deploy-machines', field, read.problem);
+  const parsed = parseTypedAddresses(field.state.text.trim());
+  if ('problem' in parsed) {
+    showFieldError(screen, 'deploy-machines', field, parsed.problem);
     return;
   }
   closePageField(screen, 'deploy-machines');
-  getDeploySession(screen).source.add(read.addresses);
+  getDeploySession(screen).source.add(parsed.addresses);
 }
 
 /** The cursor moves to the next machine, or else to the previous one. */
-export function removeMachine(screen: Screen): void {
+export function removeSelectedMachine(screen: Screen): void {
   const { addresses } = getDeployState(screen);
-  const address = addressAt(screen);
+  const address = getSelectedDeployAddress(screen);
   if (address === undefined) return;
   const at = addresses.indexOf(address);
-  changePage(screen, 'deploy-machines', { cursor: addresses[at + 1] ?? addresses[at - 1] ?? null });
+  updatePageView(screen, 'deploy-machines', { cursor: addresses[at + 1] ?? addresses[at - 1] ?? null });
   getDeploySession(screen).source.remove(address);
 }
 
 /** Returns the machines that can receive a configuration, in list order. */
-const waitingMachines = ({ addresses, seen, machines }: DeployState): readonly BareMachine[] =>
+const listWaitingMachines = ({ addresses, seen, machines }: DeployState): readonly BareMachine[] =>
   addresses.flatMap((address) => (seen[address]?.situation === 'waiting' ? (machines[address] ?? []) : []));
 
 /** All machines must have been read first, or the unread ones would be left out. */
@@ -77,12 +79,12 @@ export function findChoicesPageBlocker(screen: Screen): string | null {
   if (addresses.length === 0) return 'add the addresses of your machines first';
   if (!isRead) return 'still reading the machines';
   if (getDeploySession(screen).source.running === undefined) return 'still looking for a cluster to join';
-  return waitingMachines(state).length === 0 ? 'no machine is ready for a configuration' : null;
+  return listWaitingMachines(state).length === 0 ? 'no machine is ready for a configuration' : null;
 }
 
-export function toChoices(screen: Screen): void {
+export function openChoicesPage(screen: Screen): void {
   const { prepared, running, releases, patches } = getDeploySession(screen).source;
-  const machines = waitingMachines(getDeployState(screen));
+  const machines = listWaitingMachines(getDeployState(screen));
   const { choices: before } = screen.view.getState().deploy;
   const isSame =
     before?.machines.length === machines.length &&
@@ -97,20 +99,20 @@ export function toChoices(screen: Screen): void {
 }
 
 /** Returns the key of the next row that needs a change, or null if there is none. */
-function nextProblem(screen: Screen): string | null {
-  const rows = choiceRows(screen);
-  const { cursor } = pageView(screen, 'deploy-choices');
+function findNextInvalidChoice(screen: Screen): string | null {
+  const rows = deployChoiceRows(screen);
+  const { cursor } = getPageViewState(screen, 'deploy-choices');
   const at = rows.findIndex(({ key }) => key === cursor);
   const isWrong = ({ problem = null }: (typeof rows)[number]): boolean => problem !== null;
   return (rows.slice(at + 1).find(isWrong) ?? rows.find(isWrong))?.key ?? null;
 }
 
-export const hasProblem = (screen: Screen): boolean => choicesInput(screen)?.problems.length !== 0;
+export const hasInvalidChoice = (screen: Screen): boolean => getChoicesContext(screen)?.problems.length !== 0;
 
 /** If a choice still needs a change, this moves the cursor to it instead. */
-export function toFiles(screen: Screen): void {
+export function continueToFilesPage(screen: Screen): void {
   const { choices } = screen.view.getState().deploy;
-  if (hasProblem(screen)) changePage(screen, 'deploy-choices', { cursor: nextProblem(screen) });
+  if (hasInvalidChoice(screen)) updatePageView(screen, 'deploy-choices', { cursor: findNextInvalidChoice(screen) });
   else if (choices !== null) {
     void getDeploySession(screen)
       .source.planFiles(choices)
@@ -134,7 +136,7 @@ export function writeDeployFiles(screen: Screen): void {
 }
 
 /** Asks for confirmation only if files of the user would be replaced. */
-export function writeDeployment(screen: Screen): void {
+export function confirmAndWriteFiles(screen: Screen): void {
   if (getDeployState(screen).files?.some(isChangedDeployFile)) openPageField(screen, 'deploy-files', 'replace');
   else writeDeployFiles(screen);
 }
@@ -148,7 +150,7 @@ interface DeployQuestion {
   readonly kind: 'configure' | 'bootstrap';
 }
 
-export function deployQuestion(screen: Screen): DeployQuestion | null {
+export function getDeployQuestion(screen: Screen): DeployQuestion | null {
   const { busy, record } = getDeployState(screen);
   const step = getDeploySession(screen).source.step();
   if (busy !== null || (step.kind !== 'configure' && step.kind !== 'bootstrap')) return null;
@@ -160,17 +162,17 @@ export function deployQuestion(screen: Screen): DeployQuestion | null {
 }
 
 /** Opens the field for the machine's name, if a question is pending. */
-export function openQuestion(screen: Screen): void {
-  const question = deployQuestion(screen);
+export function openDeployConfirm(screen: Screen): void {
+  const question = getDeployQuestion(screen);
   if (question) openPageField(screen, 'deploy-run', 'confirm', '', question.ticket);
 }
 
 /** Protects the questions from keys that were typed before they appeared. */
-export function deployQuestions(screen: Screen): AskingPage {
-  const getField = (): PageField | null => pageView(screen, 'deploy-run').field;
+export function createDeployAskingPage(screen: Screen): PromptPageAdapter {
+  const getField = (): PageField | null => getPageViewState(screen, 'deploy-run').field;
   const isHere = (): boolean => getFocus(screen.view.getState()) === 'deploy-run';
   return {
-    question: () => (isHere() && getField()?.kind !== 'give up' ? (deployQuestion(screen)?.ticket ?? null) : null),
+    question: () => (isHere() && getField()?.kind !== 'give up' ? (getDeployQuestion(screen)?.ticket ?? null) : null),
     asked: () => screen.view.getState().deploy.asked,
     isFieldObsolete(question) {
       const field = getField();
@@ -179,57 +181,58 @@ export function deployQuestions(screen: Screen): AskingPage {
     isHere,
     change: (asked) => screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, asked } })),
     dropField: () => closePageField(screen, 'deploy-run'),
-    openField: () => openQuestion(screen),
+    openField: () => openDeployConfirm(screen),
   };
 }
 
-export const isFinished = (screen: Screen): boolean => getDeploySession(screen).source.step().kind === 'finished';
+export const isDeploymentFinished = (screen: Screen): boolean =>
+  getDeploySession(screen).source.step().kind === 'finished';
 
 export function findDeployConfirmBlocker(screen: Screen): string | null {
-  return isFinished(screen) || deployQuestion(screen) ? null : 'nothing to confirm yet';
+  return isDeploymentFinished(screen) || getDeployQuestion(screen) ? null : 'nothing to confirm yet';
 }
 
 export function confirmOrOpenLiveView(screen: Screen): void {
-  if (isFinished(screen)) getDeploySession(screen).end('view');
-  else openQuestion(screen);
+  if (isDeploymentFinished(screen)) getDeploySession(screen).end('view');
+  else openDeployConfirm(screen);
 }
 
 /** Until the user selects a machine, this is the one that the current step is about. */
-export function machineAt(screen: Screen): DeployedMachine | undefined {
+export function getSelectedDeployMachine(screen: Screen): DeployedMachine | undefined {
   const machines = listDeployedMachines(getDeployState(screen));
-  const { cursor } = pageView(screen, 'deploy-run');
+  const { cursor } = getPageViewState(screen, 'deploy-run');
   const step = getDeploySession(screen).source.step();
   const selected = cursor ?? ('address' in step ? step.address : null);
   return machines.find(({ address }) => address === selected) ?? machines[0];
 }
 
 export function findExcludeMachineBlocker(screen: Screen): string | null {
-  const machine = machineAt(screen);
+  const machine = getSelectedDeployMachine(screen);
   if (!machine || machine.isLeftOut) return 'this machine is already excluded';
   return machine.isReady ? 'this machine is already running' : null;
 }
 
 export function findRetryMachineBlocker(screen: Screen): string | null {
-  const machine = machineAt(screen);
+  const machine = getSelectedDeployMachine(screen);
   return machine?.isLeftOut || machine?.situation === 'returned'
     ? null
     : 'only for a machine that was excluded, or came back without a configuration';
 }
 
 /** Returns from the details to the list, or else to the previous page. */
-export function back(screen: Screen): void {
-  if (isDeploymentWhole(screen)) toggleWhole(screen);
+export function goBackInDeploy(screen: Screen): void {
+  if (isDeployDetailsExpanded(screen)) toggleFullDetails(screen);
   else closePage(screen);
 }
 
 /** Returns from the details to the list, or else quits the program. */
-export function quit(screen: Screen): void {
-  if (isDeploymentWhole(screen)) toggleWhole(screen);
+export function quitDeploy(screen: Screen): void {
+  if (isDeployDetailsExpanded(screen)) toggleFullDetails(screen);
   else screen.quit();
 }
 
 export function findDeployBackBlocker(screen: Screen): string | null {
-  return isDeploymentWhole(screen) || screen.view.getState().pages.length > 1
+  return isDeployDetailsExpanded(screen) || screen.view.getState().pages.length > 1
     ? null
     : `this is the first page; press ${actionKeyLabel('quit', 'q')} to quit`;
 }

@@ -1,20 +1,20 @@
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
-import type { Deploying, Screen } from '../core/screen.ts';
-import { hanging, type Line, toLine } from '../text/lines.ts';
+import type { DeploySession, Screen } from '../core/screen.ts';
+import { type Line, toLine, wrapHanging } from '../text/lines.ts';
 
 /** Only the deployment's pages may call this. */
-export function getDeploySession({ deploy }: Screen): Deploying {
+export function getDeploySession({ deploy }: Screen): DeploySession {
   if (deploy === null) throw new Error('there is no deployment on this screen');
   return deploy;
 }
 
 /** Shows the running operation, or why the last one failed and what to do about it. */
-export function newsLines({ busy, trouble }: DeployState, columns: number): readonly Line[] {
+export function deployStatusLines({ busy, trouble }: DeployState, columns: number): readonly Line[] {
   if (busy !== null) return [toLine(` ${busy} …`)];
   if (trouble === null) return [];
   return [
-    ...hanging(' ✖ ', trouble.message, columns, 'blocked'),
-    ...(trouble.hint === null ? [] : hanging('   ', trouble.hint, columns)),
+    ...wrapHanging(' ✖ ', trouble.message, columns, 'blocked'),
+    ...(trouble.hint === null ? [] : wrapHanging('   ', trouble.hint, columns)),
   ];
 }
 

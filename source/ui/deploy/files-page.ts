@@ -3,16 +3,16 @@ import { type DeployFile, isChangedDeployFile, isNewDeployFile } from '../../dom
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import type { DeploySource, Screen } from '../core/screen.ts';
-import { pageView } from '../pages/commands.ts';
-import { confirmField } from '../pages/confirm-field.ts';
+import { getPageViewState } from '../pages/commands.ts';
+import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line, span, type Tone, toLine } from '../text/lines.ts';
+import { type Line, span, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 import { writeDeployFiles } from './commands.ts';
-import { getDeploySession, newsLines } from './deploy-view.ts';
+import { deployStatusLines, getDeploySession } from './deploy-view.ts';
 
 /** Only comments are wrapped, because indentation is significant in the other lines. */
-const fileLines = (line: string, columns: number): readonly Line[] =>
-  line.startsWith('# ') ? hanging(' # ', line.slice(2), columns, 'dim') : [toLine(` ${line}`)];
+const formatFileLine = (line: string, columns: number): readonly Line[] =>
+  line.startsWith('# ') ? wrapHanging(' # ', line.slice(2), columns, 'dim') : [toLine(` ${line}`)];
 
 /** Shows the file. If it replaces an existing one, the removed and added lines are marked. */
 function filePreviewLines(file: DeployFile, columns: number): readonly Line[] {
@@ -21,13 +21,15 @@ function filePreviewLines(file: DeployFile, columns: number): readonly Line[] {
     return text
       .trimEnd()
       .split('\n')
-      .flatMap((line) => fileLines(line, columns));
+      .flatMap((line) => formatFileLine(line, columns));
   }
-  const [now, then] = [text, before ?? ''].map((one) => one.trimEnd().split('\n'));
-  const gone = (then ?? []).filter((line) => !now?.includes(line));
+  const [newLines, oldLines] = [text, before ?? ''].map((one) => one.trimEnd().split('\n'));
+  const removed = (oldLines ?? []).filter((line) => !newLines?.includes(line));
   return [
-    ...gone.map((line) => toLine(` - ${line}`, 'blocked')),
-    ...(now ?? []).map((line) => (then?.includes(line) ? toLine(`   ${line}`) : toLine(` + ${line}`, 'passed'))),
+    ...removed.map((line) => toLine(` - ${line}`, 'blocked')),
+    ...(newLines ?? []).map((line) =>
+      oldLines?.includes(line) ? toLine(`   ${line}`) : toLine(` + ${line}`, 'passed'),
+    ),
   ];
 }
 
@@ -44,16 +46,16 @@ function describeSideEffects({ factory, isPractice }: DeploySource, { cluster }:
     : `${images}Your talosconfig gets the context ${cluster.name}, which becomes the current one.`;
 }
 
-function content(screen: Screen, columns: number): PageContent {
+function buildPageContent(screen: Screen, columns: number): PageContent {
   const { source } = getDeploySession(screen);
   const { choices } = screen.view.getState().deploy;
-  const head = newsLines(source.store.getState(), columns);
+  const head = deployStatusLines(source.store.getState(), columns);
   if (!choices || choices.cluster.isPrepared) {
     const message = `The configurations come from ${source.folder}. Nothing is written there. Press ${actionKeyLabel('write', 'w')} to continue.`;
-    return { head, rows: [], keys: [], title: 'files', details: hanging(' ', message, columns) };
+    return { head, rows: [], keys: [], title: 'files', details: wrapHanging(' ', message, columns) };
   }
   const files = source.store.getState().files ?? [];
-  const { cursor } = pageView(screen, 'deploy-files');
+  const { cursor } = getPageViewState(screen, 'deploy-files');
   const file = files.find((one) => one.file === cursor) ?? files[0];
   const width = Math.max(0, ...files.map((one) => displayWidth(one.file))) + 2;
   const hasSecrets = choices.cluster.joins && source.running?.isInFolder;
@@ -61,12 +63,12 @@ function content(screen: Screen, columns: number): PageContent {
   return {
     head: [
       ...head,
-      ...hanging(
+      ...wrapHanging(
         ' ',
         `Press ${actionKeyLabel('write', 'w')} to write these files${secrets} to ${source.folder}.`,
         columns,
       ),
-      ...hanging(' ', describeSideEffects(source, choices), columns, 'dim'),
+      ...wrapHanging(' ', describeSideEffects(source, choices), columns, 'dim'),
     ],
     rows: files.map((one) => {
       const [message, tone] = describeFileStatus(one);
@@ -79,9 +81,9 @@ function content(screen: Screen, columns: number): PageContent {
 }
 
 /** This page previews the files that will be written into the folder. */
-export const filesPage: PageDefinition = {
-  content,
-  field: confirmField('deploy-files', {
+export const deployFilesPage: PageDefinition = {
+  content: buildPageContent,
+  field: defineConfirmField('deploy-files', {
     ask: () => ({ word: 'replace', purpose: 'overwrite your files' }),
     confirmed: writeDeployFiles,
   }),

@@ -21,11 +21,11 @@ import type { ChoiceProblem } from '../../domain/deploy/problems.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ChoiceRow } from '../pages/choice-rows.ts';
 
-export const after = <T>(all: readonly T[], one: T): T => all[(all.indexOf(one) + 1) % all.length] ?? one;
+export const nextInCycle = <T>(all: readonly T[], one: T): T => all[(all.indexOf(one) + 1) % all.length] ?? one;
 
-export type DeployRow = ChoiceRow<DeployChoices>;
+export type DeployChoiceRow = ChoiceRow<DeployChoices>;
 
-export interface ChoicesInput {
+export interface ChoicesContext {
   readonly choices: DeployChoices;
   readonly machines: readonly BareMachine[];
   /** The addresses at which no machine is ready. */
@@ -40,13 +40,13 @@ export interface ChoicesInput {
   readonly prepared: readonly PreparedMachine[];
 }
 
-type RowParts = Omit<DeployRow, 'key' | 'problem'>;
-type Change = (changed: Partial<MachineChoices>) => DeployChoices;
+type MachineRowFields = Omit<DeployChoiceRow, 'key' | 'problem'>;
+type MachineUpdater = (changed: Partial<MachineChoices>) => DeployChoices;
 
-const whatIsLost = (data: string | null): string =>
+const describeDataLoss = (data: string | null): string =>
   data === null ? 'The disk is empty.' : `Everything on this disk is erased: ${data}.`;
 
-function diskRow(choice: MachineChoices, machine: BareMachine, change: Change): RowParts {
+function diskRow(choice: MachineChoices, machine: BareMachine, change: MachineUpdater): MachineRowFields {
   const disks = listInstallDisks(machine);
   const disk = disks.find(({ id }) => id === choice.disk);
   const data = disk ? describeDiskContents(disk) : null;
@@ -56,12 +56,16 @@ function diskRow(choice: MachineChoices, machine: BareMachine, change: Change): 
     label: 'disk for Talos',
     value: disk ? formatDiskSummary(disk, data) : unread ? 'unknown' : 'none',
     isRisky: data !== null,
-    help: disk ? whatIsLost(data) : unread ? 'Its disks are unknown.' : 'Add a disk to the machine, then restart it.',
-    ...(ids.length > 1 ? { next: () => change({ disk: after(ids, choice.disk ?? '') }) } : {}),
+    help: disk
+      ? describeDataLoss(data)
+      : unread
+        ? 'Its disks are unknown.'
+        : 'Add a disk to the machine, then restart it.',
+    ...(ids.length > 1 ? { next: () => change({ disk: nextInCycle(ids, choice.disk ?? '') }) } : {}),
   };
 }
 
-const shortName = (extension: string): string => extension.replace('siderolabs/', '');
+const shortenExtensionName = (extension: string): string => extension.replace('siderolabs/', '');
 
 interface ImageDescription {
   readonly help: string;
@@ -74,14 +78,17 @@ function describeImage(machine: BareMachine, extensions: readonly string[]): Ima
   const { image, architecture } = machine;
   const isSame = [...extensions].sort().join() === [...image.extensions].sort().join();
   const proposed = proposeExtensions(machine);
-  const lacking = proposed.filter(({ extension }) => !extensions.includes(extension));
-  const reasons = proposed.map(({ extension, reason }) => `${shortName(extension)} (${reason})`);
+  const missing = proposed.filter(({ extension }) => !extensions.includes(extension));
+  const reasons = proposed.map(({ extension, reason }) => `${shortenExtensionName(extension)} (${reason})`);
   const others = listOtherCustomizations(image.contents ?? '');
   const needs = reasons.length === 0 ? 'Its hardware needs none.' : `For its hardware: ${reasons.join(', ')}.`;
   if (!canAddExtensions(image) && isSame) {
     return {
       help: `${needs} Its image stays as it is, because its other contents are unknown. To add extensions, boot the machine from an image that has them.`,
-      risk: lacking.length === 0 ? null : `lacks ${lacking.map(({ extension }) => shortName(extension)).join(', ')}`,
+      risk:
+        missing.length === 0
+          ? null
+          : `lacks ${missing.map(({ extension }) => shortenExtensionName(extension)).join(', ')}`,
     };
   }
   if (!canAddExtensions(image) || (image.schematic === null && image.extensions.length > 0)) {
@@ -100,14 +107,14 @@ function describeImage(machine: BareMachine, extensions: readonly string[]): Ima
   };
 }
 
-function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, change: Change): RowParts {
+function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, change: MachineUpdater): MachineRowFields {
   const { help, risk } = describeImage(machine, extensions);
   const { isSigned } = machine.image;
   const none = findReadFailureText(machine, 'extensions') ? 'unknown' : 'none';
   const boot = isSigned === null ? ' It is unknown whether it uses Secure Boot: the image will not be signed.' : '';
   return {
     label: 'extensions',
-    value: [extensions.map(shortName).join(', ') || none, risk, isSigned && 'signed for Secure Boot']
+    value: [extensions.map(shortenExtensionName).join(', ') || none, risk, isSigned && 'signed for Secure Boot']
       .filter(Boolean)
       .join('; '),
     isRisky: risk !== null || isSigned === null,
@@ -125,18 +132,18 @@ function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, cha
   };
 }
 
-export function machineRows(choice: MachineChoices, input: ChoicesInput): readonly DeployRow[] {
+export function machineChoiceRows(choice: MachineChoices, input: ChoicesContext): readonly DeployChoiceRow[] {
   const { choices, machines, problems, running, patches } = input;
   const { address, hostname, role, network } = choice;
   const machine = machines.find((one) => one.address === address);
   if (!machine) return [];
-  const change: Change = (changed) => ({
+  const change: MachineUpdater = (changed) => ({
     ...choices,
     machines: choices.machines.map((one) => (one === choice ? { ...one, ...changed } : one)),
   });
-  const row = (what: string, rest: RowParts): DeployRow => ({
-    key: `${address} ${what}`,
-    problem: problems.find((one) => one.about === address && one.what === what)?.text ?? null,
+  const row = (field: string, rest: MachineRowFields): DeployChoiceRow => ({
+    key: `${address} ${field}`,
+    problem: problems.find((one) => one.about === address && one.what === field)?.text ?? null,
     ...rest,
     label: rest.isHeading ? rest.label : `  ${rest.label}`,
   });

@@ -17,11 +17,12 @@ import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import { fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { blank, hanging, type Line, labelled, span, type Tone, toLine } from '../text/lines.ts';
-import { addressAt, submitAddresses } from './commands.ts';
-import { alreadyInstalledText, getDeploySession, newsLines } from './deploy-view.ts';
+import { blankLine, type Line, labelledLines, span, type Tone, toLine, wrapHanging } from '../text/lines.ts';
+import { getSelectedDeployAddress, submitAddresses } from './commands.ts';
+import { alreadyInstalledText, deployStatusLines, getDeploySession } from './deploy-view.ts';
 
-const joined = (...text: readonly (string | null | undefined | false)[]): string => text.filter(Boolean).join(', ');
+const joinWithCommas = (...text: readonly (string | null | undefined | false)[]): string =>
+  text.filter(Boolean).join(', ');
 
 /** Memory is sold in powers of two, so 1 GB is 2^30 bytes here. */
 const memoryText = ({ memoryBytes }: BareMachine): string =>
@@ -34,20 +35,21 @@ function describeMakeAndModel({ system }: BareMachine): string {
 }
 
 /** E.g. "4 cores, 16 GiB, Dell OptiPlex 7050". The figures come first, because a narrow screen cuts the end. */
-function machineText(machine: BareMachine): string {
+function hardwareSummaryText(machine: BareMachine): string {
   const cores = machine.processors.reduce((sum, one) => sum + (one.cores ?? 0), 0);
-  return joined(cores > 0 && pluralize(cores, 'core'), memoryText(machine), describeMakeAndModel(machine));
+  return joinWithCommas(cores > 0 && pluralize(cores, 'core'), memoryText(machine), describeMakeAndModel(machine));
 }
 
-function machineLines(machine: BareMachine, fingerprint: string | null, columns: number): readonly Line[] {
+function hardwareDetailLines(machine: BareMachine, fingerprint: string | null, columns: number): readonly Line[] {
   const { talos, architecture, processors, disks, links, cards, image, system } = machine;
   const own = findContactAddress(machine);
-  const line = (label: string, text: string): readonly Line[] => (text === '' ? [] : labelled(label, text, columns));
+  const line = (label: string, text: string): readonly Line[] =>
+    text === '' ? [] : labelledLines(label, text, columns);
   return [
     ...(fingerprint === null ? [] : line('fingerprint', `${fingerprint} (compare it with the console of the machine)`)),
     ...line(
       'booted from',
-      joined(
+      joinWithCommas(
         talos && `Talos ${talos}`,
         architecture,
         image.isSigned && 'Secure Boot',
@@ -55,18 +57,22 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
         ...listOtherCustomizations(image.contents ?? ''),
       ),
     ),
-    ...line('machine', joined(describeMakeAndModel(machine), system?.serial && `serial ${system.serial}`)),
+    ...line('machine', joinWithCommas(describeMakeAndModel(machine), system?.serial && `serial ${system.serial}`)),
     ...processors.flatMap(({ product, cores, threads }) =>
       line(
         'processor',
-        joined(product, cores !== null && pluralize(cores, 'core'), threads !== null && pluralize(threads, 'thread')),
+        joinWithCommas(
+          product,
+          cores !== null && pluralize(cores, 'core'),
+          threads !== null && pluralize(threads, 'thread'),
+        ),
       ),
     ),
     ...line('memory', memoryText(machine)),
     ...disks.flatMap((disk) =>
       line(
         'disk',
-        joined(formatDiskSummary(disk), describeDiskContents(disk) ?? 'empty', findInstallDiskBlocker(disk)),
+        joinWithCommas(formatDiskSummary(disk), describeDiskContents(disk) ?? 'empty', findInstallDiskBlocker(disk)),
       ),
     ),
     ...links
@@ -74,7 +80,7 @@ function machineLines(machine: BareMachine, fingerprint: string | null, columns:
       .flatMap((link) =>
         line(
           'network',
-          joined(
+          joinWithCommas(
             link.name,
             link.mac,
             link.driver ?? 'no driver',
@@ -106,7 +112,7 @@ function describeFailedReads({ unread: [first, ...rest] }: BareMachine): string 
 }
 
 /** This is shown until the first address has been added. */
-const introduction = () => [
+const introParagraphs = () => [
   'Boot each machine from the Talos ISO or a USB stick. Its console then shows its address.',
   'https://factory.talos.dev builds the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',
   `Then press ${actionKeyLabel('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
@@ -133,17 +139,17 @@ function machineRow(state: DeployState, address: string): Line {
   return [
     span(fitToWidth(address, addressWidth)),
     span(fitToWidth(text, situationWidth), tone),
-    span(machine ? ` ${machineText(machine)}` : isReading ? ' reading its hardware …' : '', 'dim'),
+    span(machine ? ` ${hardwareSummaryText(machine)}` : isReading ? ' reading its hardware …' : '', 'dim'),
   ];
 }
 
-function content(screen: Screen, columns: number): PageContent {
+function buildPageContent(screen: Screen, columns: number): PageContent {
   const state = getDeploySession(screen).source.store.getState();
   const { addresses, seen, machines, fingerprints } = state;
-  const head = newsLines(state, columns);
-  const address = addressAt(screen);
+  const head = deployStatusLines(state, columns);
+  const address = getSelectedDeployAddress(screen);
   if (address === undefined) {
-    const details = introduction().flatMap((text) => [...hanging(' ', text, columns), blank]);
+    const details = introParagraphs().flatMap((text) => [...wrapHanging(' ', text, columns), blankLine]);
     return { head, rows: [], keys: [], title: 'new machines', details };
   }
   const one = seen[address];
@@ -155,18 +161,18 @@ function content(screen: Screen, columns: number): PageContent {
     keys: addresses,
     title: address,
     details: [
-      ...(one ? hanging(' ', deployStateTexts[one.situation].long, columns) : [toLine(' Connecting …', 'dim')]),
-      ...(warning === null ? [] : hanging(' ▲ ', warning, columns, 'warning')),
+      ...(one ? wrapHanging(' ', deployStateTexts[one.situation].long, columns) : [toLine(' Connecting …', 'dim')]),
+      ...(warning === null ? [] : wrapHanging(' ▲ ', warning, columns, 'warning')),
       ...(machine && one?.situation === 'waiting'
-        ? [blank, ...machineLines(machine, fingerprints[address] ?? null, columns)]
+        ? [blankLine, ...hardwareDetailLines(machine, fingerprints[address] ?? null, columns)]
         : []),
     ],
   };
 }
 
 /** This page lists the machines to deploy, with their hardware. */
-export const machinesPage: PageDefinition = {
-  content,
+export const deployMachinesPage: PageDefinition = {
+  content: buildPageContent,
   field: {
     label: () => ' addresses:',
     hint: () => 'e.g. 192.168.1.21-23',

@@ -3,24 +3,27 @@ import { listDeployPhases } from '../../domain/deploy/phases.ts';
 import { type DeployState, listDeployedMachines, type MemberObservation } from '../../state/deploy/deploy-state.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
-import { fieldByKind, pageView } from '../pages/commands.ts';
-import { confirmField } from '../pages/confirm-field.ts';
+import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
+import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, span, type Tone, toLine } from '../text/lines.ts';
+import { fullCommandLines } from '../text/commands.ts';
+import { blankLine, span, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 import { progressLines } from '../text/progress.ts';
-import { deployQuestion, machineAt, openQuestion } from './commands.ts';
-import { getDeploySession, newsLines } from './deploy-view.ts';
-import { deployCommand, deployStepLines } from './step-lines.ts';
+import { getDeployQuestion, getSelectedDeployMachine, openDeployConfirm } from './commands.ts';
+import { deployStatusLines, getDeploySession } from './deploy-view.ts';
+import { buildDeployCommand, deployStepLines } from './step-lines.ts';
 
-const wipe = ['STATE', 'EPHEMERAL'].flatMap((label) => ['--system-labels-to-wipe', label]);
+const wipeFlags = ['STATE', 'EPHEMERAL'].flatMap((label) => ['--system-labels-to-wipe', label]);
 
 /** Explains what remains after a deployment is given up, and how to reuse its machines. */
-function giveUpContent({ record }: DeployState, columns: number): PageContent {
+function buildGiveUpContent({ record }: DeployState, columns: number): PageContent {
   const configured = record?.machines.filter(({ configuredAt }) => configuredAt !== null) ?? [];
   const reset = configured.flatMap(({ address }) =>
     record
-      ? exactCommandLines(deployCommand(record, address, 'reset', '--graceful=false', '--reboot', ...wipe), columns)
+      ? fullCommandLines(
+          buildDeployCommand(record, address, 'reset', '--graceful=false', '--reboot', ...wipeFlags),
+          columns,
+        )
       : [],
   );
   return {
@@ -29,19 +32,19 @@ function giveUpContent({ record }: DeployState, columns: number): PageContent {
     keys: [],
     title: 'abandon this deployment',
     details: [
-      ...hanging(
+      ...wrapHanging(
         ' ',
         `The next \`talos-tui deploy\` starts a new one. Your files stay as they are: ${record?.folder ?? ''} and the talosconfig.`,
         columns,
       ),
       ...(record?.isAddition === false
-        ? hanging(' ', 'To go back to another cluster: `talosctl config context NAME`.', columns)
+        ? wrapHanging(' ', 'To go back to another cluster: `talosctl config context NAME`.', columns)
         : []),
-      blank,
+      blankLine,
       ...(configured.length === 0
-        ? hanging(' ', 'No machine has a configuration yet, so nothing else has to be undone.', columns)
+        ? wrapHanging(' ', 'No machine has a configuration yet, so nothing else has to be undone.', columns)
         : [
-            ...hanging(
+            ...wrapHanging(
               ' ',
               'These machines keep their configuration. To deploy them again, reset them first:',
               columns,
@@ -70,7 +73,7 @@ function getMachineStatus(
   return [member?.stage ?? 'starting', 'plain'];
 }
 
-const phaseNames = {
+const phaseLabels = {
   install: 'install Talos',
   bootstrap: 'bootstrap etcd',
   join: 'start Kubernetes',
@@ -83,29 +86,29 @@ const getDeployPhases = (screen: Screen) => {
 };
 
 /** These lines hold the steps, the phases, a blank line and the title of the details. */
-const frameLines = 4;
+const reservedLineCount = 4;
 
-function content(screen: Screen, columns: number): PageContent {
+function buildPageContent(screen: Screen, columns: number): PageContent {
   const { source } = getDeploySession(screen);
   const state = source.store.getState();
-  const { field } = pageView(screen, 'deploy-run');
-  if (field?.kind === 'give up') return giveUpContent(state, columns);
+  const { field } = getPageViewState(screen, 'deploy-run');
+  if (field?.kind === 'give up') return buildGiveUpContent(state, columns);
   const step = source.step();
   const { busy, seen } = state;
-  const news = newsLines(state, columns);
+  const statusLines = deployStatusLines(state, columns);
   const details = [
-    ...news,
-    ...(news.length === 0 || busy !== null ? [] : [blank]),
+    ...statusLines,
+    ...(statusLines.length === 0 || busy !== null ? [] : [blankLine]),
     ...(busy === null ? deployStepLines(state, step, columns) : []),
-    ...(field ? [blank, toLine(' To exclude a machine, press Esc first.', 'dim')] : []),
+    ...(field ? [blankLine, toLine(' To exclude a machine, press Esc first.', 'dim')] : []),
   ];
   const all = listDeployedMachines(state);
   // The user must see the command before confirming it, so the other machines are hidden if space is short.
-  const isTight = field !== null && all.length + details.length + frameLines > screen.layout().page;
+  const isTight = field !== null && all.length + details.length + reservedLineCount > screen.layout().page;
   const machines = isTight && 'address' in step ? all.filter(({ address }) => address === step.address) : all;
   const phases = getDeployPhases(screen).map((one) => ({
     ...one,
-    name: phaseNames[one.phase],
+    name: phaseLabels[one.phase],
     startedAt: null,
     endedAt: null,
     usualMs: null,
@@ -114,7 +117,7 @@ function content(screen: Screen, columns: number): PageContent {
   const nameWidth = columnWidth(machines.map(({ hostname }) => hostname));
   const addressWidth = columnWidth(machines.map(({ address }) => address));
   return {
-    head: [...progressLines(phases, screen.now(), columns, 0), blank],
+    head: [...progressLines(phases, screen.now(), columns, 0), blankLine],
     rows: machines.map((machine) => {
       const one = seen[machine.address];
       const [statusText, tone] = one ? getMachineStatus(machine, one.member) : ['connecting', 'reading' as const];
@@ -127,27 +130,29 @@ function content(screen: Screen, columns: number): PageContent {
       ];
     }),
     keys: machines.map(({ address }) => address),
-    initial: machineAt(screen)?.address ?? '',
+    initial: getSelectedDeployMachine(screen)?.address ?? '',
     title: step.kind === 'finished' ? 'done' : 'next',
     details,
   };
 }
 
-const purposes = { configure: 'install Talos on it', bootstrap: 'bootstrap etcd on it' } as const;
+const confirmPurposeByKind = { configure: 'install Talos on it', bootstrap: 'bootstrap etcd on it' } as const;
 
 /** The machine is changed only if the user types its exact name. */
-const machineField = confirmField('deploy-run', {
+const machineConfirmField = defineConfirmField('deploy-run', {
   ask(screen, { ticket }) {
-    const question = deployQuestion(screen);
-    return question?.ticket === ticket ? { word: question.hostname, purpose: purposes[question.kind] } : null;
+    const question = getDeployQuestion(screen);
+    return question?.ticket === ticket
+      ? { word: question.hostname, purpose: confirmPurposeByKind[question.kind] }
+      : null;
   },
   confirmed(screen) {
-    const question = deployQuestion(screen);
+    const question = getDeployQuestion(screen);
     if (question) void getDeploySession(screen).source[question.kind](question.address);
   },
 });
 
-const giveUpField = confirmField('deploy-run', {
+const giveUpConfirmField = defineConfirmField('deploy-run', {
   ask: () => ({ word: 'give up', purpose: 'end the deployment' }),
   confirmed(screen) {
     const { source, end } = getDeploySession(screen);
@@ -155,12 +160,12 @@ const giveUpField = confirmField('deploy-run', {
     end('quit');
   },
   // The machine's question is still pending, so its field is reopened.
-  cancelled: openQuestion,
+  cancelled: openDeployConfirm,
 });
 
 /** On this page the machines get their configurations, one after another. */
-export const runPage: PageDefinition = {
-  content,
+export const deployRunPage: PageDefinition = {
+  content: buildPageContent,
   isTicking: (screen) => getDeployPhases(screen).some(({ state }) => state === 'running'),
-  field: fieldByKind({ 'give up': giveUpField }, machineField),
+  field: combineFieldsByKind({ 'give up': giveUpConfirmField }, machineConfirmField),
 };

@@ -4,13 +4,13 @@ import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
-import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line } from '../text/lines.ts';
-import { resultLines } from '../text/summary.ts';
+import { fullCommandLines } from '../text/commands.ts';
+import { blankLine, type Line, wrapHanging } from '../text/lines.ts';
+import { resultSummaryLines } from '../text/summary.ts';
 import { alreadyInstalledText } from './deploy-view.ts';
 
 /** The command always names the deployment's cluster, because that is not the one that is open. */
-export const deployCommand = (
+export const buildDeployCommand = (
   { talosconfig, name }: DeployRecord,
   address: string,
   verb: string,
@@ -30,7 +30,7 @@ export const deployCommand = (
     name,
   ]);
 
-const remedies: Readonly<Record<string, string>> = {
+const remedyByWaitReason: Readonly<Record<string, string>> = {
   time: 'Check that it reaches a time server (NTP, UDP port 123); its default is time.cloudflare.com.',
   network: 'Check its cable, its address and its name servers.',
   kubelet: 'If it keeps crashing, check its log: talos-tui logs NODE kubelet',
@@ -40,44 +40,44 @@ const installingText =
   'A machine downloads Talos, installs it and restarts in a few minutes. After 15 minutes, this page says what to check.';
 
 /** Shows what the deployment is waiting for, and each machine that is itself waiting for something. */
-function waitLines(
+function waitStepLines(
   { record, seen, machines }: DeployState,
   { words: message, isEtcdStarting }: Extract<DeployStep, { kind: 'wait' }>,
   columns: number,
 ): readonly Line[] {
-  const held = (record?.machines ?? []).flatMap(({ address, hostname, isLeftOut }) => {
+  const warnings = (record?.machines ?? []).flatMap(({ address, hostname, isLeftOut }) => {
     if (isLeftOut) return [];
     if (seen[address]?.situation === 'installing' && machines[address]?.disks.some(hasTalosPartitions))
       return `${hostname}: ${alreadyInstalledText}`;
     const waitsFor = seen[address]?.member?.waitsFor;
-    return waitsFor ? `${hostname}: ${waitsFor.reason}. ${remedies[waitsFor.name] ?? ''}` : [];
+    return waitsFor ? `${hostname}: ${waitsFor.reason}. ${remedyByWaitReason[waitsFor.name] ?? ''}` : [];
   });
   const isInstalling =
     !isEtcdStarting &&
     (record?.machines ?? []).some(({ address, isLeftOut }) => !isLeftOut && seen[address]?.situation === 'installing');
   return [
-    ...hanging(' ', `${message} …`, columns),
-    ...(isInstalling ? hanging(' ', installingText, columns, 'dim') : []),
-    ...held.flatMap((text) => [blank, ...hanging(' ▲ ', text, columns, 'warning')]),
+    ...wrapHanging(' ', `${message} …`, columns),
+    ...(isInstalling ? wrapHanging(' ', installingText, columns, 'dim') : []),
+    ...warnings.flatMap((text) => [blankLine, ...wrapHanging(' ▲ ', text, columns, 'warning')]),
   ];
 }
 
-function stuckLines(
+function stuckStepLines(
   { seen, machines, record }: DeployState,
   { address, hostname, diskMark }: DeployedMachineRecord,
   columns: number,
 ): readonly Line[] {
   const situation = seen[address]?.situation;
-  const text = (message: string): readonly Line[] => hanging(' ', message, columns);
-  const heading = hanging(' ▲ ', `${hostname} needs attention.`, columns, 'warning');
+  const text = (message: string): readonly Line[] => wrapHanging(' ', message, columns);
+  const heading = wrapHanging(' ▲ ', `${hostname} needs attention.`, columns, 'warning');
   if (record && situation === 'member' && seen[address]?.member?.etcd === 'timed out') {
     return [
       ...heading,
       ...text(
         `etcd on ${hostname} stopped trying to join after 30 minutes. To make it try again, reboot it in another terminal:`,
       ),
-      blank,
-      ...exactCommandLines(deployCommand(record, address, 'reboot', '--wait=false'), columns),
+      blankLine,
+      ...fullCommandLines(buildDeployCommand(record, address, 'reboot', '--wait=false'), columns),
     ];
   }
   const isBack = situation === 'returned';
@@ -90,9 +90,9 @@ function stuckLines(
     ...heading,
     ...text(situation ? deployStateTexts[situation].long : ''),
     ...(isBack && machine && diskMark !== null && !hasDisk(machine, diskMark)
-      ? hanging(' ▲ ', describeMissingDisk(hostname), columns, 'warning')
+      ? wrapHanging(' ▲ ', describeMissingDisk(hostname), columns, 'warning')
       : []),
-    blank,
+    blankLine,
     ...text(
       canExclude ? `${next} To continue without it, select it and press ${actionKeyLabel('exclude', 'x')}.` : next,
     ),
@@ -102,35 +102,35 @@ function stuckLines(
 const describeMissingDisk = (hostname: string): string =>
   `The machine no longer has the disk that was chosen for Talos. Check its cables, or set another disk in patches/nodes/${hostname}.yaml.`;
 
-function configureLines(
+function configureStepLines(
   { fingerprints, machines }: DeployState,
   { address, hostname, disk }: DeployedMachineRecord,
   columns: number,
 ): readonly Line[] {
   const fingerprint = fingerprints[address];
-  const text = (message: string): readonly Line[] => hanging(' ', message, columns);
+  const text = (message: string): readonly Line[] => wrapHanging(' ', message, columns);
   return [
     ...text(`${hostname} gets its configuration, installs Talos and restarts.`),
-    ...hanging(' ▲ ', `Everything on this disk is erased: ${disk}`, columns, 'warning'),
+    ...wrapHanging(' ▲ ', `Everything on this disk is erased: ${disk}`, columns, 'warning'),
     ...(machines[address]?.disks.some(hasTalosPartitions)
-      ? hanging(' ▲ ', alreadyInstalledText, columns, 'warning')
+      ? wrapHanging(' ▲ ', alreadyInstalledText, columns, 'warning')
       : []),
     ...(fingerprint
       ? [
-          blank,
+          blankLine,
           ...text('The configuration has the secrets of the cluster. Compare the fingerprint on its console:'),
-          ...hanging('   ', fingerprint, columns, 'bold'),
+          ...wrapHanging('   ', fingerprint, columns, 'bold'),
         ]
       : []),
-    blank,
-    ...exactCommandLines(
+    blankLine,
+    ...fullCommandLines(
       quoteForShell(['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`]),
       columns,
     ),
   ];
 }
 
-function bootstrapLines(
+function bootstrapStepLines(
   { silent, told }: Extract<DeployStep, { kind: 'bootstrap' }>,
   record: DeployRecord,
   { address, hostname }: DeployedMachineRecord,
@@ -140,19 +140,19 @@ function bootstrapLines(
     `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${actionKeyLabel('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
   const risk = `Not responding: ${silent.join(', ')}. If one of them already runs etcd for this cluster, you get two clusters with the same secrets. Continue only if you are sure that none was bootstrapped before.`;
   return [
-    ...hanging(
+    ...wrapHanging(
       ' ',
       `${hostname} starts etcd, and with it the cluster. This is done once${record.machines.length > 1 ? '; the other machines join it' : ''}.`,
       columns,
     ),
-    ...told.flatMap((name) => [blank, ...hanging(' ▲ ', splitClusterWarning(name), columns, 'warning')]),
-    ...(silent.length === 0 ? [] : [blank, ...hanging(' ▲ ', risk, columns, 'warning')]),
-    blank,
-    ...exactCommandLines(deployCommand(record, address, 'bootstrap'), columns),
+    ...told.flatMap((name) => [blankLine, ...wrapHanging(' ▲ ', splitClusterWarning(name), columns, 'warning')]),
+    ...(silent.length === 0 ? [] : [blankLine, ...wrapHanging(' ▲ ', risk, columns, 'warning')]),
+    blankLine,
+    ...fullCommandLines(buildDeployCommand(record, address, 'bootstrap'), columns),
   ];
 }
 
-function finishedLines({ record }: DeployState, columns: number): readonly Line[] {
+function finishedStepLines({ record }: DeployState, columns: number): readonly Line[] {
   const isAddition = record?.isAddition === true;
   const headline = isAddition ? 'The new machines are part of the cluster.' : 'The cluster is running.';
   const then = isAddition ? '' : `; there, ${actionKeyLabel('kubeconfig', 'K')} writes your kubeconfig`;
@@ -163,25 +163,26 @@ function finishedLines({ record }: DeployState, columns: number): readonly Line[
       ] as const)
     : [];
   const next = [{ key: formatKey('enter'), does: `open the live view${then}` }];
-  const keep = 'Keep a copy of the secrets in that folder somewhere safe. You need them to recover the cluster.';
+  const backupAdvice =
+    'Keep a copy of the secrets in that folder somewhere safe. You need them to recover the cluster.';
   return [
-    ...resultLines({ isComplete: true, headline, left: [], facts, next }, columns),
-    ...(isAddition ? [] : [blank, ...hanging(' ', keep, columns)]),
+    ...resultSummaryLines({ isComplete: true, headline, left: [], facts, next }, columns),
+    ...(isAddition ? [] : [blankLine, ...wrapHanging(' ', backupAdvice, columns)]),
   ];
 }
 
 /** Shows the next step of the deployment, or its result. */
 export function deployStepLines(state: DeployState, step: DeployStep, columns: number): readonly Line[] {
-  if (step.kind === 'wait') return waitLines(state, step, columns);
-  if (step.kind === 'finished') return finishedLines(state, columns);
+  if (step.kind === 'wait') return waitStepLines(state, step, columns);
+  if (step.kind === 'finished') return finishedStepLines(state, columns);
   if (step.kind === 'empty') {
     const message = `No control plane is left for this cluster. Select a machine and press ${actionKeyLabel('add', 'a')} to include it again.`;
-    return hanging(' ', message, columns);
+    return wrapHanging(' ', message, columns);
   }
   const machine = state.record?.machines.find(({ address }) => address === step.address);
   if (!state.record || !machine) return [];
-  if (step.kind === 'stuck') return stuckLines(state, machine, columns);
+  if (step.kind === 'stuck') return stuckStepLines(state, machine, columns);
   return step.kind === 'configure'
-    ? configureLines(state, machine, columns)
-    : bootstrapLines(step, state.record, machine, columns);
+    ? configureStepLines(state, machine, columns)
+    : bootstrapStepLines(step, state.record, machine, columns);
 }

@@ -8,8 +8,8 @@ import { createDetailsLookup } from '../../state/doctor/select-diagnosis.ts';
 import { truncate } from '../../text/width.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import type { Screen } from '../core/screen.ts';
-import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
-import { blank, type Line, span, toLine } from '../text/lines.ts';
+import { getViewNodeAtCursor, getViewRowAtCursor } from '../pages/view-table.ts';
+import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 
 /** Fewer lines of a log say no more than the quote above them. */
 const minLines = 4;
@@ -48,11 +48,11 @@ function findQuotedLine({ evidence = [] }: DoctorFinding, lines: readonly string
 
 /** The selected finding's log around the quoted line, or else its end, in at most `rows` lines. */
 export function evidenceLogLines(screen: Screen, columns: number, rows: number): readonly Line[] {
-  const row = viewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
+  const row = getViewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
   const count = rows - headingRows;
   if (!row || count < minLines) return [];
   const { finding } = row;
-  const address = finding.node ?? nodeAtCursor(screen, 'doctor');
+  const address = finding.node ?? getViewNodeAtCursor(screen, 'doctor');
   if (address === null) return [];
   const logs = listLogs(finding, createDetailsLookup(screen.sources.doctor.getState().nodes.get(address))).map(
     (log) => ({
@@ -69,7 +69,7 @@ export function evidenceLogLines(screen: Screen, columns: number, rows: number):
   const { clock } = screen.cluster();
   const heading = `${screen.nodeName(address)} · ${name} log, ${quoted < 0 ? 'last lines' : 'around the quoted line'}`;
   return [
-    blank,
+    blankLine,
     toLine(truncate(` ${heading}`, columns), 'bold'),
     ...lines.slice(start, end).map((text, at) => {
       const line = parseEvidenceLine(text, clock);

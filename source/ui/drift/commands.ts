@@ -5,18 +5,18 @@ import { quoteForShell } from '../../domain/shell-quote.ts';
 import { pluralize } from '../../domain/words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
-import { planned, type Screen } from '../core/screen.ts';
+import { defineKeyAction, type Screen } from '../core/screen.ts';
 import { openPage } from '../pages/commands.ts';
-import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
-import { findPowerPageBlocker, openPowerFor } from '../power/commands.ts';
-import { applyTask } from '../power/tasks.ts';
-import { openNode } from '../tabs/commands.ts';
+import { getViewNodeAtCursor, getViewRowAtCursor } from '../pages/view-table.ts';
+import { findPowerPageBlocker, openPowerPageFor } from '../power/commands.ts';
+import { defaultApplyTask } from '../power/tasks.ts';
+import { openNodeScreen } from '../tabs/commands.ts';
 
 const getSelectedRow = (screen: Screen): DriftRow | undefined =>
-  viewRowAtCursor(screen, 'drift') as DriftRow | undefined;
+  getViewRowAtCursor(screen, 'drift') as DriftRow | undefined;
 
 /** Opens the drift page, filtered to the node whose screen is open. */
-export function openDriftOfNode(screen: Screen): void {
+export function openDriftForNode(screen: Screen): void {
   const { address } = screen.view.getState().node;
   if (address !== null) openPage(screen, 'drift', { filter: screen.nodeName(address) });
 }
@@ -49,9 +49,9 @@ function findPatchBlocker(comparison: NodeComparison | undefined, { kind }: Conf
 const patchCommandArgs = ['patch', 'machineconfig', '--patch', '@FILE'] as const;
 
 /** Returns the patch that makes the selected row's nodes match the folder, or the reason why there is none. */
-export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: string } {
+export function getSelectedRowPatch(screen: Screen): RowPatch | { readonly problem: string } {
   const row = getSelectedRow(screen);
-  const address = nodeAtCursor(screen, 'drift');
+  const address = getViewNodeAtCursor(screen, 'drift');
   if (row?.finding.kind !== 'difference' || address === null) return { problem: 'no difference is selected' };
   const { drift, tabs } = screen.sources;
   const { difference } = row.finding;
@@ -70,8 +70,8 @@ export function patchAtCursor(screen: Screen): RowPatch | { readonly problem: st
 }
 
 /** This copies the patch, with the command that applies it as a comment. */
-export const copyPatch = planned((screen) => {
-  const patch = patchAtCursor(screen);
+export const copyNodePatchAction = defineKeyAction((screen) => {
+  const patch = getSelectedRowPatch(screen);
   if ('problem' in patch) return patch.problem;
   const { text, command, each } = patch;
   return async () => {
@@ -86,14 +86,14 @@ async function copyFolderPatch(screen: Screen, addresses: readonly string[], one
     screen.showNote(patch.problem);
     return;
   }
-  const place = sanitizeLine(`${patch.file}${patch.where === null ? ', a new file' : `, ${patch.where}`}`);
-  const copied = await screen.exporter.copy(`# ${place}\n${patch.text}`);
+  const location = sanitizeLine(`${patch.file}${patch.where === null ? ', a new file' : `, ${patch.where}`}`);
+  const copied = await screen.exporter.copy(`# ${location}\n${patch.text}`);
   const others = patch.others === 0 ? '' : `, and the same for ${pluralize(patch.others, 'more node')}`;
-  screen.showNote(`${copied}; it belongs in ${place}${others}`);
+  screen.showNote(`${copied}; it belongs in ${location}${others}`);
 }
 
 /** This copies the nodes' value in the folder's style, with its location in the folder as a comment. */
-export const copyForFolder = planned((screen) => {
+export const copyFolderPatchAction = defineKeyAction((screen) => {
   const row = getSelectedRow(screen);
   if (row?.finding.kind !== 'difference') return 'no difference is selected';
   const { difference } = row.finding;
@@ -101,56 +101,56 @@ export const copyForFolder = planned((screen) => {
 });
 
 /** This plans to apply the folder's whole configuration to the row's nodes, not only this difference. */
-export const applyFolder = planned((screen) => {
+export const applyFolderAction = defineKeyAction((screen) => {
   const { addresses = [] } = getSelectedRow(screen) ?? {};
   if (addresses.length === 0) return 'this row has no node';
-  return findPowerPageBlocker(screen, 'apply') ?? (() => openPowerFor(screen, applyTask, addresses));
+  return findPowerPageBlocker(screen, 'apply') ?? (() => openPowerPageFor(screen, defaultApplyTask, addresses));
 });
 
 /** This opens the configuration of the row's node, with its differences marked. */
-export const openConfiguration = planned((screen) => {
-  const address = nodeAtCursor(screen, 'drift');
-  return address === null ? 'this row has no node' : () => openNode(screen, address, 'configuration');
+export const openNodeConfigAction = defineKeyAction((screen) => {
+  const address = getViewNodeAtCursor(screen, 'drift');
+  return address === null ? 'this row has no node' : () => openNodeScreen(screen, address, 'configuration');
 });
 
-interface Place {
+interface FileLocation {
   readonly file: string;
   readonly line: number;
 }
 
 /** Returns null if the row refers to no file, or to several. */
-async function placeOfRow(screen: Screen): Promise<Place | null> {
+async function findSelectedRowLocation(screen: Screen): Promise<FileLocation | null> {
   const { folder } = screen.sources.drift.getState();
   const finding = getSelectedRow(screen)?.finding;
   if (!finding || folder.kind !== 'read') return null;
-  const inFolder = (file: string, line: number | null): Place => ({
+  const inFolder = (file: string, line: number | null): FileLocation => ({
     file: `${folder.path}/${file}`,
     line: line ?? 1,
   });
   if (finding.kind === 'mistake') return inFolder(finding.mistake.file, finding.mistake.line);
   if (finding.kind === 'note') return inFolder(finding.note.file, finding.note.line);
   if (finding.kind === 'unmatched') {
-    const place = folder.unmatchedPlaces?.[finding.file];
-    return inFolder(place?.file ?? finding.file, place?.line ?? null);
+    const location = folder.unmatchedPlaces?.[finding.file];
+    return inFolder(location?.file ?? finding.file, location?.line ?? null);
   }
   if (finding.kind !== 'difference') return null;
-  return screen.sources.drift.place(nodeAtCursor(screen, 'drift') ?? '', finding.difference);
+  return screen.sources.drift.place(getViewNodeAtCursor(screen, 'drift') ?? '', finding.difference);
 }
 
 /** This opens the file in the user's editor, and compares again after the editor exits. */
-export const openFile = planned((screen) => {
+export const openDriftFileAction = defineKeyAction((screen) => {
   const kind = getSelectedRow(screen)?.finding.kind ?? '';
   const hasFile = ['difference', 'mistake', 'note', 'unmatched'].includes(kind);
-  return hasFile ? () => editFile(screen) : 'this row has no file';
+  return hasFile ? () => editSelectedFile(screen) : 'this row has no file';
 });
 
-async function editFile(screen: Screen): Promise<void> {
-  const place = await placeOfRow(screen);
-  if (place === null) {
+async function editSelectedFile(screen: Screen): Promise<void> {
+  const location = await findSelectedRowLocation(screen);
+  if (location === null) {
     screen.showNote('no file: the place of this value in the folder is unknown');
     return;
   }
-  const problem = await screen.exporter.edit(place.file, place.line);
+  const problem = await screen.exporter.edit(location.file, location.line);
   if (problem === null) screen.sources.drift.refresh();
   else screen.showNote(problem);
 }

@@ -7,22 +7,29 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import { memoize } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { programDetails, untrustedCommand } from '../../views/drift/drift.ts';
+import { formatUntrustedCommand, trustPromptDetails } from '../../views/drift/drift.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
-import type { Detail } from '../../views/sheet.ts';
+import type { DetailLine } from '../../views/sheet.ts';
 import type { Screen } from '../core/screen.ts';
-import { closePageField, fieldByKind, filterField, openPageField, pageView, refuseField } from '../pages/commands.ts';
-import { confirmField } from '../pages/confirm-field.ts';
+import {
+  clearFieldWithError,
+  closePageField,
+  combineFieldsByKind,
+  defineFilterField,
+  getPageViewState,
+  openPageField,
+} from '../pages/commands.ts';
+import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { viewRowAtCursor } from '../pages/view-table.ts';
-import { exactCommandLines } from '../text/commands.ts';
-import { type Line, labelled } from '../text/lines.ts';
-import { viewPage } from '../views/view-page.ts';
-import { patchAtCursor } from './commands.ts';
+import { getViewRowAtCursor } from '../pages/view-table.ts';
+import { fullCommandLines } from '../text/commands.ts';
+import { type Line, labelledLines } from '../text/lines.ts';
+import { createViewPage } from '../views/view-page.ts';
+import { getSelectedRowPatch } from './commands.ts';
 
 /** Returns the folder's program that still needs the user's permission, or null. */
 export const getUntrustedProgram = (screen: Screen): string | null =>
-  untrustedCommand(screen.sources.drift.getState().folder);
+  formatUntrustedCommand(screen.sources.drift.getState().folder);
 
 /** Asks the user whether the folder's program may run. */
 export function openTrustField(screen: Screen): void {
@@ -32,30 +39,36 @@ export function openTrustField(screen: Screen): void {
 }
 
 /** If a field has a ticket, keys that type nothing scroll the question's text, which may exceed the screen. */
-const scrolls = 1;
+const scrollableTicket = 1;
 
-const question = (word: string, purpose: string, does: (screen: Screen, kind: string) => Promise<string>) =>
-  confirmField('drift', {
+const createConfirmField = (
+  word: string,
+  purpose: string,
+  onConfirm: (screen: Screen, kind: string) => Promise<string>,
+) =>
+  defineConfirmField('drift', {
     ask: () => ({ word, purpose }),
     hint: () => 'Esc cancels',
-    confirmed: (screen, { kind }) => void does(screen, kind).then(screen.showNote),
+    confirmed: (screen, { kind }) => void onConfirm(screen, kind).then(screen.showNote),
   });
 
-const trustField = question('allow', 'run it', async (screen, command) =>
+const trustConfirmField = createConfirmField('allow', 'run it', async (screen, command) =>
   getUntrustedProgram(screen) === command
     ? screen.sources.drift.trust()
     : 'not allowed: the command has changed; read it again',
 );
 
-const versionsField = question(
+const versionsConfirmField = createConfirmField(
   'yes',
   'write them',
   async ({ sources }) => (await sources.drift.writeVersions()).message,
 );
 
-const conversionField = question('convert', 'write the files', ({ sources }) => sources.conversion.write());
+const conversionConfirmField = createConfirmField('convert', 'write the files', ({ sources }) =>
+  sources.conversion.write(),
+);
 
-const patchesField: FieldDefinition = {
+const patchAssignmentField: FieldDefinition = {
   label: () => ' Type yes to save, or a change:',
   hint: () => 'Esc cancels',
   submit(screen, field) {
@@ -70,8 +83,8 @@ const patchesField: FieldDefinition = {
       return name === address ? address : getShortHostname(name);
     });
     const problem = drift.patches.change(field.state.text, names);
-    if (problem === null) openPageField(screen, 'drift', 'patches', '', scrolls);
-    else refuseField(screen, 'drift', field, problem);
+    if (problem === null) openPageField(screen, 'drift', 'patches', '', scrollableTicket);
+    else clearFieldWithError(screen, 'drift', field, problem);
   },
   confirms: () => true,
 };
@@ -84,10 +97,10 @@ export function getPatchAssignments(screen: Screen) {
 /** Asks which nodes get which patch. */
 export function openPatchesField(screen: Screen): void {
   screen.sources.drift.patches.propose();
-  openPageField(screen, 'drift', 'patches', '', scrolls);
+  openPageField(screen, 'drift', 'patches', '', scrollableTicket);
 }
 
-const patchDetails = ({ proposal }: DriftState): readonly Detail[] =>
+const patchAssignmentDetails = ({ proposal }: DriftState): readonly DetailLine[] =>
   [
     'Which nodes get which patch? They are applied in this order. The answer is saved in config.json.',
     `To change a line, type ${reassignHint}.`,
@@ -101,32 +114,32 @@ export const findConversionBlocker = (screen: Screen): string | null =>
     : 'no file of the folder can get the documents of Talos 1.14 now';
 
 /** Plans the conversion, and asks whether to write the files. */
-export async function openConversionPage(screen: Screen): Promise<void> {
+export async function openConversionConfirm(screen: Screen): Promise<void> {
   screen.showNote('checking what can move to the documents of Talos 1.14 …');
   const blocker = await screen.sources.conversion.find();
   screen.showNote(blocker ?? '');
-  if (blocker === null) openPageField(screen, 'drift', 'conversion', '', scrolls);
+  if (blocker === null) openPageField(screen, 'drift', 'conversion', '', scrollableTicket);
 }
 
-const isBehind = memoize(({ nodes }: DriftState): boolean =>
+const hasOutdatedVersions = memoize(({ nodes }: DriftState): boolean =>
   Object.values(nodes).some(
     (one) => one.kind === 'compared' && one.drift.differences.some((difference) => getFolderVersionUpdate(difference)),
   ),
 );
 
 export const findWriteVersionsBlocker = (screen: Screen): string | null =>
-  isBehind(screen.sources.drift.getState()) ? null : 'the folder has no older version than the nodes';
+  hasOutdatedVersions(screen.sources.drift.getState()) ? null : 'the folder has no older version than the nodes';
 
 /** Finds the outdated version lines, and asks whether to update them. */
-export async function openVersions(screen: Screen): Promise<void> {
+export async function openVersionsConfirm(screen: Screen): Promise<void> {
   const blocker = await screen.sources.drift.findVersions();
-  if (blocker === null) openPageField(screen, 'drift', 'versions', '', scrolls);
+  if (blocker === null) openPageField(screen, 'drift', 'versions', '', scrollableTicket);
   else screen.showNote(blocker);
 }
 
 /** Shows each line before and after the change. */
-function versionDetails({ edits }: DriftState): readonly Detail[] {
-  const toDetail = (text: string, tone: Detail['tone'] = 'plain'): Detail => ({ label: null, text, tone });
+function versionEditDetails({ edits }: DriftState): readonly DetailLine[] {
+  const toDetail = (text: string, tone: DetailLine['tone'] = 'plain'): DetailLine => ({ label: null, text, tone });
   return [
     toDetail('These lines get what the nodes run. Nothing else in the files changes.'),
     ...(edits?.edits ?? []).flatMap(({ file, line, before, after }) => [
@@ -139,11 +152,11 @@ function versionDetails({ edits }: DriftState): readonly Detail[] {
 }
 
 /** Returns the details that the open question refers to, or null if none is open. */
-function questionDetails(screen: Screen): readonly Detail[] | null {
-  const kind = pageView(screen, 'drift').field?.kind;
+function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
+  const kind = getPageViewState(screen, 'drift').field?.kind;
   const state = screen.sources.drift.getState();
-  if (kind === 'versions') return versionDetails(state);
-  if (kind === 'patches') return patchDetails(state);
+  if (kind === 'versions') return versionEditDetails(state);
+  if (kind === 'patches') return patchAssignmentDetails(state);
   if (kind === 'conversion') {
     // File names are bold, so that they stand out from the settings that move within them.
     const tones = { warning: 'warning', heading: 'bold', detail: 'plain' } as const;
@@ -153,10 +166,10 @@ function questionDetails(screen: Screen): readonly Detail[] | null {
       tone: tones[line.kind],
     }));
   }
-  return kind !== undefined && kind === getUntrustedProgram(screen) ? programDetails(state.folder) : null;
+  return kind !== undefined && kind === getUntrustedProgram(screen) ? trustPromptDetails(state.folder) : null;
 }
 
-function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'difference' }>): string {
+function describeFix({ difference }: Extract<DriftRow['finding'], { kind: 'difference' }>): string {
   const apply = actionKeyLabel('apply', 'A');
   if (findOlderSide(difference) === 'folder')
     return `press ${actionKeyLabel('write-versions', 'v')} to write the newer version into the folder; you see the line first`;
@@ -172,34 +185,34 @@ function howToFix({ difference }: Extract<DriftRow['finding'], { kind: 'differen
 }
 
 /** Shows the keys that fix a difference, and the patch command or the reason why there is none. */
-function outlook(screen: Screen, columns: number): readonly Line[] {
-  const { finding } = viewRowAtCursor(screen, 'drift') as DriftRow;
+function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
+  const { finding } = getViewRowAtCursor(screen, 'drift') as DriftRow;
   if (finding.kind !== 'difference') return [];
-  const patch = patchAtCursor(screen);
-  const correct = labelled('to fix it', howToFix(finding), columns);
-  if ('problem' in patch) return [...correct, ...labelled('no patch', patch.problem, columns)];
+  const patch = getSelectedRowPatch(screen);
+  const fixLines = labelledLines('to fix it', describeFix(finding), columns);
+  if ('problem' in patch) return [...fixLines, ...labelledLines('no patch', patch.problem, columns)];
   return [
-    ...correct,
-    ...labelled(
+    ...fixLines,
+    ...labelledLines(
       'or',
       `press ${actionKeyLabel('copy', 'y')} to copy a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
       columns,
     ),
-    ...exactCommandLines(patch.command, columns),
+    ...fullCommandLines(patch.command, columns),
   ];
 }
 
 /** This page shows where the nodes differ from the configuration folder. */
-export const driftPage = viewPage('drift', {
-  instead: questionDetails,
-  outlook,
-  field: fieldByKind(
+export const driftPage = createViewPage('drift', {
+  instead: getQuestionDetails,
+  outlook: fixAdviceLines,
+  field: combineFieldsByKind(
     {
-      filter: filterField('drift'),
-      versions: versionsField,
-      conversion: conversionField,
-      patches: patchesField,
+      filter: defineFilterField('drift'),
+      versions: versionsConfirmField,
+      conversion: conversionConfirmField,
+      patches: patchAssignmentField,
     },
-    trustField,
+    trustConfirmField,
   ),
 });

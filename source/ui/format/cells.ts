@@ -18,19 +18,19 @@ import { getMemoryPercent } from '../../domain/steady.ts';
 import { memoize, selectNodeVerdict } from '../../state/selectors.ts';
 import { truncateMiddle } from '../../text/width.ts';
 
-interface ConfigTexts {
+interface DriftTexts {
   /** The DRIFT cells by address, or null to hide the column. A cell is null while its node is being compared. */
   readonly texts: Readonly<Record<string, string | null>> | null;
   /** A summary for when the column does not fit, e.g. "2 nodes have config drift". It is null if nothing differs. */
   readonly summary: string | null;
 }
 
-const isOther = (comparison: NodeComparison): boolean =>
+const isOtherCluster = (comparison: NodeComparison): boolean =>
   comparison.kind === 'compared' && !comparison.drift.isThisCluster;
 
 function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
   const compared = nodes.flatMap((one) => (one.kind === 'compared' ? one.drift : []));
-  const count = (isMeant: (one: (typeof compared)[number]) => boolean): number => compared.filter(isMeant).length;
+  const count = (predicate: (one: (typeof compared)[number]) => boolean): number => compared.filter(predicate).length;
   const differing = count(({ pending, differences }) => pending === null && differences.length > 0);
   const parts = [
     [differing, differing === 1 ? 'node has config drift' : 'nodes have config drift'],
@@ -42,11 +42,11 @@ function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
 }
 
 /** This happens if, say, the role may not read configurations. The page then reports it once, not in each row. */
-const isNothingRead = (nodes: readonly NodeComparison[]): boolean =>
+const hasNoReadableConfig = (nodes: readonly NodeComparison[]): boolean =>
   nodes.some(({ kind }) => kind === 'unread') && nodes.every(({ kind }) => kind === 'unread' || kind === 'no file');
 
 /** Returns null if this cluster has no configuration folder, in which case the table shows no drift. */
-export const configTexts = memoize(({ folder, nodes }: DriftState): ConfigTexts | null => {
+export const selectDriftTexts = memoize(({ folder, nodes }: DriftState): DriftTexts | null => {
   if (folder.kind === 'untrusted')
     return {
       texts: null,
@@ -54,19 +54,19 @@ export const configTexts = memoize(({ folder, nodes }: DriftState): ConfigTexts 
     };
   const all = Object.values(nodes);
   const compared = all.filter(({ kind }) => kind === 'compared');
-  if (folder.kind !== 'read' || isNothingRead(all)) return null;
-  if (compared.length > 0 && compared.every(isOther)) return null;
+  if (folder.kind !== 'read' || hasNoReadableConfig(all)) return null;
+  if (compared.length > 0 && compared.every(isOtherCluster)) return null;
   const texts = Object.entries(nodes).map(([address, one]) => [address, formatComparison(one)]);
-  const asks = folder.asks
+  const partialText = folder.asks
     ? `the configurations are compared in part: ${actionKeyLabel('compare', 'c')} shows why`
     : null;
-  return { texts: Object.fromEntries(texts), summary: summarizeDrift(all) ?? asks };
+  return { texts: Object.fromEntries(texts), summary: summarizeDrift(all) ?? partialText };
 });
 
-export const unknownCell = '–';
+export const unknownCellText = '–';
 
 /** The glyph's shape and the text next to it convey the same as the colour. */
-export const glyphs: Readonly<Record<Health, string>> = {
+export const healthGlyphs: Readonly<Record<Health, string>> = {
   healthy: '●',
   degraded: '▲',
   unhealthy: '✖',
@@ -74,11 +74,11 @@ export const glyphs: Readonly<Record<Health, string>> = {
 };
 
 export function roleText(role: NodeRole | null): string {
-  if (role === null) return unknownCell;
+  if (role === null) return unknownCellText;
   return role === 'controlplane' ? 'control plane' : 'worker';
 }
 
-function silenceText({ contact }: NodeRecord): string {
+function contactFailureText({ contact }: NodeRecord): string {
   if (contact.error?.kind === 'certificate-expired') return 'certificate expired';
   if (contact.error?.kind === 'talosctl-missing') return 'no talosctl';
   if (contact.error?.kind === 'jump-host') return 'no jump host';
@@ -89,30 +89,30 @@ function silenceText({ contact }: NodeRecord): string {
 /** Returns the health state, or the most severe reason if there is a problem. */
 export function healthText(node: NodeRecord): string {
   const { health, reasons } = selectNodeVerdict(node);
-  if (node.contact.failures >= failureThreshold) return silenceText(node);
+  if (node.contact.failures >= failureThreshold) return contactFailureText(node);
   // A single failure proves nothing yet.
   if (node.contact.state === 'failing' && reasons.length === 0) return 'retrying';
-  return shortReason(reasons) ?? health;
+  return shortenReason(reasons) ?? health;
 }
 
 /** The cell shows only the start of a longer reason, and the card shows all of it. */
 const maxReasonLength = 24;
 
-function shortReason([reason]: readonly string[]): string | undefined {
+function shortenReason([reason]: readonly string[]): string | undefined {
   if (reason === undefined || reason.length <= maxReasonLength) return reason;
   const [head = ''] = reason.split(': ', 1);
   return head.length < reason.length ? head : reason;
 }
 
-function loadedText<T>(loaded: Loaded<T>, show: (value: T) => string): string {
+function formatLoadedValue<T>(loaded: Loaded<T>, format: (value: T) => string): string {
   if (isNotAllowed(loaded) && getLastValue(loaded) === null) return 'not allowed';
   const value = getLastValue(loaded);
-  return value === null ? unknownCell : show(value);
+  return value === null ? unknownCellText : format(value);
 }
 
-function etcdText(node: NodeRecord, etcd: EtcdSummary, list: readonly EtcdMember[] | null): string {
+function etcdCellText(node: NodeRecord, etcd: EtcdSummary, list: readonly EtcdMember[] | null): string {
   const id = findEtcdMemberId(node, list);
-  if (!id) return unknownCell;
+  if (!id) return unknownCellText;
   if (isNotAllowed(node.facts.etcdStatus)) return 'not allowed';
   const member = etcd.members?.find((candidate) => candidate.id === id);
   const label = etcd.leaderId === id ? 'leader' : member?.learner ? 'learner' : 'member';
@@ -121,9 +121,9 @@ function etcdText(node: NodeRecord, etcd: EtcdSummary, list: readonly EtcdMember
   return member && !member.healthy ? `${label} ✖` : label;
 }
 
-function kubernetesText(node: NodeRecord): string {
-  return loadedText(node.facts.kubernetes, (kubernetes) => {
-    if (kubernetes === null) return unknownCell;
+function kubernetesCellText(node: NodeRecord): string {
+  return formatLoadedValue(node.facts.kubernetes, (kubernetes) => {
+    if (kubernetes === null) return unknownCellText;
     const ready = kubernetes.ready ? 'Ready' : 'NotReady';
     return kubernetes.cordoned ? `${ready}, cordoned` : ready;
   });
@@ -151,47 +151,47 @@ export interface NodeCells {
   readonly config: string;
 }
 
-export function percent(value: number | null): string {
-  return value === null ? unknownCell : `${Math.round(value)} %`;
+export function formatPercentCell(value: number | null): string {
+  return value === null ? unknownCellText : `${Math.round(value)} %`;
 }
 
 /** Returns the start of the schematic ID, or the number of extensions if the factory did not build the image. */
-function imageText({ schematic, list }: NodeExtensions): string {
+function imageCellText({ schematic, list }: NodeExtensions): string {
   if (schematic) return schematic.slice(0, 8);
   return list.length > 0 ? `${list.length} ext` : 'stock';
 }
 
-interface Own {
+interface NodeOnlyCells {
   readonly cells: Omit<NodeCells, 'etcd' | 'uptime' | 'age' | 'config'>;
   /** This is also null if the machine is not responding, because it may be down. */
   readonly bootedAt: number | null;
 }
 
 /** These cells depend only on the node, so they are rebuilt only when the node changes. */
-const getNodeOnlyCells = memoize((node: NodeRecord): Own => {
+const getNodeOnlyCells = memoize((node: NodeRecord): NodeOnlyCells => {
   const { facts, shown } = node;
   const isUp = node.contact.failures < failureThreshold;
   const cells = {
     name: getHostname(node) ?? node.remembered?.hostname ?? node.address,
     address: node.address,
     role: roleText(getNodeRole(node) ?? getCachedNodeInfo(node)?.role ?? null),
-    health: `${glyphs[selectNodeVerdict(node).health]} ${healthText(node)}`,
-    stage: loadedText(facts.machineStatus, (status) => status.stage),
-    talos: loadedText(facts.version, (version) => version.talosVersion),
-    kubernetesVersion: loadedText(facts.kubernetesVersion, (version) => version ?? unknownCell),
-    services: loadedText(facts.services, (services) => {
+    health: `${healthGlyphs[selectNodeVerdict(node).health]} ${healthText(node)}`,
+    stage: formatLoadedValue(facts.machineStatus, (status) => status.stage),
+    talos: formatLoadedValue(facts.version, (version) => version.talosVersion),
+    kubernetesVersion: formatLoadedValue(facts.kubernetesVersion, (version) => version ?? unknownCellText),
+    services: formatLoadedValue(facts.services, (services) => {
       const { up, total } = countServices(services);
       return `${up}/${total}`;
     }),
-    kubernetes: kubernetesText(node),
-    cpu: percent(shown.cpuPercent),
-    memory: loadedText(facts.memory, (memory) => percent(getMemoryPercent(shown.memory ?? memory))),
-    image: loadedText(facts.extensions, imageText),
+    kubernetes: kubernetesCellText(node),
+    cpu: formatPercentCell(shown.cpuPercent),
+    memory: formatLoadedValue(facts.memory, (memory) => formatPercentCell(getMemoryPercent(shown.memory ?? memory))),
+    image: formatLoadedValue(facts.extensions, imageCellText),
   };
   return { cells, bootedAt: isUp ? parseBootTime(getBootMarker(node)) : null };
 });
 
-export interface Surroundings {
+export interface NodeCellsContext {
   readonly etcd: EtcdSummary;
   /** The etcd members are needed for nodes that have not reported their member ID. */
   readonly members: readonly EtcdMember[] | null;
@@ -200,28 +200,31 @@ export interface Surroundings {
   /** The age of late data, by node address. */
   readonly late: Readonly<Record<string, string>>;
   /** This is null if there is no configuration folder. */
-  readonly configs: ConfigTexts | null;
+  readonly configs: DriftTexts | null;
 }
 
-const lastCells = new WeakMap<NodeRecord, NodeCells>();
+const cellCache = new WeakMap<NodeRecord, NodeCells>();
 
 /** Returns the same object as long as the row's texts do not change. */
-export function nodeCells(node: NodeRecord, { etcd: summary, members, clock, late, configs }: Surroundings): NodeCells {
+export function getNodeCells(
+  node: NodeRecord,
+  { etcd: summary, members, clock, late, configs }: NodeCellsContext,
+): NodeCells {
   const { cells, bootedAt } = getNodeOnlyCells(node);
-  const etcd = etcdText(node, summary, members);
-  const up = formatUptime(bootedAt, clock) ?? unknownCell;
+  const etcd = etcdCellText(node, summary, members);
+  const up = formatUptime(bootedAt, clock) ?? unknownCellText;
   const remembered = getCachedNodeInfo(node);
   const age = late[node.address] ?? (remembered === null ? '' : formatTimeSince(remembered.at, clock));
-  const config = !configs?.texts ? '' : (configs.texts[node.address] ?? unknownCell);
-  const last = lastCells.get(node);
+  const config = !configs?.texts ? '' : (configs.texts[node.address] ?? unknownCellText);
+  const last = cellCache.get(node);
   const isSame = last?.etcd === etcd && last.uptime === up && last.age === age && last.config === config;
   if (isSame) return last;
   const next = { ...cells, etcd, uptime: up, age, config };
-  lastCells.set(node, next);
+  cellCache.set(node, next);
   return next;
 }
 
-interface Named {
+interface NamedNode {
   readonly name: string;
   readonly address: string;
 }
@@ -235,7 +238,7 @@ export function hasAmbiguousNames(names: readonly string[], columns: number): bo
  * Truncates the names to this width. Names that would become identical are replaced by the nodes' addresses, unless
  * `hasAddresses` says that those are shown anyway.
  */
-export function fitNames(nodes: readonly Named[], columns: number, hasAddresses = false): readonly string[] {
+export function fitNodeNames(nodes: readonly NamedNode[], columns: number, hasAddresses = false): readonly string[] {
   const names = nodes.map(({ name }) => truncateMiddle(name, columns));
   if (hasAddresses) return names;
   const counts = new Map<string, number>();

@@ -1,7 +1,7 @@
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 
 /** The columns are listed in display order. */
-const titles = {
+const columnTitles = {
   name: 'NODE',
   address: 'ADDRESS',
   role: 'ROLE',
@@ -22,7 +22,7 @@ const titles = {
   config: 'DRIFT',
 } as const;
 
-export type ColumnName = keyof typeof titles;
+export type ColumnName = keyof typeof columnTitles;
 
 export interface NodeColumn<Name extends ColumnName = ColumnName> {
   readonly name: Name;
@@ -31,47 +31,47 @@ export interface NodeColumn<Name extends ColumnName = ColumnName> {
   readonly width: number;
 }
 
-export const columnSpaces = '  ';
-export const markWidth = 3;
+export const columnSeparatorText = '  ';
+export const rowMarkWidth = 3;
 /** This fits the percentage beside a graph or bar, such as "12 %" or "100%". */
-export const figureWidth = 4;
+export const percentWidth = 4;
 /** Longer names are truncated if space is short. */
-export const wishedName = 24;
+export const preferredNameWidth = 24;
 
-const withFigure: readonly ColumnName[] = ['cpu', 'memory', 'disk'];
-const figures: readonly ColumnName[] = [...withFigure, 'services', 'temperature', 'uptime'];
+const meterColumns: readonly ColumnName[] = ['cpu', 'memory', 'disk'];
+const numericColumns: readonly ColumnName[] = [...meterColumns, 'services', 'temperature', 'uptime'];
 
 /** The heading of a graph or bar is aligned with its percentage. */
-export function headingLine(placed: readonly NodeColumn[]): string {
+export function columnHeadingsLine(placed: readonly NodeColumn[]): string {
   const cells = placed.map(({ name, title, width, align }) =>
-    withFigure.includes(name) ? title.padStart(figureWidth).padEnd(width) : fitToWidth(title, width, align),
+    meterColumns.includes(name) ? title.padStart(percentWidth).padEnd(width) : fitToWidth(title, width, align),
   );
-  return `${' '.repeat(markWidth)}${cells.join(columnSpaces)}`.trimEnd();
+  return `${' '.repeat(rowMarkWidth)}${cells.join(columnSeparatorText)}`.trimEnd();
 }
 
-function inOrder<Name extends ColumnName>(widths: Partial<Record<Name, number>>): NodeColumn<Name>[] {
-  return (Object.keys(titles) as Name[]).flatMap((name) => {
+function toOrderedColumns<Name extends ColumnName>(widths: Partial<Record<Name, number>>): NodeColumn<Name>[] {
+  return (Object.keys(columnTitles) as Name[]).flatMap((name) => {
     const width = widths[name];
     if (width === undefined) return [];
-    return { name, title: titles[name], align: figures.includes(name) ? 'right' : 'left', width };
+    return { name, title: columnTitles[name], align: numericColumns.includes(name) ? 'right' : 'left', width };
   });
 }
 
 /** Lays out plain text output, with every non-empty column as wide as its content. */
-export function wholeColumns<Name extends ColumnName>(
+export function sizeColumnsToContent<Name extends ColumnName>(
   rows: readonly Readonly<Record<Name, string>>[],
 ): readonly NodeColumn<Name>[] {
   const widths: Partial<Record<Name, number>> = {};
   for (const name of Object.keys(rows[0] ?? {}) as Name[]) {
     const textWidth = Math.max(...rows.map((row) => displayWidth(row[name])));
-    const minWidth = name === 'cpu' || name === 'memory' ? figureWidth : titles[name].length;
+    const minWidth = name === 'cpu' || name === 'memory' ? percentWidth : columnTitles[name].length;
     if (textWidth > 0) widths[name] = Math.max(minWidth, textWidth);
   }
-  return inOrder(widths);
+  return toOrderedColumns(widths);
 }
 
 /** Everything that the column layout depends on. None of it changes when a node fails, so nothing shifts then. */
-export interface TableShape {
+export interface TableLayoutInput {
   /** The width of the terminal. */
   readonly columns: number;
   readonly nodes: number;
@@ -89,27 +89,27 @@ const maxNodesWithTemperature = 6;
 /** This fits an IPv4 address, which is shown while a node's name is still unknown. */
 const maxAddressAsNameWidth = 15;
 
-type Widths = Partial<Record<ColumnName, number>>;
+type ColumnWidths = Partial<Record<ColumnName, number>>;
 
 /** Lists the columns to add or widen as more space becomes available, in order of priority. */
-function listGrowthSteps({ nodes, name, address }: TableShape): readonly Widths[] {
-  const graphs = (cells: number): Widths[] =>
-    nodes > maxNodesWithGraphs ? [] : [{ cpu: cells + 1 + figureWidth, memory: cells + 1 + figureWidth }];
+function listGrowthSteps({ nodes, name, address }: TableLayoutInput): readonly ColumnWidths[] {
+  const graphs = (cells: number): ColumnWidths[] =>
+    nodes > maxNodesWithGraphs ? [] : [{ cpu: cells + 1 + percentWidth, memory: cells + 1 + percentWidth }];
   return [
     { talos: 8 },
     { services: 8 },
-    { cpu: figureWidth, memory: figureWidth },
+    { cpu: percentWidth, memory: percentWidth },
     { etcd: 8 },
-    { disk: figureWidth },
+    { disk: percentWidth },
     ...graphs(8),
     ...(nodes > maxNodesWithTemperature ? [] : [{ temperature: 5 }]),
     { uptime: 7 },
-    { address: Math.max(titles.address.length, address) },
+    { address: Math.max(columnTitles.address.length, address) },
     { role: 13 },
     { name: Math.min(63, name) },
     { kubernetes: 15 },
     { config: 13 },
-    { disk: 6 + 1 + figureWidth },
+    { disk: 6 + 1 + percentWidth },
     ...graphs(14),
     { health: 25 },
     { kubernetesVersion: 10 },
@@ -119,10 +119,10 @@ function listGrowthSteps({ nodes, name, address }: TableShape): readonly Widths[
   ];
 }
 
-const getTotalWidth = (widths: Widths): number =>
-  Object.values(widths).reduce((sum, width) => sum + width + columnSpaces.length, -columnSpaces.length);
+const getTotalWidth = (widths: ColumnWidths): number =>
+  Object.values(widths).reduce((sum, width) => sum + width + columnSeparatorText.length, -columnSeparatorText.length);
 
-function grown(widths: Widths, step: Widths): Widths {
+function applyGrowthStep(widths: ColumnWidths, step: ColumnWidths): ColumnWidths {
   const larger = Object.entries(step).filter(([name, width]) => width > (widths[name as ColumnName] ?? 0));
   return { ...widths, ...Object.fromEntries(larger) };
 }
@@ -131,25 +131,26 @@ function grown(widths: Widths, step: Widths): Widths {
 const maxGraphWidth = 40;
 
 /** Divides the free space between the two graphs, if they are shown. */
-function withWiderGraphs(widths: Widths, room: number): Widths {
+function withWiderGraphs(widths: ColumnWidths, available: number): ColumnWidths {
   const { cpu = 0 } = widths;
-  if (cpu <= figureWidth) return widths;
-  const width = Math.min(maxGraphWidth + 1 + figureWidth, cpu + Math.floor((room - getTotalWidth(widths)) / 2));
-  return grown(widths, { cpu: width, memory: width });
+  if (cpu <= percentWidth) return widths;
+  const width = Math.min(maxGraphWidth + 1 + percentWidth, cpu + Math.floor((available - getTotalWidth(widths)) / 2));
+  return applyGrowthStep(widths, { cpu: width, memory: width });
 }
 
 /** Returns the columns that fit, with their widths. Name and health are always included. */
-export function placeNodeColumns(shape: TableShape): readonly NodeColumn[] {
-  const room = shape.columns - markWidth - 1;
-  const wished = Math.max(titles.name.length, shape.name, Math.min(maxAddressAsNameWidth, shape.address));
-  const name = Math.max(1, Math.min(wished, wishedName, Math.floor(room * 0.6)));
-  let widths: Widths = { name, health: Math.max(1, Math.min(18, room - name - columnSpaces.length)) };
+export function layoutNodeColumns(shape: TableLayoutInput): readonly NodeColumn[] {
+  const available = shape.columns - rowMarkWidth - 1;
+  const desired = Math.max(columnTitles.name.length, shape.name, Math.min(maxAddressAsNameWidth, shape.address));
+  const name = Math.max(1, Math.min(desired, preferredNameWidth, Math.floor(available * 0.6)));
+  let widths: ColumnWidths = { name, health: Math.max(1, Math.min(18, available - name - columnSeparatorText.length)) };
   const steps = listGrowthSteps(shape);
   const urgent = shape.urgent.flatMap((one) => steps.find((step) => one in step) ?? []);
-  for (const step of urgent) if (getTotalWidth(grown(widths, step)) <= room) widths = grown(widths, step);
+  for (const step of urgent)
+    if (getTotalWidth(applyGrowthStep(widths, step)) <= available) widths = applyGrowthStep(widths, step);
   for (const step of steps) {
-    if (getTotalWidth(grown(widths, step)) > room) break;
-    widths = grown(widths, step);
+    if (getTotalWidth(applyGrowthStep(widths, step)) > available) break;
+    widths = applyGrowthStep(widths, step);
   }
-  return inOrder(withWiderGraphs(widths, room));
+  return toOrderedColumns(withWiderGraphs(widths, available));
 }

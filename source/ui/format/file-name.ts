@@ -2,7 +2,7 @@
 const maxTitleLength = 100;
 
 /** Returns a shell-safe name such as "ryzen-kubelet-20261123-055100.log". `extension` has no leading dot. */
-export function fileName(title: string, extension: string, now: Date): string {
+export function buildTimestampedFileName(title: string, extension: string, now: Date): string {
   const digits = (value: number) => String(value).padStart(2, '0');
   const day = [now.getFullYear(), now.getMonth() + 1, now.getDate()].map(digits).join('');
   const time = [now.getHours(), now.getMinutes(), now.getSeconds()].map(digits).join('');

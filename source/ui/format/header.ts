@@ -18,15 +18,15 @@ import {
   selectTalosVersions,
 } from '../../state/selectors.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
-import { glyphs } from './cells.ts';
+import { healthGlyphs } from './cells.ts';
 
 /** This marks a context that config.json declares to be production. */
-export const productionMark = 'PRODUCTION';
+export const productionBadgeText = 'PRODUCTION';
 
-type Side = 'left' | 'right';
+type HeaderSide = 'left' | 'right';
 
 /** Parts get space in this order. The first two are always shown. */
-const byImportance = [
+const partKindsByPriority = [
   'health',
   'name',
   'practice',
@@ -50,8 +50,8 @@ const byImportance = [
 ] as const;
 
 interface HeaderPart {
-  readonly kind: (typeof byImportance)[number];
-  readonly side: Side;
+  readonly kind: (typeof partKindsByPriority)[number];
+  readonly side: HeaderSide;
   readonly text: string;
   /** This is used if the full text does not fit. */
   readonly short?: string;
@@ -67,32 +67,32 @@ export interface HeaderContent {
   readonly parts: readonly HeaderPart[];
 }
 
-function part(kind: HeaderPart['kind'], side: Side, text: string | null, short?: string): HeaderPart[] {
+function optionalPart(kind: HeaderPart['kind'], side: HeaderSide, text: string | null, short?: string): HeaderPart[] {
   if (text === null) return [];
   return [short === undefined ? { kind, side, text } : { kind, side, text, short }];
 }
 
-export function upgradePart(progressText: string): HeaderPart {
+export function upgradeHeaderPart(progressText: string): HeaderPart {
   return { kind: 'upgrade', side: 'right', text: progressText, short: progressText.split(':')[0] ?? progressText };
 }
 
 /** Replaces the health with the run's text, for when a run has taken a node down and nothing else is wrong. */
-export function withPlanned(parts: readonly HeaderPart[], text: string): readonly HeaderPart[] {
+export function withPlannedOutageText(parts: readonly HeaderPart[], text: string): readonly HeaderPart[] {
   return parts.flatMap((one) => (one.kind === 'other health' ? [] : one.kind === 'health' ? { ...one, text } : one));
 }
 
 /** Shows an action that is running, or finished but still open. */
-export function actionPart({ text, short }: { readonly text: string; readonly short: string }): HeaderPart {
+export function actionHeaderPart({ text, short }: { readonly text: string; readonly short: string }): HeaderPart {
   return { kind: 'action', side: 'right', text, short };
 }
 
-export const practicePart = (mark: string): HeaderPart => ({ kind: 'practice', side: 'left', text: mark });
+export const practiceHeaderPart = (mark: string): HeaderPart => ({ kind: 'practice', side: 'left', text: mark });
 
-export function markedPart(count: number): readonly HeaderPart[] {
-  return part('marked', 'right', count === 0 ? null : `${count} marked`);
+export function markedCountParts(count: number): readonly HeaderPart[] {
+  return optionalPart('marked', 'right', count === 0 ? null : `${count} marked`);
 }
 
-function versionPart(
+function versionParts(
   kind: 'talos' | 'kubernetes',
   name: ReleaseNotice['product'],
   versions: readonly string[],
@@ -117,52 +117,52 @@ function versionPart(
 }
 
 /** "etcd 3/3, can lose 1" gives the healthy voters, all voters, and how many more may fail. */
-function etcdPart(etcd: EtcdSummary): HeaderPart[] {
-  if (etcd.notAllowed) return part('etcd', 'right', 'etcd: not allowed');
-  if (etcd.isPending) return part('etcd', 'right', etcd.memberCount === null ? null : 'etcd: loading');
-  if (!etcd.quorum || !etcd.members) return part('etcd', 'right', etcd.error && 'etcd: not responding');
+function etcdParts(etcd: EtcdSummary): HeaderPart[] {
+  if (etcd.notAllowed) return optionalPart('etcd', 'right', 'etcd: not allowed');
+  if (etcd.isPending) return optionalPart('etcd', 'right', etcd.memberCount === null ? null : 'etcd: loading');
+  if (!etcd.quorum || !etcd.members) return optionalPart('etcd', 'right', etcd.error && 'etcd: not responding');
   // Without the member list, the counts are a guess.
-  if (!etcd.quorum.held && etcd.list !== 'read') return part('etcd', 'right', 'etcd: no quorum');
+  if (!etcd.quorum.held && etcd.list !== 'read') return optionalPart('etcd', 'right', 'etcd: no quorum');
   const voters = etcd.members.filter((member) => !member.learner).length;
   const learners = etcd.learners ? ` + ${pluralize(etcd.learners, 'learner')}` : '';
   const alarms = etcd.alarms?.length ? `, alarm ${etcd.alarms[0]?.alarm}` : '';
-  const held = describeTooFewRead(etcd) === null ? `can lose ${etcd.quorum.tolerates}` : 'others not readable';
-  const quorum = etcd.quorum.held ? held : 'no quorum';
+  const toleranceText = describeTooFewRead(etcd) === null ? `can lose ${etcd.quorum.tolerates}` : 'others not readable';
+  const quorum = etcd.quorum.held ? toleranceText : 'no quorum';
   const short = `etcd ${etcd.healthyVoters}/${voters}${etcd.quorum.held ? '' : ', no quorum'}`;
-  return part('etcd', 'right', `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`, short);
+  return optionalPart('etcd', 'right', `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`, short);
 }
 
 /** Shows the cluster's health with the number of affected nodes, followed by the other problem states. */
 function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {
-    const own = selectNodeVerdict(node).health;
-    counts.set(own, (counts.get(own) ?? 0) + 1);
+    const nodeHealth = selectNodeVerdict(node).health;
+    counts.set(nodeHealth, (counts.get(nodeHealth) ?? 0) + 1);
   }
   const count = (kind: Health): string =>
-    kind !== 'healthy' && counts.has(kind) ? `${glyphs[kind]} ${counts.get(kind)}` : glyphs[kind];
+    kind !== 'healthy' && counts.has(kind) ? `${healthGlyphs[kind]} ${counts.get(kind)}` : healthGlyphs[kind];
   const describe = (kind: Health): string => `${count(kind)} ${kind}`;
   const others = (['unhealthy', 'degraded', 'unknown'] as const).filter((kind) => kind !== health && counts.has(kind));
   return [
-    ...part('health', 'right', describe(health)),
-    ...part('other health', 'right', others.map(describe).join('  ') || null, others.map(count).join('  ')),
+    ...optionalPart('health', 'right', describe(health)),
+    ...optionalPart('other health', 'right', others.map(describe).join('  ') || null, others.map(count).join('  ')),
   ];
 }
 
 /** Shows e.g. "through kim@host, 23 ms". An unreachable jump host gets a part with a higher priority. */
-function jumpPart({ destination, state }: JumpHostConnection): HeaderPart[] {
-  if (state.kind === 'lost') return part('jump host lost', 'right', '✖ jump host lost');
-  if (state.kind === 'connecting') return part('jump host lost', 'right', '… jump host');
+function jumpHostParts({ destination, state }: JumpHostConnection): HeaderPart[] {
+  if (state.kind === 'lost') return optionalPart('jump host lost', 'right', '✖ jump host lost');
+  if (state.kind === 'connecting') return optionalPart('jump host lost', 'right', '… jump host');
   const time = state.roundTripMs === null ? '' : `, ${state.roundTripMs} ms`;
-  return part('jump host', 'left', `through ${destination}${time}`, `through ${destination}`);
+  return optionalPart('jump host', 'left', `through ${destination}${time}`, `through ${destination}`);
 }
 
-function roleText(roles: readonly string[] | null): string | null {
+function limitedRolesText(roles: readonly string[] | null): string | null {
   if (roles === null || roles.includes('os:admin')) return null;
   return roles.length > 0 ? roles.join(', ') : 'no role';
 }
 
-function buildHeaderParts(state: ClusterState, isAsking: boolean, health: Health): readonly HeaderPart[] {
+function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: Health): readonly HeaderPart[] {
   const count = state.nodes.ids.length;
   const name = getLastValue(state.clusterName) ?? state.context;
   const late = selectClusterDataAge(state);
@@ -171,21 +171,21 @@ function buildHeaderParts(state: ClusterState, isAsking: boolean, health: Health
   const { jump } = state;
   const notices = selectReleaseNotices(state);
   return [
-    ...part('production', 'left', state.production ? productionMark : null),
-    ...part('name', 'left', name),
-    ...part('context', 'left', name === state.context ? null : `context ${state.context}`),
-    ...part('nodes', 'left', `${count} node${count === 1 ? '' : 's'}`),
-    ...versionPart('talos', 'Talos', selectTalosVersions(state.nodes), notices),
-    ...versionPart('kubernetes', 'Kubernetes', selectKubernetesVersions(state.nodes), notices),
-    ...part('endpoint', 'left', endpoint),
-    ...(jump === null ? [] : jumpPart(jump)),
-    ...part('read-only', 'right', state.readOnly ? 'read-only' : null),
-    ...part('role', 'right', roleText(state.roles)),
-    ...part('certificate', 'right', expiry && `cert ${expiry}`),
-    ...part('lateness', 'right', late && `data ${late} old`),
-    ...(isAsking
-      ? part('health', 'right', 'connecting')
-      : [...etcdPart(selectEtcd(state)), ...healthParts(state, health)]),
+    ...optionalPart('production', 'left', state.production ? productionBadgeText : null),
+    ...optionalPart('name', 'left', name),
+    ...optionalPart('context', 'left', name === state.context ? null : `context ${state.context}`),
+    ...optionalPart('nodes', 'left', `${count} node${count === 1 ? '' : 's'}`),
+    ...versionParts('talos', 'Talos', selectTalosVersions(state.nodes), notices),
+    ...versionParts('kubernetes', 'Kubernetes', selectKubernetesVersions(state.nodes), notices),
+    ...optionalPart('endpoint', 'left', endpoint),
+    ...(jump === null ? [] : jumpHostParts(jump)),
+    ...optionalPart('read-only', 'right', state.readOnly ? 'read-only' : null),
+    ...optionalPart('role', 'right', limitedRolesText(state.roles)),
+    ...optionalPart('certificate', 'right', expiry && `cert ${expiry}`),
+    ...optionalPart('lateness', 'right', late && `data ${late} old`),
+    ...(isConnecting
+      ? optionalPart('health', 'right', 'connecting')
+      : [...etcdParts(selectEtcd(state)), ...healthParts(state, health)]),
   ];
 }
 
@@ -197,30 +197,34 @@ export function headerTexts(state: ClusterState): readonly string[] {
 export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStable((state) => {
   const nodes = selectNodes(state.nodes);
   const { jump, answeredAt } = state;
-  const isAsking =
+  const isConnecting =
     nodes.length > 0 &&
     nodes.every(({ contact }) => ['unasked', 'waiting'].includes(contact.state)) &&
     Object.keys(answeredAt).length === 0 &&
     (jump === null || jump.state.kind === 'up');
   const { health } = selectClusterVerdict(state);
-  return { isAsking, health, parts: buildHeaderParts(state, isAsking, health) };
+  return { isAsking: isConnecting, health, parts: buildHeaderParts(state, isConnecting, health) };
 });
 
-export const separators: Readonly<Record<Side, string>> = { left: ' · ', right: '   ' };
+export const separatorByHeaderSide: Readonly<Record<HeaderSide, string>> = { left: ' · ', right: '   ' };
 
 /** The header has one blank at each edge, and at least two between its sides. */
-const margins = 4;
+const totalMarginWidth = 4;
 /** This much of the name is reserved first. A longer name gets more if space is left over. */
 const minNameWidth = 16;
 
-export interface PlacedPart {
+export interface FittedHeaderPart {
   readonly kind: HeaderPart['kind'];
-  readonly side: Side;
+  readonly side: HeaderSide;
   readonly text: string;
 }
 
 /** Adds the marks that fit to `texts`, and returns the width left. Every part gets its shortest mark first. */
-function addMarks(parts: readonly HeaderPart[], texts: Map<HeaderPart['kind'], string>, room: number): number {
+function addFittingMarks(
+  parts: readonly HeaderPart[],
+  texts: Map<HeaderPart['kind'], string>,
+  freeWidth: number,
+): number {
   const shortest = parts.map((one) => ({ ...one, marks: one.marks?.slice(-1) ?? [] }));
   return [...shortest, ...parts].reduce((left, { kind, text, marks = [] }) => {
     const shown = texts.get(kind);
@@ -229,35 +233,35 @@ function addMarks(parts: readonly HeaderPart[], texts: Map<HeaderPart['kind'], s
     const marked = marks.map((one) => `${text} ${one}`).find((one) => displayWidth(one) <= free) ?? shown;
     texts.set(kind, marked);
     return free - displayWidth(marked);
-  }, room);
+  }, freeWidth);
 }
 
 /** Returns the parts that fit into `columns`, chosen by priority and listed in display order. */
-export function placeHeader(parts: readonly HeaderPart[], columns: number): readonly PlacedPart[] {
-  let room = Math.max(1, columns - margins);
+export function fitHeaderParts(parts: readonly HeaderPart[], columns: number): readonly FittedHeaderPart[] {
+  let freeWidth = Math.max(1, columns - totalMarginWidth);
   const texts = new Map<HeaderPart['kind'], string>();
-  const started = new Set<Side>();
-  const take = ({ kind, side }: HeaderPart, text: string): boolean => {
-    const width = displayWidth(text) + (started.has(side) ? displayWidth(separators[side]) : 0);
-    if (width > room) return false;
-    room -= width;
+  const started = new Set<HeaderSide>();
+  const tryAdd = ({ kind, side }: HeaderPart, text: string): boolean => {
+    const width = displayWidth(text) + (started.has(side) ? displayWidth(separatorByHeaderSide[side]) : 0);
+    if (width > freeWidth) return false;
+    freeWidth -= width;
     texts.set(kind, text);
     started.add(side);
     return true;
   };
-  const place = (one: HeaderPart): void => {
+  const addPart = (one: HeaderPart): void => {
     const text = one.kind === 'name' ? truncate(one.text, minNameWidth) : one.text;
-    if (take(one, text) || take(one, one.short ?? text)) return;
-    if (one.kind === 'name' || one.kind === 'health') take(one, truncate(text, room));
+    if (tryAdd(one, text) || tryAdd(one, one.short ?? text)) return;
+    if (one.kind === 'name' || one.kind === 'health') tryAdd(one, truncate(text, freeWidth));
   };
-  for (const kind of byImportance) {
-    if (kind === 'endpoint') room = addMarks(parts, texts, room);
+  for (const kind of partKindsByPriority) {
+    if (kind === 'endpoint') freeWidth = addFittingMarks(parts, texts, freeWidth);
     const one = parts.find((candidate) => candidate.kind === kind);
-    if (one) place(one);
+    if (one) addPart(one);
   }
   const name = parts.find(({ kind }) => kind === 'name')?.text ?? '';
   const shownName = texts.get('name') ?? '';
-  if (shownName !== name) texts.set('name', truncate(name, displayWidth(shownName) + room));
+  if (shownName !== name) texts.set('name', truncate(name, displayWidth(shownName) + freeWidth));
   return parts.flatMap(({ kind, side }) => {
     const text = texts.get(kind);
     return text === undefined || text === '' ? [] : [{ kind, side, text }];

@@ -1,10 +1,10 @@
 import type { Line } from '../text/lines.ts';
 
-export const panes = ['table', 'services', 'log'] as const;
+export const panesInTabOrder = ['table', 'services', 'log'] as const;
 
-export type Pane = (typeof panes)[number];
+export type Pane = (typeof panesInTabOrder)[number];
 
-export interface LayoutNeeds {
+export interface ScreenLayoutInput {
   readonly columns: number;
   readonly rows: number;
   /** The number of lines that the full notice needs, or 0 if there is none. */
@@ -19,7 +19,7 @@ export interface LayoutNeeds {
 }
 
 /** The heights of the screen's sections, including their titles. A hidden section has 0. */
-export interface Layout {
+export interface ScreenLayout {
   /** The notice is below the table, or above the page if no table is shown. */
   readonly notice: number;
   /** The height of a page that covers the first screen, below the notice. */
@@ -35,56 +35,56 @@ export interface Layout {
   readonly log: number;
 }
 
-export interface MeasuredLayout extends Layout {
-  readonly needs: LayoutNeeds;
+export interface LayoutWithInput extends ScreenLayout {
+  readonly needs: ScreenLayoutInput;
 }
 
 /** With fewer rows, the table and the panes would both be unreadable. */
 const minRowsForPanes = 16;
 const minColumnsForSidePane = 110;
-const sideShare = 0.42;
+const sidePaneWidthRatio = 0.42;
 /** This fits a title, and one line each for facts, figures, graphs and services. */
-const smallCard = 5;
+const smallCardHeight = 5;
 /** This fits a title, one line for the facts or the problem, and one for the services. */
-const smallestCard = 3;
+const minCardHeight = 3;
 /** The lines are those that the card and the log have together. */
 const minSizeForLargeCard = { lines: 20, columns: 100 };
-const largestCard = 16;
+const maxCardHeight = 16;
 /** The lines are those below the table. At this size, the graphs of three nodes fit side by side. */
-const minForStrip = { lines: 36, columns: 150 };
-const stripShare = 0.42;
-const maxStrip = 24;
-const cardBelowStrip = 11;
+const minSizeForGraphStrip = { lines: 36, columns: 150 };
+const graphStripHeightRatio = 0.42;
+const maxGraphStripHeight = 24;
+const cardHeightBelowStrip = 11;
 /** This fits a title and the services of a control plane. */
-const unfoldedServices = 15;
+const expandedServicesHeight = 15;
 /** Whatever the table's share, the table and the panes each get a heading and a few rows. */
 const minTableHeight = 4;
 const minPanesHeight = 4;
-const noticeFrom = 8;
+const minRowsForNotice = 8;
 const maxNoticeLines = 3;
 
-export const usualShare = 55;
-const shareStep = 10;
-const shares = { min: 10, max: 90 };
+export const defaultTableSharePercent = 55;
+const tableShareStepPercent = 10;
+const tableShareLimits = { min: 10, max: 90 };
 
 /** Counts the heading, the rows (or one line saying that there are none) and the notice line. */
-const tableLines = (nodes: number): number => Math.max(1, nodes) + 2;
+const getFullTableHeight = (nodes: number): number => Math.max(1, nodes) + 2;
 
 /** `lines` is the space below the table. */
-function stripHeight(lines: number, { columns, nodes }: LayoutNeeds): number {
-  const fits = columns >= minForStrip.columns && lines >= minForStrip.lines && nodes > 1;
-  return fits ? Math.min(maxStrip, Math.round(lines * stripShare)) : 0;
+function getGraphStripHeight(lines: number, { columns, nodes }: ScreenLayoutInput): number {
+  const fits = columns >= minSizeForGraphStrip.columns && lines >= minSizeForGraphStrip.lines && nodes > 1;
+  return fits ? Math.min(maxGraphStripHeight, Math.round(lines * graphStripHeightRatio)) : 0;
 }
 
 /** `lines` is the space that the card shares with the log. */
-function cardHeight(lines: number, { columns, pane }: LayoutNeeds): number {
-  if (lines < smallCard + minPanesHeight) {
+function getCardHeight(lines: number, { columns, pane }: ScreenLayoutInput): number {
+  if (lines < smallCardHeight + minPanesHeight) {
     if (pane === 'services') return lines;
-    return lines < smallestCard + minPanesHeight ? 0 : smallestCard;
+    return lines < minCardHeight + minPanesHeight ? 0 : minCardHeight;
   }
   const isLarge = lines >= minSizeForLargeCard.lines && columns >= minSizeForLargeCard.columns;
-  const card = isLarge ? Math.min(largestCard, Math.round(lines / 2)) : smallCard;
-  return pane === 'services' ? Math.max(card, Math.min(unfoldedServices, lines - minPanesHeight)) : card;
+  const card = isLarge ? Math.min(maxCardHeight, Math.round(lines / 2)) : smallCardHeight;
+  return pane === 'services' ? Math.max(card, Math.min(expandedServicesHeight, lines - minPanesHeight)) : card;
 }
 
 function getMaxTableHeight(page: number, tableShare: number): number {
@@ -92,10 +92,12 @@ function getMaxTableHeight(page: number, tableShare: number): number {
 }
 
 /** Unless the user has set its share, the table grows by one step if that makes all nodes fit. */
-function tableHeight(lines: number, { nodes, tableShare }: LayoutNeeds): number {
-  const whole = tableLines(nodes);
-  const isWithinReach = tableShare === usualShare && whole <= getMaxTableHeight(lines, usualShare + shareStep);
-  return isWithinReach ? whole : Math.min(whole, getMaxTableHeight(lines, tableShare));
+function getTableHeight(lines: number, { nodes, tableShare }: ScreenLayoutInput): number {
+  const fullHeight = getFullTableHeight(nodes);
+  const isWithinReach =
+    tableShare === defaultTableSharePercent &&
+    fullHeight <= getMaxTableHeight(lines, defaultTableSharePercent + tableShareStepPercent);
+  return isWithinReach ? fullHeight : Math.min(fullHeight, getMaxTableHeight(lines, tableShare));
 }
 
 /**
@@ -103,51 +105,53 @@ function tableHeight(lines: number, { nodes, tableShare }: LayoutNeeds): number 
  * card and log get the rest. If only one pane fits, it is the focused one. The cluster's health does not affect the
  * layout, except for an error that needs more than one line.
  */
-export function layoutScreen(needs: LayoutNeeds): Layout {
+export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
   const { columns, rows, noticeLines, nodes, pane } = needs;
-  const notice = Math.min(noticeLines, rows >= minRowsForPanes ? maxNoticeLines : rows >= noticeFrom ? 1 : 0);
+  const notice = Math.min(noticeLines, rows >= minRowsForPanes ? maxNoticeLines : rows >= minRowsForNotice ? 1 : 0);
   const page = Math.max(1, rows - 2 - notice);
-  const nothing = { notice, page, table: 0, graphs: 0, card: 0, side: 0, log: 0 };
+  const emptyLayout = { notice, page, table: 0, graphs: 0, card: 0, side: 0, log: 0 };
   const lines = page + notice;
   const isSmall = rows < minRowsForPanes;
-  if (pane === 'log' && (needs.isLogFull || isSmall)) return { ...nothing, log: page };
-  if (isSmall && pane === 'services') return { ...nothing, card: page };
+  if (pane === 'log' && (needs.isLogFull || isSmall)) return { ...emptyLayout, log: page };
+  if (isSmall && pane === 'services') return { ...emptyLayout, card: page };
   if (isSmall) {
-    const card = lines - tableLines(nodes) < 3 ? 0 : lines - tableLines(nodes);
-    return { ...nothing, table: lines - card, card };
+    const card = lines - getFullTableHeight(nodes) < 3 ? 0 : lines - getFullTableHeight(nodes);
+    return { ...emptyLayout, table: lines - card, card };
   }
-  const table = tableHeight(lines, needs) + Math.max(0, notice - 1);
-  const graphs = stripHeight(lines - table, needs);
-  const card = graphs > 0 && pane !== 'services' ? cardBelowStrip : cardHeight(lines - table - graphs, needs);
-  const side = card > 0 && columns >= minColumnsForSidePane ? Math.round(columns * sideShare) : 0;
+  const table = getTableHeight(lines, needs) + Math.max(0, notice - 1);
+  const graphs = getGraphStripHeight(lines - table, needs);
+  const card = graphs > 0 && pane !== 'services' ? cardHeightBelowStrip : getCardHeight(lines - table - graphs, needs);
+  const side = card > 0 && columns >= minColumnsForSidePane ? Math.round(columns * sidePaneWidthRatio) : 0;
   return { notice, page, table, graphs, card, side, log: lines - table - graphs - card };
 }
 
 /** Returns the next larger or smaller share. Shrinking starts from the height that the table actually uses. */
-export function nextShare({ page, notice, table, needs }: MeasuredLayout, direction: 1 | -1): number {
+export function stepTableShare({ page, notice, table, needs }: LayoutWithInput, direction: 1 | -1): number {
   const { tableShare, nodes } = needs;
-  const now = tableLines(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / (page + notice)) * 100));
-  const from = direction === 1 ? tableShare : now;
-  return Math.min(shares.max, Math.max(shares.min, from + direction * shareStep));
+  const currentShare =
+    getFullTableHeight(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / (page + notice)) * 100));
+  const from = direction === 1 ? tableShare : currentShare;
+  return Math.min(tableShareLimits.max, Math.max(tableShareLimits.min, from + direction * tableShareStepPercent));
 }
 
-export const isShare = (value: number): boolean => value >= shares.min && value <= shares.max;
+export const isValidTableShare = (value: number): boolean =>
+  value >= tableShareLimits.min && value <= tableShareLimits.max;
 
-export function shareFor(lines: number, page: number): number {
-  return Math.min(shares.max, Math.max(shares.min, (lines / page) * 100));
+export function heightToTableShare(lines: number, page: number): number {
+  return Math.min(tableShareLimits.max, Math.max(tableShareLimits.min, (lines / page) * 100));
 }
 
 /** The rules above and below the text take two lines. */
-export function dialogRoom(page: number): number {
+export function getDialogTextHeight(page: number): number {
   return Math.max(1, page - 2);
 }
 
 /** Excludes the log's title and error line. */
-export function logLines(panes: number, hasError: boolean): number {
+export function getLogTextHeight(panes: number, hasError: boolean): number {
   return Math.max(1, panes - 1 - (hasError ? 1 : 0));
 }
 
-interface Window {
+interface VisibleRowRange {
   /** The index of the first visible row. */
   readonly top: number;
   /** The index after the last visible row. */
@@ -159,7 +163,12 @@ interface Window {
  * @param heights - the lines per row (a row with an error line takes two)
  * @param height - the available lines; at least one row is always shown
  */
-export function windowAround(heights: readonly number[], cursor: number, previousTop: number, height: number): Window {
+export function getRowsAroundCursor(
+  heights: readonly number[],
+  cursor: number,
+  previousTop: number,
+  height: number,
+): VisibleRowRange {
   if (heights.length === 0) return { top: 0, end: 0 };
   const last = heights.length - 1;
   const at = Math.min(Math.max(0, cursor), last);
@@ -174,14 +183,14 @@ export function windowAround(heights: readonly number[], cursor: number, previou
 }
 
 /** The number of lines for each section of a page. */
-interface Wish {
+interface SectionHeights {
   readonly head: number;
   readonly rows: number;
   /** This excludes the title line of the details. */
   readonly details: number;
 }
 
-interface Share extends Wish {
+interface AllocatedHeights extends SectionHeights {
   /** Whether there is space for the title between list and details. */
   readonly hasTitle: boolean;
 }
@@ -191,28 +200,28 @@ const minDetailsHeight = 2;
 const minRowsForDetails = 6;
 
 /** The details, with their title, get what the list leaves, but at least half of the space if they need it. */
-function detailLines(room: number, { rows, details }: Wish): number {
-  if (room < minRowsForDetails) return 0;
-  const wanted = details + 1;
-  const minHeight = Math.min(wanted, Math.floor(room / 2));
-  const lines = Math.max(minHeight, room - rows);
+function getDetailsHeight(available: number, { rows, details }: SectionHeights): number {
+  if (available < minRowsForDetails) return 0;
+  const fullHeight = details + 1;
+  const minHeight = Math.min(fullHeight, Math.floor(available / 2));
+  const lines = Math.max(minHeight, available - rows);
   return lines < minDetailsHeight ? 0 : lines;
 }
 
 /** Divides the lines below the steps line. The list takes priority over the details. */
-export function divide(lines: number, wish: Wish): Share {
-  const head = Math.min(wish.head, Math.max(0, Math.floor(lines / 3)));
-  const room = Math.max(1, lines - head);
-  if (wish.rows === 0) {
-    const hasTitle = room > minDetailsHeight;
-    return { head, rows: 0, hasTitle, details: room - Number(hasTitle) };
+export function allocatePageHeights(lines: number, desired: SectionHeights): AllocatedHeights {
+  const head = Math.min(desired.head, Math.max(0, Math.floor(lines / 3)));
+  const available = Math.max(1, lines - head);
+  if (desired.rows === 0) {
+    const hasTitle = available > minDetailsHeight;
+    return { head, rows: 0, hasTitle, details: available - Number(hasTitle) };
   }
-  const details = detailLines(room, wish);
-  return { head, rows: room - details, hasTitle: details > 0, details: Math.max(0, details - 1) };
+  const details = getDetailsHeight(available, desired);
+  return { head, rows: available - details, hasTitle: details > 0, details: Math.max(0, details - 1) };
 }
 
 /** The content of a wizard page, independent of the available space. */
-export interface LayoutContent {
+export interface ListPageContent {
   /** These lines are shown above the list. */
   readonly head: readonly Line[];
   /** A tall page has a blank line after this many lines of the head. */
@@ -229,11 +238,11 @@ export interface LayoutContent {
 const minRowsForGaps = 32;
 
 export function layoutListPage(
-  { head, gapAfter = 0, rows, details }: LayoutContent,
+  { head, gapAfter = 0, rows, details }: ListPageContent,
   lines: number,
-): Share & { readonly hasGaps: boolean } {
+): AllocatedHeights & { readonly hasGaps: boolean } {
   const hasGaps = lines >= minRowsForGaps;
   const gaps = hasGaps ? 1 + Math.min(1, rows.length) + Math.min(1, gapAfter) : 0;
-  const wish = { head: head.length, rows: rows.length, details: details.length };
-  return { ...divide(Math.max(1, lines - gaps), wish), hasGaps };
+  const desired = { head: head.length, rows: rows.length, details: details.length };
+  return { ...allocatePageHeights(Math.max(1, lines - gaps), desired), hasGaps };
 }

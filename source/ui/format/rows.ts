@@ -12,15 +12,15 @@ import { healthText, roleText } from './cells.ts';
 /** The table sorts by one of these columns. `listed` is the order of the inventory. */
 export type SortColumn = 'listed' | 'health' | 'name' | 'talos' | 'cpu' | 'memory' | 'uptime';
 
-export interface Sort {
+export interface NodeSort {
   readonly column: SortColumn;
   /** This is true for the opposite of the column's default direction. */
   readonly reversed: boolean;
 }
 
-export const listedOrder: Sort = { column: 'listed', reversed: false };
+export const inventoryOrderSort: NodeSort = { column: 'listed', reversed: false };
 
-interface Rule {
+interface SortRule {
   /** This is the label, e.g. "by health". */
   readonly words: string;
   /** This is true if the largest (or most severe) value comes first by default. */
@@ -28,12 +28,12 @@ interface Rule {
   readonly order: (nodes: readonly NodeRecord[], descending: boolean) => readonly NodeRecord[];
 }
 
-function rule<K>(
+function createSortRule<K>(
   words: string,
   first: 'largest' | 'smallest',
   keyOf: (node: NodeRecord) => K | null,
   compare: (a: K, b: K) => number,
-): Rule {
+): SortRule {
   return {
     words,
     largestFirst: first === 'largest',
@@ -41,112 +41,117 @@ function rule<K>(
   };
 }
 
-const byNumber = (a: number, b: number): number => a - b;
+const compareNumbers = (a: number, b: number): number => a - b;
 
-function sinceBoot(node: NodeRecord): number | null {
+function getUptimeSortKey(node: NodeRecord): number | null {
   const booted = parseBootTime(getBootMarker(node));
   return booted === null ? null : -booted;
 }
 
 /** The sort key cycles through these in order. Loads are compared as displayed, so that rows do not keep moving. */
-const rules: Readonly<Record<SortColumn, Rule>> = {
+const sortRulesByColumn: Readonly<Record<SortColumn, SortRule>> = {
   listed: {
     words: 'as listed',
     largestFirst: false,
     order: (nodes, descending) => (descending ? nodes.toReversed() : nodes),
   },
-  health: rule('by health', 'largest', (node) => getHealthSeverity(selectNodeVerdict(node).health), byNumber),
-  name: rule('by name', 'smallest', (node) => getHostname(node) ?? node.address, compareNames),
-  talos: rule(
+  health: createSortRule(
+    'by health',
+    'largest',
+    (node) => getHealthSeverity(selectNodeVerdict(node).health),
+    compareNumbers,
+  ),
+  name: createSortRule('by name', 'smallest', (node) => getHostname(node) ?? node.address, compareNames),
+  talos: createSortRule(
     'by Talos version',
     'smallest',
     (node) => getLastValue(node.facts.version)?.talosVersion ?? null,
     compareVersions,
   ),
-  cpu: rule('by CPU', 'largest', (node) => node.shown.cpuPercent, byNumber),
-  memory: rule(
+  cpu: createSortRule('by CPU', 'largest', (node) => node.shown.cpuPercent, compareNumbers),
+  memory: createSortRule(
     'by memory',
     'largest',
     ({ shown }) => (shown.memory === null ? null : getMemoryPercent(shown.memory)),
-    byNumber,
+    compareNumbers,
   ),
   // Recently booted nodes come first, because users look for those.
-  uptime: rule('by uptime', 'smallest', sinceBoot, byNumber),
+  uptime: createSortRule('by uptime', 'smallest', getUptimeSortKey, compareNumbers),
 };
 
-const columns = Object.keys(rules) as readonly SortColumn[];
+const sortColumns = Object.keys(sortRulesByColumn) as readonly SortColumn[];
 
-export function isSort(value: unknown): value is Sort {
-  const { column, reversed } = (value ?? {}) as Partial<Record<keyof Sort, unknown>>;
-  return columns.some((name) => name === column) && typeof reversed === 'boolean';
+export function isNodeSort(value: unknown): value is NodeSort {
+  const { column, reversed } = (value ?? {}) as Partial<Record<keyof NodeSort, unknown>>;
+  return sortColumns.some((name) => name === column) && typeof reversed === 'boolean';
 }
 
-export function nextSort({ column }: Sort): Sort {
-  const next = columns[(columns.indexOf(column) + 1) % columns.length] ?? 'listed';
+export function cycleSortColumn({ column }: NodeSort): NodeSort {
+  const next = sortColumns[(sortColumns.indexOf(column) + 1) % sortColumns.length] ?? 'listed';
   return { column: next, reversed: false };
 }
 
-export function reversedSort({ column, reversed }: Sort): Sort {
+export function reverseSort({ column, reversed }: NodeSort): NodeSort {
   return { column, reversed: !reversed };
 }
 
 /** Returns e.g. "by health, reversed", or null for the order of the inventory. */
-export function sortText({ column, reversed }: Sort): string | null {
+export function describeSort({ column, reversed }: NodeSort): string | null {
   if (column === 'listed' && !reversed) return null;
-  return `${rules[column].words}${reversed ? ', reversed' : ''}`;
+  return `${sortRulesByColumn[column].words}${reversed ? ', reversed' : ''}`;
 }
 
 /** The arrow follows the heading of the sort column: ▼ for largest first, ▲ for smallest first. */
-export function sortMark({ column, reversed }: Sort): string {
-  return rules[column].largestFirst !== reversed ? '▼' : '▲';
+export function getSortArrow({ column, reversed }: NodeSort): string {
+  return sortRulesByColumn[column].largestFirst !== reversed ? '▼' : '▲';
 }
 
-export function sortNodes(nodes: readonly NodeRecord[], { column, reversed }: Sort): readonly NodeRecord[] {
-  const { order, largestFirst } = rules[column];
+export function sortNodes(nodes: readonly NodeRecord[], { column, reversed }: NodeSort): readonly NodeRecord[] {
+  const { order, largestFirst } = sortRulesByColumn[column];
   return order(nodes, largestFirst !== reversed);
 }
 
-export interface RowChoice {
+export interface FilterAndSort {
   readonly filter: string;
-  readonly sort: Sort;
+  readonly sort: NodeSort;
 }
 
-const searchText = memoize((node: NodeRecord): string => {
+const getSearchableText = memoize((node: NodeRecord): string => {
   const { health, reasons } = selectNodeVerdict(node);
   const name = getHostname(node) ?? '';
   const words = [name, node.address, roleText(getNodeRole(node)), health, healthText(node), ...reasons];
   return words.join(' ').toLowerCase();
 });
 
-function filtered(nodes: readonly NodeRecord[], filter: string): readonly NodeRecord[] {
+function filterNodes(nodes: readonly NodeRecord[], filter: string): readonly NodeRecord[] {
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return nodes;
   return nodes.filter((node) => {
-    const text = searchText(node);
+    const text = getSearchableText(node);
     return words.every((word) => text.includes(word));
   });
 }
 
 /** The last result is cached because every key press reads it again, usually unchanged. */
-const lastShown = new WeakMap<NodeInventory, RowChoice & { readonly shown: readonly NodeRecord[] }>();
+const visibleNodesCache = new WeakMap<NodeInventory, FilterAndSort & { readonly shown: readonly NodeRecord[] }>();
 
 /** Returns the table's nodes in order. A node's text must contain every word of the filter. */
-export function shownNodes(nodes: NodeInventory, { filter, sort }: RowChoice): readonly NodeRecord[] {
-  const last = lastShown.get(nodes);
+export function selectVisibleNodes(nodes: NodeInventory, { filter, sort }: FilterAndSort): readonly NodeRecord[] {
+  const last = visibleNodesCache.get(nodes);
   if (last?.filter === filter && last.sort === sort) return last.shown;
-  const shown = sortNodes(filtered(selectNodes(nodes), filter), sort);
-  lastShown.set(nodes, { filter, sort, shown });
+  const shown = sortNodes(filterNodes(selectNodes(nodes), filter), sort);
+  visibleNodesCache.set(nodes, { filter, sort, shown });
   return shown;
 }
 
 /** A filtered table grows by this many rows at once, so that the panes seldom move when a node starts to match. */
-const rowStep = 5;
+const tableGrowthStep = 5;
 
 /** While the user types a filter, the table keeps space for all nodes. */
-export function wantedRows(nodes: NodeInventory, choice: RowChoice, isTyping: boolean): number {
+export function countDesiredTableRows(nodes: NodeInventory, choice: FilterAndSort, isTyping: boolean): number {
   if (choice.filter === '' || isTyping) return nodes.ids.length;
-  const steps = Math.max(1, Math.ceil(shownNodes(nodes, choice).length / rowStep));
-  return Math.min(nodes.ids.length, steps * rowStep);
+  const steps = Math.max(1, Math.ceil(selectVisibleNodes(nodes, choice).length / tableGrowthStep));
+  return Math.min(nodes.ids.length, steps * tableGrowthStep);
 }
 
 /** Returns the same array for the same list of nodes. */

@@ -4,9 +4,16 @@ import { getHostname, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { memoizeStable, selectEtcd, selectNodes, selectStaleNodeAges } from '../../state/selectors.ts';
 import { displayWidth } from '../../text/width.ts';
-import { configTexts, fitNames, hasAmbiguousNames, type NodeCells, nodeCells, type Surroundings } from './cells.ts';
-import { type NodeColumn, placeNodeColumns, wishedName } from './columns.ts';
-import { type RowChoice, type Sort, shownNodes, sortMark } from './rows.ts';
+import {
+  fitNodeNames,
+  getNodeCells,
+  hasAmbiguousNames,
+  type NodeCells,
+  type NodeCellsContext,
+  selectDriftTexts,
+} from './cells.ts';
+import { layoutNodeColumns, type NodeColumn, preferredNameWidth } from './columns.ts';
+import { type FilterAndSort, getSortArrow, type NodeSort, selectVisibleNodes } from './rows.ts';
 
 /** The content of the whole table, independent of scrolling. `shown` and `cells` have one entry per row. */
 interface TableContent {
@@ -17,22 +24,22 @@ interface TableContent {
   readonly configs: string | null;
 }
 
-interface Remembered extends Surroundings {
+interface TableCacheEntry extends NodeCellsContext {
   readonly content: TableContent;
   readonly columns: number;
-  readonly sort: Sort;
+  readonly sort: NodeSort;
   /** The row texts before the names are truncated. */
   readonly whole: readonly NodeCells[];
 }
 
-const sameItems = <T>(a: readonly T[], b: readonly T[]): boolean =>
+const hasSameItems = <T>(a: readonly T[], b: readonly T[]): boolean =>
   a.length === b.length && a.every((item, index) => item === b[index]);
 
 /**
  * Key presses request the same content again, and most updates change at most one row. Reusing equal objects avoids
  * re-rendering the other rows.
  */
-let last: Remembered | null = null;
+let cachedTable: TableCacheEntry | null = null;
 
 /** All nodes are measured, so that filtering does not move any column. */
 const measureNodeNames = memoizeStable((nodes: ClusterState['nodes']) => {
@@ -43,28 +50,28 @@ const measureNodeNames = memoizeStable((nodes: ClusterState['nodes']) => {
     nodes: all.length,
     name: maxWidth(names),
     address: maxWidth(nodes.ids),
-    areAlike: hasAmbiguousNames(names, wishedName),
+    areAlike: hasAmbiguousNames(names, preferredNameWidth),
   };
 });
 
-const steady = memoizeStable((placed: readonly NodeColumn[]) => placed);
+const stabilizeColumns = memoizeStable((placed: readonly NodeColumn[]) => placed);
 
 function layoutTableColumns(
   { nodes }: ClusterState,
   columns: number,
-  sort: Sort,
+  sort: NodeSort,
   hasConfigs: boolean,
 ): readonly NodeColumn[] {
   const { areAlike, ...names } = measureNodeNames(nodes);
   const sorted = sort.column === 'listed' || sort.column === 'name' || sort.column === 'health' ? [] : [sort.column];
   const urgent = [...(areAlike ? (['address'] as const) : []), ...sorted];
   // The DRIFT column's space is reserved even without a configuration folder, as that is not known at start-up.
-  const placed = placeNodeColumns({ ...names, columns, urgent }).filter(({ name }) => name !== 'config' || hasConfigs);
-  return steady(
+  const placed = layoutNodeColumns({ ...names, columns, urgent }).filter(({ name }) => name !== 'config' || hasConfigs);
+  return stabilizeColumns(
     placed.map((column) => {
       if (column.name !== sort.column) return column;
       const blank = column.title.length + 2 > column.width ? '' : ' ';
-      return { ...column, title: `${column.title}${blank}${sortMark(sort)}` };
+      return { ...column, title: `${column.title}${blank}${getSortArrow(sort)}` };
     }),
   );
 }
@@ -72,7 +79,7 @@ function layoutTableColumns(
 /** Truncates the names to the width of their column while keeping them distinct. */
 function withFittingNames(cells: readonly NodeCells[], placed: readonly NodeColumn[]): readonly NodeCells[] {
   const width = placed.find(({ name }) => name === 'name')?.width ?? 0;
-  const names = fitNames(
+  const names = fitNodeNames(
     cells,
     width,
     placed.some(({ name }) => name === 'address'),
@@ -83,28 +90,40 @@ function withFittingNames(cells: readonly NodeCells[], placed: readonly NodeColu
   });
 }
 
-export function tableContent(state: ClusterState, choice: RowChoice, columns: number, drift: DriftState): TableContent {
+export function buildTableContent(
+  state: ClusterState,
+  choice: FilterAndSort,
+  columns: number,
+  drift: DriftState,
+): TableContent {
   const { sort } = choice;
-  const shown = shownNodes(state.nodes, choice);
+  const shown = selectVisibleNodes(state.nodes, choice);
   const etcd = selectEtcd(state);
   const members = getLastValue(state.etcdMembers);
   const late = selectStaleNodeAges(state);
   const { clock } = state;
-  const configs = configTexts(drift);
-  const isLast = last?.content.shown === shown && last.columns === columns && last.sort === sort;
-  const isSame = isLast && last?.etcd === etcd && last.members === members && last.configs === configs;
-  if (last && isSame && last.clock === clock && last.late === late) return last.content;
+  const configs = selectDriftTexts(drift);
+  const isSameLayout =
+    cachedTable?.content.shown === shown && cachedTable.columns === columns && cachedTable.sort === sort;
+  const isSame =
+    isSameLayout && cachedTable?.etcd === etcd && cachedTable.members === members && cachedTable.configs === configs;
+  if (cachedTable && isSame && cachedTable.clock === clock && cachedTable.late === late) return cachedTable.content;
 
-  const surroundings = { etcd, members, clock, late, configs };
-  const whole = shown.map((node) => nodeCells(node, surroundings));
-  if (last && isLast && last.configs?.summary === configs?.summary && sameItems(whole, last.whole)) {
-    last = { ...last, ...surroundings };
-    return last.content;
+  const context = { etcd, members, clock, late, configs };
+  const fullCells = shown.map((node) => getNodeCells(node, context));
+  if (
+    cachedTable &&
+    isSameLayout &&
+    cachedTable.configs?.summary === configs?.summary &&
+    hasSameItems(fullCells, cachedTable.whole)
+  ) {
+    cachedTable = { ...cachedTable, ...context };
+    return cachedTable.content;
   }
   const placed = layoutTableColumns(state, columns, sort, Boolean(configs?.texts));
-  const isPlaced = placed.some(({ name }) => name === 'config');
-  const summary = isPlaced ? null : (configs?.summary ?? null);
-  const content = { shown, cells: withFittingNames(whole, placed), placed, configs: summary };
-  last = { ...surroundings, content, columns, sort, whole };
+  const hasDriftColumn = placed.some(({ name }) => name === 'config');
+  const summary = hasDriftColumn ? null : (configs?.summary ?? null);
+  const content = { shown, cells: withFittingNames(fullCells, placed), placed, configs: summary };
+  cachedTable = { ...context, content, columns, sort, whole: fullCells };
   return content;
 }

@@ -1,16 +1,16 @@
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { type ViewName, viewNames } from '../../views/views.ts';
-import { type DeployPage, deployPages, type TabPage } from '../core/page-names.ts';
-import type { Binding } from '../core/screen.ts';
-import type { Focus } from '../core/view-state.ts';
+import { type DeployPageName, deployPageNames, type TabPage } from '../core/page-names.ts';
+import type { KeyBinding } from '../core/screen.ts';
+import type { KeyboardFocus } from '../core/view-state.ts';
 
-type DeployGroup = DeployPage extends `deploy-${infer Page}` ? `deploy: ${Page}` : never;
+type DeployKeyGroup = DeployPageName extends `deploy-${infer Page}` ? `deploy: ${Page}` : never;
 
 /** Returns a name such as "deploy: machines". */
-const deployGroup = (page: DeployPage): DeployGroup => page.replace('-', ': ') as DeployGroup;
+const toDeployKeyGroup = (page: DeployPageName): DeployKeyGroup => page.replace('-', ': ') as DeployKeyGroup;
 
 /** These are the sections of the help and the README, in order. */
-export const groups = [
+export const keyGroups = [
   'nodes',
   'services',
   'log',
@@ -37,15 +37,15 @@ export const groups = [
   'upgrade: report',
   'upgrade: manifests',
   'deploy',
-  ...deployPages.map(deployGroup),
+  ...deployPageNames.map(toDeployKeyGroup),
   'pages',
   'quit',
   'practice',
   'everywhere',
 ] as const;
-export type KeyGroup = (typeof groups)[number];
+export type KeyGroup = (typeof keyGroups)[number];
 
-export const groupOfFocus: Readonly<Record<Focus, KeyGroup>> = {
+export const keyGroupByFocus: Readonly<Record<KeyboardFocus, KeyGroup>> = {
   table: 'nodes',
   services: 'services',
   log: 'log',
@@ -74,7 +74,10 @@ export const groupOfFocus: Readonly<Record<Focus, KeyGroup>> = {
   support: 'support',
   certificate: 'certificate',
   palette: 'pages',
-  ...(Object.fromEntries(deployPages.map((page) => [page, deployGroup(page)])) as Record<DeployPage, KeyGroup>),
+  ...(Object.fromEntries(deployPageNames.map((page) => [page, toDeployKeyGroup(page)])) as Record<
+    DeployPageName,
+    KeyGroup
+  >),
   ...(Object.fromEntries(viewNames.map((name) => [name, name])) as Record<ViewName, KeyGroup>),
   ...(Object.fromEntries(tabNames.map((tab) => [`node-${tab}`, `node: ${tabTitles[tab]}`])) as Record<
     TabPage,
@@ -83,7 +86,7 @@ export const groupOfFocus: Readonly<Record<Focus, KeyGroup>> = {
 };
 
 /** Returns one help group for each focus of the binding, or a single shared group if it works on many pages. */
-export function getKeyGroups({ focus, practice }: Binding): readonly KeyGroup[] {
+export function getKeyGroups({ focus, practice }: KeyBinding): readonly KeyGroup[] {
   if (practice) return ['practice'];
   const isElsewhere = focus.includes('log') || focus.includes('dialog');
   if (focus.includes('table') && focus.includes('services') && isElsewhere) return ['everywhere'];
@@ -92,7 +95,8 @@ export function getKeyGroups({ focus, practice }: Binding): readonly KeyGroup[] 
   if (focus.includes('deploy-machines') && focus.includes('deploy-run')) return ['deploy'];
   // The key works on several wizard pages.
   if (focus.includes('target') && focus.includes('preflight')) return ['upgrade'];
-  const isOfTabs = focus.includes('node-overview') && focus.includes('node-security');
-  const getGroup = (owner: Focus): KeyGroup => (isOfTabs && owner.startsWith('node-') ? 'node' : groupOfFocus[owner]);
+  const isOnAllTabs = focus.includes('node-overview') && focus.includes('node-security');
+  const getGroup = (owner: KeyboardFocus): KeyGroup =>
+    isOnAllTabs && owner.startsWith('node-') ? 'node' : keyGroupByFocus[owner];
   return [...new Set(focus.map(getGroup))];
 }

@@ -1,41 +1,45 @@
 import { formatKey } from '../../domain/own-keys.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
-import type { Binding, Screen } from '../core/screen.ts';
-import { type Focus, getFocus } from '../core/view-state.ts';
-import { glyphs } from '../format/cells.ts';
-import { briefly } from '../text/briefly.ts';
-import { blank, type Line, lineToText, span, toLine } from '../text/lines.ts';
-import { isMinorKey, isMoveKey, type KeySection, keysByUse, sectionOfKey } from './key-order.ts';
-import { groupOfFocus } from './key-words.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
+import { healthGlyphs } from '../format/cells.ts';
+import { shortenDescription } from '../text/briefly.ts';
+import { blankLine, type Line, lineToText, span, toLine } from '../text/lines.ts';
+import { getHelpSection, type HelpSection, isMinorKey, isMoveKey, listBindingsByUsage } from './key-order.ts';
+import { keyGroupByFocus } from './key-words.ts';
 
 /** An entry is a binding, a section heading, or null for the gap between two sections. */
-type Cell = Binding | string | null;
+type HelpEntry = KeyBinding | string | null;
 
-const sections: readonly KeySection[] = ['own', 'inspect', 'general', 'maintain'];
+const sectionOrder: readonly HelpSection[] = ['own', 'inspect', 'general', 'maintain'];
 
 /** From this width on, two columns have space for full descriptions. */
-const wide = 160;
+const minTwoColumnWidth = 160;
 
-const legend: Line = [
-  span(`  ${glyphs.healthy}`, 'passed'),
+const healthLegendLine: Line = [
+  span(`  ${healthGlyphs.healthy}`, 'passed'),
   span(' healthy   ', 'dim'),
-  span(glyphs.degraded, 'warning'),
+  span(healthGlyphs.degraded, 'warning'),
   span(' degraded   ', 'dim'),
-  span(glyphs.unhealthy, 'blocked'),
-  span(` unhealthy or not responding   ${glyphs.unknown} unknown`, 'dim'),
+  span(healthGlyphs.unhealthy, 'blocked'),
+  span(` unhealthy or not responding   ${healthGlyphs.unknown} unknown`, 'dim'),
 ];
 
-function buildHelpEntries(keys: readonly Binding[], place: Focus): readonly Cell[] {
-  return sections
+function buildHelpEntries(keys: readonly KeyBinding[], focus: KeyboardFocus): readonly HelpEntry[] {
+  return sectionOrder
     .flatMap((section) => {
-      const own = keys.filter((binding) => sectionOfKey(binding, place) === section);
-      return own.length === 0 ? [] : [null, section === 'own' ? groupOfFocus[place] : section, ...own];
+      const own = keys.filter((binding) => getHelpSection(binding, focus) === section);
+      return own.length === 0 ? [] : [null, section === 'own' ? keyGroupByFocus[focus] : section, ...own];
     })
     .slice(1);
 }
 
 /** Splits between two sections if possible, or else in the middle. Returns null if the entries do not fit. */
-function inColumns(cells: readonly Cell[], count: 1 | 2, rows: number): readonly (readonly Cell[])[] | null {
+function splitIntoColumns(
+  cells: readonly HelpEntry[],
+  count: 1 | 2,
+  rows: number,
+): readonly (readonly HelpEntry[])[] | null {
   if (count === 1) return cells.length <= rows ? [cells] : null;
   const gap = cells.lastIndexOf(null);
   const second = cells.length - gap - 1;
@@ -51,50 +55,57 @@ function inColumns(cells: readonly Cell[], count: 1 | 2, rows: number): readonly
 }
 
 /** Leaves out the least used keys until the others fit. */
-function fitted(keys: readonly Binding[], place: Focus, count: 1 | 2, rows: number): readonly (readonly Cell[])[] {
+function fitKeysIntoColumns(
+  keys: readonly KeyBinding[],
+  focus: KeyboardFocus,
+  count: 1 | 2,
+  rows: number,
+): readonly (readonly HelpEntry[])[] {
   for (let shown = keys.length; shown > 0; shown--) {
-    const columns = inColumns(buildHelpEntries(keys.slice(0, shown), place), count, rows);
+    const columns = splitIntoColumns(buildHelpEntries(keys.slice(0, shown), focus), count, rows);
     if (columns) return columns;
   }
   return [keys.slice(0, 1)];
 }
 
-const getFirstKeyLabel = ({ keys }: Binding): string => formatKey(keys[0] ?? '');
+const getFirstKeyLabel = ({ keys }: KeyBinding): string => formatKey(keys[0] ?? '');
 
-function columnLines(screen: Screen, cells: readonly Cell[], columns: number): readonly Line[] {
+function helpColumnLines(screen: Screen, cells: readonly HelpEntry[], columns: number): readonly Line[] {
   const labels = cells.map((cell) => (cell && typeof cell !== 'string' ? displayWidth(getFirstKeyLabel(cell)) : 0));
   const width = Math.max(...labels);
   return cells.map((cell) => {
-    if (cell === null) return blank;
+    if (cell === null) return blankLine;
     if (typeof cell === 'string') return toLine(` ${cell}`, 'bold');
     const reason = cell.unavailable?.(screen) ?? null;
     return [
       span(`  ${fitToWidth(getFirstKeyLabel(cell), width)}  `, reason === null ? 'accent' : 'dim'),
-      span(briefly(cell.description, reason, columns - width - 4), reason === null ? 'plain' : 'dim'),
+      span(shortenDescription(cell.description, reason, columns - width - 4), reason === null ? 'plain' : 'dim'),
     ];
   });
 }
 
 /** Lists the keys of the page underneath the help, most used first, in at most `rows` rows. */
-export function placeKeyLines(screen: Screen, columns: number, rows: number): readonly Line[] {
-  const place = getFocus({ ...screen.view.getState(), dialog: 'none' });
-  const keys = keysByUse(screen.bindings, place).filter(
+export function pageKeysHelpLines(screen: Screen, columns: number, rows: number): readonly Line[] {
+  const focus = getFocus({ ...screen.view.getState(), dialog: 'none' });
+  const keys = listBindingsByUsage(screen.bindings, focus).filter(
     (binding) => binding.keys.length > 0 && !isMoveKey(binding) && (!binding.practice || screen.faults !== null),
   );
-  const hasLegend = place === 'table' && rows >= 20;
-  const room = hasLegend ? rows - 1 : rows;
+  const hasLegend = focus === 'table' && rows >= 20;
+  const capacity = hasLegend ? rows - 1 : rows;
   const needed = buildHelpEntries(
     keys.filter((binding) => !isMinorKey(binding)),
-    place,
+    focus,
   ).length;
-  const count = columns >= wide || (needed > room && columns >= 70) ? 2 : 1;
+  const count = columns >= minTwoColumnWidth || (needed > capacity && columns >= 70) ? 2 : 1;
   const width = Math.min(Math.floor((columns - 1) / count), 100);
-  const [left = [], right = []] = fitted(keys, place, count, room).map((cells) => columnLines(screen, cells, width));
+  const [left = [], right = []] = fitKeysIntoColumns(keys, focus, count, capacity).map((cells) =>
+    helpColumnLines(screen, cells, width),
+  );
   const lines = Array.from({ length: Math.max(left.length, right.length) }, (_, row): Line => {
-    const [first = blank, second] = [left[row], right[row]];
+    const [first = blankLine, second] = [left[row], right[row]];
     return second
       ? [...first, span(' '.repeat(Math.max(0, width - displayWidth(lineToText(first))))), ...second]
       : first;
   });
-  return hasLegend ? [...lines, ...(lines.length < room ? [blank] : []), legend] : lines;
+  return hasLegend ? [...lines, ...(lines.length < capacity ? [blankLine] : []), healthLegendLine] : lines;
 }

@@ -12,21 +12,21 @@ import { splitGraphemes } from '../../text/width.ts';
  * Some keys are indistinguishable: Ctrl+H and Backspace on terminals that send ^H (both are `backspace`), Ctrl+I and
  * Tab, Ctrl+M and Ctrl+J and Enter. Ink has no names for function keys and Insert, so they are not supported.
  */
-export type Key = string;
+export type KeyName = string;
 
 /**
  * Splits one call of Ink's `useInput` into separate keys, because Ink reports everything from one read as a single
  * event, e.g. `jj`, or `intel\r` with `key.return` false. Terminal responses yield no keys, since Ink drops the CSI
  * ones or reports them without text or name.
  */
-export function splitInput(input: string, key: InkKey): Key[] {
+export function splitInputIntoKeys(input: string, key: InkKey): KeyName[] {
   if (key.eventType === 'release' || key.super || key.hyper || terminalResponsePattern.test(input)) return [];
   // Ink reads two ESC bytes as Alt+Escape, but the user pressed Escape twice or held it.
   if (key.escape) return key.meta ? ['escape', 'escape'] : ['escape'];
   const name = getSpecialKeyName(key);
-  if (name !== null) return [modifiers(key, true) + name];
-  if (key.ctrl || key.meta) return typedKeys(input).map((typed) => modifiers(key, false) + typed);
-  return typedKeys(input);
+  if (name !== null) return [getModifierPrefix(key, true) + name];
+  if (key.ctrl || key.meta) return textToKeys(input).map((typed) => getModifierPrefix(key, false) + typed);
+  return textToKeys(input);
 }
 
 /**
@@ -36,11 +36,11 @@ export function splitInput(input: string, key: InkKey): Key[] {
 const terminalResponsePattern = /^(?:\d+;(?:\d+;)?rgba?:[\da-f/]+|>\|.+|[01][$+]r.*)\x07?$/i;
 
 /** A text key is a single character, which may have several code points. */
-export function isText(key: Key): boolean {
+export function isTextKey(key: KeyName): boolean {
   return key.length === 1 || splitGraphemes(key).length === 1;
 }
 
-const namedKeys = [
+const keyNamesByInkFlag = [
   ['return', 'enter'],
   ['backspace', 'backspace'],
   ['delete', 'delete'],
@@ -54,25 +54,25 @@ const namedKeys = [
   ['end', 'end'],
 ] as const;
 
-function getSpecialKeyName(key: InkKey): Key | null {
+function getSpecialKeyName(key: InkKey): KeyName | null {
   if (key.tab) return key.shift ? 'backtab' : 'tab';
-  return namedKeys.find(([flag]) => key[flag])?.[1] ?? null;
+  return keyNamesByInkFlag.find(([flag]) => key[flag])?.[1] ?? null;
 }
 
-function modifiers(key: InkKey, named: boolean): string {
-  const shift = named && key.shift && !key.tab;
+function getModifierPrefix(key: InkKey, isSpecialKey: boolean): string {
+  const shift = isSpecialKey && key.shift && !key.tab;
   return (key.ctrl ? 'ctrl+' : '') + (key.meta ? 'alt+' : '') + (shift ? 'shift+' : '');
 }
 
 /** Splits text into graphemes, and control characters into their keys. */
-function typedKeys(input: string): Key[] {
+function textToKeys(input: string): KeyName[] {
   return input.split(/([\x00-\x1f\x7f-\x9f])/).flatMap((part, index) => {
     if (index % 2 === 0) return splitGraphemes(part);
-    return controlKey(part.charCodeAt(0));
+    return controlCodeToKeys(part.charCodeAt(0));
   });
 }
 
-function controlKey(code: number): Key[] {
+function controlCodeToKeys(code: number): KeyName[] {
   if (code === 0x0d || code === 0x0a) return ['enter'];
   if (code === 0x09) return ['tab'];
   if (code === 0x7f || code === 0x08) return ['backspace'];

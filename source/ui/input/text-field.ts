@@ -1,7 +1,7 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { splitGraphemes } from '../../text/width.ts';
-import type { Key } from './keys.ts';
-import { isText } from './keys.ts';
+import type { KeyName } from './keys.ts';
+import { isTextKey } from './keys.ts';
 
 export interface TextFieldState {
   readonly text: string;
@@ -10,68 +10,70 @@ export interface TextFieldState {
 }
 
 /** This counts graphemes. It is longer than any name, path or filter, but short enough to keep editing fast. */
-const maximumLength = 512;
+const maxFieldLength = 512;
 
 /** Returns `submit` for Enter, `cancel` for Escape, and the same state object for a key that has no effect. */
-export function editText(state: TextFieldState, key: Key): TextFieldState | 'submit' | 'cancel' {
+export function applyKeyToField(state: TextFieldState, key: KeyName): TextFieldState | 'submit' | 'cancel' {
   if (key === 'enter') return 'submit';
   if (key === 'escape') return 'cancel';
-  if (isText(key)) return insert(state, typedText(key));
-  const edit = edits[key];
+  if (isTextKey(key)) return insertText(state, sanitizeTypedKey(key));
+  const edit = editOperationByKey[key];
   if (edit === undefined) return state;
   const result = edit(splitGraphemes(state.text), state.cursor);
-  return same(state, result) ? state : result;
+  return isSameState(state, result) ? state : result;
 }
 
 /** Returns whether the key has a meaning in a text field. */
-export function isFieldKey(key: Key): boolean {
-  return key === 'enter' || key === 'escape' || isText(key) || Object.hasOwn(edits, key);
+export function isFieldKey(key: KeyName): boolean {
+  return key === 'enter' || key === 'escape' || isTextKey(key) || Object.hasOwn(editOperationByKey, key);
 }
 
 /** Inserts pasted text at the cursor as a single line. It never submits, and removes invisible characters. */
-export function pasteText(state: TextFieldState, pasted: string): TextFieldState {
-  return insert(state, sanitizeLine(pasted));
+export function pasteIntoField(state: TextFieldState, pasted: string): TextFieldState {
+  return insertText(state, sanitizeLine(pasted));
 }
 
 /** The cursor is placed at the end of the text. */
-export function textField(text: string): TextFieldState {
+export function createTextFieldState(text: string): TextFieldState {
   return { text, cursor: splitGraphemes(text).length };
 }
 
-type Edit = (characters: readonly string[], cursor: number) => TextFieldState;
+type EditOperation = (characters: readonly string[], cursor: number) => TextFieldState;
 
-const moveTo = (characters: readonly string[], cursor: number): TextFieldState => ({
+const moveCursorTo = (characters: readonly string[], cursor: number): TextFieldState => ({
   text: characters.join(''),
   cursor: Math.max(0, Math.min(cursor, characters.length)),
 });
 
-const remove = (characters: readonly string[], from: number, to: number): TextFieldState => {
+const removeRange = (characters: readonly string[], from: number, to: number): TextFieldState => {
   const start = Math.max(0, from);
-  return settle(characters.slice(0, start).join(''), characters.slice(to).join(''));
+  return joinAtCursor(characters.slice(0, start).join(''), characters.slice(to).join(''));
 };
 
-const left: Edit = (characters, cursor) => moveTo(characters, cursor - 1);
-const right: Edit = (characters, cursor) => moveTo(characters, cursor + 1);
-const toStart: Edit = (characters) => moveTo(characters, 0);
-const toEnd: Edit = (characters) => moveTo(characters, characters.length);
-const moveWordLeft: Edit = (characters, cursor) => moveTo(characters, findWordStart(characters, cursor));
-const moveWordRight: Edit = (characters, cursor) => moveTo(characters, findWordEnd(characters, cursor));
-const removeLeft: Edit = (characters, cursor) => remove(characters, cursor - 1, cursor);
-const removeRight: Edit = (characters, cursor) => remove(characters, cursor, cursor + 1);
-const removeWordLeft: Edit = (characters, cursor) => remove(characters, findWordStart(characters, cursor), cursor);
-const removeWordRight: Edit = (characters, cursor) => remove(characters, cursor, findWordEnd(characters, cursor));
-const removeToStart: Edit = (characters, cursor) => remove(characters, 0, cursor);
-const removeToEnd: Edit = (characters, cursor) => remove(characters, cursor, characters.length);
+const moveLeft: EditOperation = (characters, cursor) => moveCursorTo(characters, cursor - 1);
+const moveRight: EditOperation = (characters, cursor) => moveCursorTo(characters, cursor + 1);
+const moveToStart: EditOperation = (characters) => moveCursorTo(characters, 0);
+const moveToEnd: EditOperation = (characters) => moveCursorTo(characters, characters.length);
+const moveWordLeft: EditOperation = (characters, cursor) => moveCursorTo(characters, findWordStart(characters, cursor));
+const moveWordRight: EditOperation = (characters, cursor) => moveCursorTo(characters, findWordEnd(characters, cursor));
+const removeLeft: EditOperation = (characters, cursor) => removeRange(characters, cursor - 1, cursor);
+const removeRight: EditOperation = (characters, cursor) => removeRange(characters, cursor, cursor + 1);
+const removeWordLeft: EditOperation = (characters, cursor) =>
+  removeRange(characters, findWordStart(characters, cursor), cursor);
+const removeWordRight: EditOperation = (characters, cursor) =>
+  removeRange(characters, cursor, findWordEnd(characters, cursor));
+const removeToStart: EditOperation = (characters, cursor) => removeRange(characters, 0, cursor);
+const removeToEnd: EditOperation = (characters, cursor) => removeRange(characters, cursor, characters.length);
 
-const edits: Readonly<Record<Key, Edit>> = {
-  left,
-  'ctrl+b': left,
-  right,
-  'ctrl+f': right,
-  home: toStart,
-  'ctrl+a': toStart,
-  end: toEnd,
-  'ctrl+e': toEnd,
+const editOperationByKey: Readonly<Record<KeyName, EditOperation>> = {
+  left: moveLeft,
+  'ctrl+b': moveLeft,
+  right: moveRight,
+  'ctrl+f': moveRight,
+  home: moveToStart,
+  'ctrl+a': moveToStart,
+  end: moveToEnd,
+  'ctrl+e': moveToEnd,
   'ctrl+left': moveWordLeft,
   'alt+left': moveWordLeft,
   'alt+b': moveWordLeft,
@@ -108,26 +110,26 @@ function findWordEnd(characters: readonly string[], cursor: number): number {
 }
 
 /** Any white space becomes a space; invisible and control characters are dropped. */
-function typedText(key: Key): string {
+function sanitizeTypedKey(key: KeyName): string {
   return /^\s+$/.test(key) ? ' ' : sanitizeLine(key);
 }
 
-function insert(state: TextFieldState, inserted: string): TextFieldState {
+function insertText(state: TextFieldState, inserted: string): TextFieldState {
   if (inserted === '') return state;
   const characters = splitGraphemes(state.text);
-  const room = maximumLength - characters.length;
-  const accepted = splitGraphemes(inserted).slice(0, Math.max(0, room)).join('');
+  const capacity = maxFieldLength - characters.length;
+  const accepted = splitGraphemes(inserted).slice(0, Math.max(0, capacity)).join('');
   if (accepted === '') return state;
   const before = characters.slice(0, state.cursor).join('') + accepted;
-  return settle(before, characters.slice(state.cursor).join(''));
+  return joinAtCursor(before, characters.slice(state.cursor).join(''));
 }
 
 /** A combining mark or a flag may merge across the join, so the cursor position is counted again. */
-function settle(before: string, after: string): TextFieldState {
+function joinAtCursor(before: string, after: string): TextFieldState {
   const text = before + after;
   return { text, cursor: Math.min(splitGraphemes(before).length, splitGraphemes(text).length) };
 }
 
-function same(a: TextFieldState, b: TextFieldState): boolean {
+function isSameState(a: TextFieldState, b: TextFieldState): boolean {
   return a.cursor === b.cursor && a.text === b.text;
 }

@@ -3,64 +3,68 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
-import { openRequest } from '../actions/action-view.ts';
-import { doAtCursor, findSelectedActionBlocker } from '../actions/actions-page.ts';
+import { getUnfinishedAction } from '../actions/action-view.ts';
+import { findSelectedActionBlocker, runSelectedAction } from '../actions/actions-page.ts';
 import {
-  beginAction,
-  beginService,
-  copyCommand,
+  copyStepCommandAction,
   findActionConfirmBlocker,
   findActionEnterBlocker,
   findRunningActionBlocker,
   findServiceActionBlocker,
   openActionConfirm,
   openActionsPage,
-  retryStep,
-  showActionLog,
-  skipStep,
+  retryStepAction,
+  showStepLogAction,
+  skipStepAction,
+  startAction,
+  startServiceAction,
 } from '../actions/commands.ts';
-import { markAllShown, onlyTarget, toggleNodeMark, toggleServiceMark } from '../actions/marks.ts';
+import { getSingleTargetNode, markAllVisibleNodes, toggleNodeMark, toggleServiceMark } from '../actions/marks.ts';
 import { tabPages } from '../core/page-names.ts';
-import { type Binding, planned, type Screen } from '../core/screen.ts';
+import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { findServicesBlocker } from '../core/services.ts';
-import type { Key } from '../input/keys.ts';
+import type { KeyName } from '../input/keys.ts';
 import { closePage } from '../pages/commands.ts';
 
 const isCordoned = (node: NodeRecord | undefined): boolean =>
   node !== undefined && getLastValue(node.facts.kubernetes)?.cordoned === true;
 
 /** Builds the key behaviour of an action that applies to only one node at a time. */
-const toOneNode = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => ActionRequest) =>
-  planned((screen) => {
-    const reason = findPermissionBlocker(screen.cluster(), kind) ?? findRunningActionBlocker(screen) ?? noNodes(screen);
-    const node = onlyTarget(screen);
+const singleNodeAction = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => ActionRequest) =>
+  defineKeyAction((screen) => {
+    const reason =
+      findPermissionBlocker(screen.cluster(), kind) ??
+      findRunningActionBlocker(screen) ??
+      findEmptyTableBlocker(screen);
+    const node = getSingleTargetNode(screen);
     if (reason !== null) return reason;
-    return node ? () => beginAction(screen, requestFor(node)) : `several nodes are marked; ${kind} one at a time`;
+    return node ? () => startAction(screen, requestFor(node)) : `several nodes are marked; ${kind} one at a time`;
   });
 
 /** A cordoned node is uncordoned, no matter who cordoned it. */
-const cordonRequest = (node: NodeRecord): ActionRequest =>
+const buildCordonToggleRequest = (node: NodeRecord): ActionRequest =>
   isCordoned(node)
     ? { kind: 'uncordon', addresses: [node.address], includesManualCordons: true }
     : { kind: 'cordon', address: node.address };
 
 /** This deletes the Node object of a machine that is gone. */
-const deleteNode = planned((screen) => {
+const deleteNodeAction = defineKeyAction((screen) => {
   const reason = findPermissionBlocker(screen.cluster(), 'delete node') ?? findRunningActionBlocker(screen);
   if (reason !== null) return reason;
   // If the cluster cannot be read, it is impossible to know which node is gone.
   if (screen.cluster().trouble !== null) return 'the cluster cannot be read now';
-  const node = onlyTarget(screen);
+  const node = getSingleTargetNode(screen);
   if (!node)
     return screen.shownIds().length === 0 ? 'no nodes to show' : 'several nodes are marked; delete one at a time';
   if (node.contact.state !== 'failing') return `${nodeName(node)} is not gone; it responds`;
   const name = getLastValue(node.facts.kubernetes)?.name ?? nodeName(node);
-  return () => beginAction(screen, { kind: 'delete node', name });
+  return () => startAction(screen, { kind: 'delete node', name });
 });
 
-const noNodes = (screen: Screen): string | null => (screen.shownIds().length === 0 ? 'no nodes to show' : null);
+const findEmptyTableBlocker = (screen: Screen): string | null =>
+  screen.shownIds().length === 0 ? 'no nodes to show' : null;
 
-const onNodes: readonly Binding[] = [
+const nodeTableBindings: readonly KeyBinding[] = [
   {
     name: 'actions',
     keys: ['a'],
@@ -76,7 +80,7 @@ const onNodes: readonly Binding[] = [
     focus: ['table'],
     footer: null,
     description: 'mark the node; keys act on all marked nodes',
-    unavailable: noNodes,
+    unavailable: findEmptyTableBlocker,
     run: toggleNodeMark,
   },
   {
@@ -85,8 +89,8 @@ const onNodes: readonly Binding[] = [
     focus: ['table'],
     footer: null,
     description: 'mark all nodes shown',
-    unavailable: noNodes,
-    run: markAllShown,
+    unavailable: findEmptyTableBlocker,
+    run: markAllVisibleNodes,
   },
   {
     name: 'cordon',
@@ -96,7 +100,7 @@ const onNodes: readonly Binding[] = [
     footer: null,
     description: 'cordon the node, or uncordon it; asks first',
     isRowAction: true,
-    ...toOneNode('cordon', cordonRequest),
+    ...singleNodeAction('cordon', buildCordonToggleRequest),
   },
   {
     name: 'drain',
@@ -106,7 +110,7 @@ const onNodes: readonly Binding[] = [
     footer: null,
     description: 'drain the node: cordon it and evict its pods; asks first',
     isRowAction: true,
-    ...toOneNode('drain', ({ address }) => ({ kind: 'drain', address })),
+    ...singleNodeAction('drain', ({ address }) => ({ kind: 'drain', address })),
   },
   {
     name: 'delete-node',
@@ -115,11 +119,11 @@ const onNodes: readonly Binding[] = [
     footer: null,
     description: 'delete the Node object (of a dead machine); asks first',
     isRowAction: true,
-    ...deleteNode,
+    ...deleteNodeAction,
   },
 ];
 
-function onServices(keys: readonly Key[], verb: ServiceVerb): Binding {
+function createServiceBinding(keys: readonly KeyName[], verb: ServiceVerb): KeyBinding {
   return {
     name: `${verb}-service`,
     keys,
@@ -129,11 +133,11 @@ function onServices(keys: readonly Key[], verb: ServiceVerb): Binding {
     isRowAction: true,
     description: `${verb} the service, or all marked ones on all marked nodes; asks before each`,
     unavailable: (screen) => findServiceActionBlocker(screen, verb),
-    run: (screen) => beginService(screen, verb),
+    run: (screen) => startServiceAction(screen, verb),
   };
 }
 
-const servicesKeys: readonly Binding[] = [
+const serviceBindings: readonly KeyBinding[] = [
   {
     keys: [' '],
     focus: ['services'],
@@ -143,23 +147,23 @@ const servicesKeys: readonly Binding[] = [
     run: toggleServiceMark,
   },
   // The list of actions uses `T` for this, because `R` means reboot there.
-  onServices(['R', 'T'], 'restart'),
-  onServices(['U'], 'start'),
-  onServices(['x'], 'stop'),
+  createServiceBinding(['R', 'T'], 'restart'),
+  createServiceBinding(['U'], 'start'),
+  createServiceBinding(['x'], 'stop'),
 ];
 
-const onActions: readonly Binding[] = [
+const actionListBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['actions'],
     footer: 'run',
     description: 'run the selected action, like its own key',
     unavailable: findSelectedActionBlocker,
-    run: doAtCursor,
+    run: runSelectedAction,
   },
 ];
 
-const onAction: readonly Binding[] = [
+const actionPageBindings: readonly KeyBinding[] = [
   {
     name: 'confirm',
     keys: ['c'],
@@ -176,7 +180,7 @@ const onAction: readonly Binding[] = [
     footer: null,
     description: 'open the confirmation field; when everything is finished, go back',
     unavailable: findActionEnterBlocker,
-    run: (screen) => (openRequest(screen) === null ? closePage(screen) : openActionConfirm(screen)),
+    run: (screen) => (getUnfinishedAction(screen) === null ? closePage(screen) : openActionConfirm(screen)),
   },
   {
     name: 'retry',
@@ -184,8 +188,8 @@ const onAction: readonly Binding[] = [
     focus: ['action'],
     footer: 'retry',
     description: 'retry a refused or failed step; checks and asks again',
-    urgent: (screen) => retryStep.unavailable(screen) === null,
-    ...retryStep,
+    urgent: (screen) => retryStepAction.unavailable(screen) === null,
+    ...retryStepAction,
   },
   {
     name: 'skip',
@@ -193,7 +197,7 @@ const onAction: readonly Binding[] = [
     focus: ['action'],
     footer: 'skip',
     description: 'skip this one',
-    ...skipStep,
+    ...skipStepAction,
   },
   {
     name: 'service-log',
@@ -201,7 +205,7 @@ const onAction: readonly Binding[] = [
     focus: ['action'],
     footer: 'log',
     description: 'open the service’s log; the list of actions leads back here',
-    ...showActionLog,
+    ...showStepLogAction,
   },
   {
     name: 'copy',
@@ -209,8 +213,13 @@ const onAction: readonly Binding[] = [
     focus: ['action'],
     footer: 'copy',
     description: 'copy the command',
-    ...copyCommand,
+    ...copyStepCommandAction,
   },
 ];
 
-export const actionsBindings: readonly Binding[] = [...onNodes, ...servicesKeys, ...onActions, ...onAction];
+export const actionsBindings: readonly KeyBinding[] = [
+  ...nodeTableBindings,
+  ...serviceBindings,
+  ...actionListBindings,
+  ...actionPageBindings,
+];

@@ -10,26 +10,26 @@ import { selectReleaseNotices } from '../../state/release-notices.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
-import { beginAction, findRunningActionBlocker } from '../actions/commands.ts';
+import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
 import { findRenewalBlocker, openCertificatePage } from '../certificate/certificate-page.ts';
-import { type Binding, planned, type Screen } from '../core/screen.ts';
+import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { closeAllPages, openPage } from '../pages/commands.ts';
-import { changeChoices, changeUpgrade } from '../pages/upgrade-view.ts';
-import { nodeAtCursor, viewRowAtCursor } from '../pages/view-table.ts';
-import { findPowerPageBlocker, openPowerFor } from '../power/commands.ts';
-import { defaultTasks } from '../power/tasks.ts';
-import { chooseInTab, openNode, showTabLog } from '../tabs/commands.ts';
-import { openAnew } from '../upgrade/commands.ts';
+import { updateUpgradeChoices, updateUpgradeView } from '../pages/upgrade-view.ts';
+import { getViewNodeAtCursor, getViewRowAtCursor } from '../pages/view-table.ts';
+import { findPowerPageBlocker, openPowerPageFor } from '../power/commands.ts';
+import { defaultTasksByKind } from '../power/tasks.ts';
+import { openNodeScreen, showTabLog, updateTabChoices } from '../tabs/commands.ts';
+import { openWizardAndRefresh } from '../upgrade/commands.ts';
 
-const doctorRow = (screen: Screen) => viewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
-const findingAtCursor = (screen: Screen) => doctorRow(screen)?.finding;
+const getSelectedRow = (screen: Screen) => getViewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
+const getSelectedFinding = (screen: Screen) => getSelectedRow(screen)?.finding;
 
 /** For a finding about the whole cluster, this is the node selected in the table. */
-const getFindingNode = (screen: Screen): string | null => nodeAtCursor(screen, 'doctor') ?? screen.selectedId();
+const getFindingNode = (screen: Screen): string | null => getViewNodeAtCursor(screen, 'doctor') ?? screen.selectedId();
 
 /** Opens the tab, log or resource that shows more about the finding. */
-function openPlace(screen: Screen): void {
-  const opens = findingAtCursor(screen)?.opens;
+function openFindingDetails(screen: Screen): void {
+  const opens = getSelectedFinding(screen)?.opens;
   const address = getFindingNode(screen);
   if (!opens) return;
   if ('tab' in opens && opens.tab === 'etcd') openPage(screen, 'etcd');
@@ -40,21 +40,21 @@ function openPlace(screen: Screen): void {
     const source = opens.log === 'kernel' ? kernelLogSource(address) : serviceLogSource(address, opens.log);
     showTabLog(screen, source);
   } else {
-    if ('type' in opens) chooseInTab(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
-    openNode(screen, address, 'tab' in opens ? opens.tab : 'resources');
+    if ('type' in opens) updateTabChoices(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });
+    openNodeScreen(screen, address, 'tab' in opens ? opens.tab : 'resources');
   }
 }
 
 const findNoFindingBlocker = (screen: Screen): string | null =>
-  findingAtCursor(screen) === undefined ? 'nothing is wrong' : null;
+  getSelectedFinding(screen) === undefined ? 'nothing is wrong' : null;
 
 /** Opens the upgrade wizard for only these nodes, on the page where the image is chosen. */
 function openUpgradeForNodes(screen: Screen, addresses: readonly string[]): void {
   const leftOut = screen.cluster().nodes.ids.filter((address) => !addresses.includes(address));
   closeAllPages(screen);
-  changeChoices(screen, { leftOut });
-  changeUpgrade(screen, { page: 'target' });
-  openAnew(screen);
+  updateUpgradeChoices(screen, { leftOut });
+  updateUpgradeView(screen, { page: 'target' });
+  openWizardAndRefresh(screen);
 }
 
 /** Returns the command that the role must allow and the request for the fix, or null if the fix has its own page. */
@@ -71,62 +71,65 @@ function toActionRequest(
 }
 
 /** The fix goes through the regular page for that operation, with its checks and its confirmation. */
-const fixAtCursor = planned((screen) => {
-  const row = doctorRow(screen);
+const fixFindingAction = defineKeyAction((screen) => {
+  const row = getSelectedRow(screen);
   const fix = row?.finding.fix;
   if (!row) return 'nothing is wrong';
   if (!fix) return 'only you can do this: see “what to do”';
   const { addresses } = row;
-  const short = toActionRequest(fix, addresses);
-  if (short) {
-    const [needs, request] = short;
+  const action = toActionRequest(fix, addresses);
+  if (action) {
+    const [command, request] = action;
     return (
-      findPermissionBlocker(screen.cluster(), needs) ??
+      findPermissionBlocker(screen.cluster(), command) ??
       findRunningActionBlocker(screen) ??
-      (() => beginAction(screen, request))
+      (() => startAction(screen, request))
     );
   }
   if (fix.does === 'renew') return findRenewalBlocker(screen) ?? (() => openCertificatePage(screen));
   if (fix.does === 'upgrade') return () => openUpgradeForNodes(screen, addresses);
-  return findPowerPageBlocker(screen, 'reboot') ?? (() => openPowerFor(screen, defaultTasks.reboot, addresses));
+  return (
+    findPowerPageBlocker(screen, 'reboot') ?? (() => openPowerPageFor(screen, defaultTasksByKind.reboot, addresses))
+  );
 });
 
-async function saveMuted(screen: Screen, id: string | null, done: string): Promise<void> {
+async function saveMuteChange(screen: Screen, id: string | null, successMessage: string): Promise<void> {
   try {
     await screen.sources.doctor.mute(id);
-    screen.showNote(done);
+    screen.showNote(successMessage);
   } catch (error) {
     screen.showNote(`not saved: ${sanitizeLine(error instanceof Error ? error.message : String(error))}`);
   }
 }
 
 /** A finding on several nodes is muted one node at a time, starting with the selected one. */
-const muteAtCursor = planned((screen) => {
-  const row = doctorRow(screen);
+const muteFindingAction = defineKeyAction((screen) => {
+  const row = getSelectedRow(screen);
   if (!row) return 'nothing is wrong';
   if (!row.isCause) return 'only a cause can be muted';
-  const address = nodeAtCursor(screen, 'doctor');
+  const address = getViewNodeAtCursor(screen, 'doctor');
   const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
   if (finding.cannotBeMuted) return 'a kernel oops cannot be muted';
-  const place = finding.node === null ? '' : ` on ${selectNodeNameLookup(screen.cluster())(finding.node)}`;
-  return () => saveMuted(screen, getMuteId(finding), `muted${place}; ${actionKeyLabel('unmute', 'M')} unmutes all`);
+  const nodeText = finding.node === null ? '' : ` on ${selectNodeNameLookup(screen.cluster())(finding.node)}`;
+  return () =>
+    saveMuteChange(screen, getMuteId(finding), `muted${nodeText}; ${actionKeyLabel('unmute', 'M')} unmutes all`);
 });
 
-const unmuteAll = planned((screen) =>
+const unmuteAllAction = defineKeyAction((screen) =>
   screen.sources.doctor.getState().muted.every((one) => findingNames.some((name) => name === one))
     ? 'nothing was muted on this page'
-    : () => saveMuted(screen, null, 'unmuted all but the names in config.json'),
+    : () => saveMuteChange(screen, null, 'unmuted all but the names in config.json'),
 );
 
-export const doctorBindings: readonly Binding[] = [
+export const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'fix',
     keys: ['f'],
     focus: ['doctor'],
     footer: 'fix',
-    footerNow: (screen) => findingAtCursor(screen)?.fix?.does ?? 'fix',
+    footerNow: (screen) => getSelectedFinding(screen)?.fix?.does ?? 'fix',
     description: 'apply the suggested fix; asks first',
-    ...fixAtCursor,
+    ...fixFindingAction,
   },
   {
     keys: ['enter'],
@@ -134,7 +137,7 @@ export const doctorBindings: readonly Binding[] = [
     footer: 'open',
     description: 'open the related log or tab',
     unavailable: findNoFindingBlocker,
-    run: openPlace,
+    run: openFindingDetails,
   },
   {
     name: 'copy',
@@ -144,7 +147,7 @@ export const doctorBindings: readonly Binding[] = [
     description: 'copy the suggested command, or the problem',
     unavailable: findNoFindingBlocker,
     async run(screen) {
-      const finding = findingAtCursor(screen);
+      const finding = getSelectedFinding(screen);
       if (!finding) return;
       const commands = listRemedyCommands(finding);
       const text = commands.length > 0 ? commands.join('\n') : `${finding.text}. ${finding.next}`;
@@ -158,7 +161,7 @@ export const doctorBindings: readonly Binding[] = [
     focus: ['doctor'],
     footer: 'mute',
     description: 'mute this finding on one node',
-    ...muteAtCursor,
+    ...muteFindingAction,
   },
   {
     name: 'unmute',
@@ -167,7 +170,7 @@ export const doctorBindings: readonly Binding[] = [
     focus: ['doctor'],
     footer: 'unmute',
     description: 'unmute all findings that were muted here',
-    ...unmuteAll,
+    ...unmuteAllAction,
   },
   {
     name: 'upgrade',
@@ -180,7 +183,7 @@ export const doctorBindings: readonly Binding[] = [
       selectReleaseNotices(screen.cluster()).some(shouldShowNotice) ? null : 'no upgrade is known to be due',
     run(screen) {
       closeAllPages(screen);
-      openAnew(screen);
+      openWizardAndRefresh(screen);
     },
   },
 ];

@@ -1,32 +1,32 @@
-import type { Binding } from '../core/screen.ts';
+import type { KeyBinding } from '../core/screen.ts';
 import {
-  applyFolder,
-  copyForFolder,
-  copyPatch,
+  applyFolderAction,
+  copyFolderPatchAction,
+  copyNodePatchAction,
   findWriteValuesBlocker,
-  openConfiguration,
-  openDriftOfNode,
-  openFile,
+  openDriftFileAction,
+  openDriftForNode,
+  openNodeConfigAction,
 } from '../drift/commands.ts';
 import {
   findConversionBlocker,
   findWriteVersionsBlocker,
   getPatchAssignments,
   getUntrustedProgram,
-  openConversionPage,
+  openConversionConfirm,
   openPatchesField,
   openTrustField,
-  openVersions,
+  openVersionsConfirm,
 } from '../drift/drift-page.ts';
 
-export const driftBindings: readonly Binding[] = [
+export const driftBindings: readonly KeyBinding[] = [
   {
     name: 'compare',
     keys: ['c'],
     focus: ['node-configuration'],
     footer: 'drift',
     description: 'show drift: compare this node with your config files',
-    run: openDriftOfNode,
+    run: openDriftForNode,
   },
   {
     name: 'allow',
@@ -43,7 +43,7 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'node',
     description: 'open the node’s configuration, with its differences marked',
-    ...openConfiguration,
+    ...openNodeConfigAction,
   },
   {
     name: 'apply',
@@ -51,7 +51,7 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'apply',
     description: 'apply your config files to these nodes; shows the changes first',
-    ...applyFolder,
+    ...applyFolderAction,
   },
   {
     name: 'copy',
@@ -59,7 +59,7 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'copy patch',
     description: 'copy a patch for the node, so that it matches your files',
-    ...copyPatch,
+    ...copyNodePatchAction,
   },
   {
     name: 'write-versions',
@@ -69,7 +69,7 @@ export const driftBindings: readonly Binding[] = [
     description: 'update the versions in your files; shows the changes first',
     urgent: (screen) => findWriteVersionsBlocker(screen) === null,
     unavailable: findWriteVersionsBlocker,
-    run: (screen) => void openVersions(screen),
+    run: (screen) => void openVersionsConfirm(screen),
   },
   {
     name: 'convert',
@@ -79,7 +79,7 @@ export const driftBindings: readonly Binding[] = [
     description: 'convert your files to Talos 1.14; shows the changes first',
     urgent: (screen) => findConversionBlocker(screen) === null,
     unavailable: findConversionBlocker,
-    run: (screen) => void openConversionPage(screen),
+    run: (screen) => void openConversionConfirm(screen),
   },
   {
     name: 'open-file',
@@ -87,7 +87,7 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'open file',
     description: 'open the file in $EDITOR, at the line of the difference',
-    ...openFile,
+    ...openDriftFileAction,
   },
   {
     name: 'write-values',
@@ -115,6 +115,6 @@ export const driftBindings: readonly Binding[] = [
     focus: ['drift'],
     footer: 'copy for folder',
     description: 'copy a patch for your files, so that they match the node',
-    ...copyForFolder,
+    ...copyFolderPatchAction,
   },
 ];

@@ -1,25 +1,31 @@
 import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
-import { pressAction } from '../actions/actions-page.ts';
-import type { Field } from '../core/page-states.ts';
+import { runActionByKey } from '../actions/actions-page.ts';
+import type { FieldState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { type Focus, getFocus } from '../core/view-state.ts';
-import { isText, type Key } from '../input/keys.ts';
-import { editText, isFieldKey, pasteText, type TextFieldState, textField } from '../input/text-field.ts';
-import { changeLog } from '../logs/commands.ts';
-import { logField } from '../logs/fields.ts';
-import { pasteQuery, typeQuery } from '../logs/sources-commands.ts';
-import { changePage } from '../pages/commands.ts';
+import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
+import { isTextKey, type KeyName } from '../input/keys.ts';
+import {
+  applyKeyToField,
+  createTextFieldState,
+  isFieldKey,
+  pasteIntoField,
+  type TextFieldState,
+} from '../input/text-field.ts';
+import { updateLogView } from '../logs/commands.ts';
+import { logFieldDefinition } from '../logs/fields.ts';
+import { handleQueryKey, pasteIntoQuery } from '../logs/sources-commands.ts';
+import { updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { getActivePageField, movePage } from '../router/content.ts';
-import { bindingFor } from './keymap.ts';
+import { getActivePageField, movePageCursor } from '../router/content.ts';
+import { findBinding } from './keymap.ts';
 
 /** The text field at the bottom of the screen. At most one is open at a time, across all pages. */
-export interface OpenField extends Field {
+export interface ActiveField extends FieldState {
   readonly label: string;
   /** A usage hint that is shown while the field is empty. */
   readonly hint: string;
   /** @param isAlone - false if the key arrived together with others, as in a paste that the terminal does not mark */
-  readonly press: (key: Key, isAlone: boolean) => void;
+  readonly press: (key: KeyName, isAlone: boolean) => void;
   readonly paste: (text: string) => void;
   /**
    * This is true if the field opened automatically for a question. Letters then never act as other keys, but keys that
@@ -29,7 +35,10 @@ export interface OpenField extends Field {
 }
 
 /** The field applies its text while the user types, and Escape clears it. */
-function searchField(state: TextFieldState, change: (field: TextFieldState | null, text: string) => void): OpenField {
+function createSearchField(
+  state: TextFieldState,
+  change: (field: TextFieldState | null, text: string) => void,
+): ActiveField {
   return {
     label: ' /',
     hint: '',
@@ -37,27 +46,27 @@ function searchField(state: TextFieldState, change: (field: TextFieldState | nul
     problem: null,
     isQuestion: false,
     press: (key) => {
-      const next = editText(state, key);
+      const next = applyKeyToField(state, key);
       if (next === 'submit') change(null, state.text);
       else if (next === 'cancel') change(null, '');
       else change(next, next.text);
     },
     paste: (text) => {
-      const next = pasteText(state, text);
+      const next = pasteIntoField(state, text);
       change(next, next.text);
     },
   };
 }
 
 /** `change` receives the field's new state, or null to close the field. */
-function definedField<F extends Field>(
+function createDefinedField<F extends FieldState>(
   screen: Screen,
   field: F,
   definition: FieldDefinition<F>,
   change: (field: F | null) => void,
   isQuestion = false,
-): OpenField {
-  const confirms = definition.confirms(field);
+): ActiveField {
+  const isConfirmation = definition.confirms(field);
   function setText(state: TextFieldState): void {
     const typed = { ...field, state, problem: null };
     change(typed);
@@ -72,55 +81,59 @@ function definedField<F extends Field>(
     press(key, isAlone) {
       const steps = definition.movesRows ? { up: -1, down: 1 }[key] : undefined;
       if (steps !== undefined) {
-        movePage(screen, steps);
+        movePageCursor(screen, steps);
         return;
       }
-      const next = editText(field.state, key);
+      const next = applyKeyToField(field.state, key);
       if (next === 'cancel') {
         change(null);
         definition.cancelled?.(screen, field);
       } else if (next !== 'submit') {
         if (next !== field.state) setText(next);
-      } else if (isAlone || !confirms || definition.isUndoable?.(field)) definition.submit(screen, field);
+      } else if (isAlone || !isConfirmation || definition.isUndoable?.(field)) definition.submit(screen, field);
       else change({ ...field, problem: 'press Enter again to confirm' });
     },
     paste(text) {
       // A pasted word proves nothing, so the whole confirmation must be typed.
-      if (confirms) change({ ...field, state: textField(''), problem: 'pasting does not work; type it' });
-      else setText(pasteText(field.state, text));
+      if (isConfirmation)
+        change({ ...field, state: createTextFieldState(''), problem: 'pasting does not work; type it' });
+      else setText(pasteIntoField(field.state, text));
     },
   };
 }
 
-export function getActiveField(screen: Screen): OpenField | null {
+export function getActiveField(screen: Screen): ActiveField | null {
   const { view } = screen;
   const { dialog, helpField, filterField, log } = view.getState();
   if (dialog === 'help') {
     return (
       helpField &&
-      searchField(helpField, (field, text) => view.setState({ helpField: field, helpSearch: text, dialogTop: 0 }))
+      createSearchField(helpField, (field, text) => view.setState({ helpField: field, helpSearch: text, dialogTop: 0 }))
     );
   }
   const page = getActivePageField(screen);
   if (page) {
     const { name, field, definition } = page;
-    const change = (changed: typeof field | null): void => changePage(screen, name, { field: changed });
-    return definedField(screen, field, definition, change, field.ticket !== 0);
+    const change = (changed: typeof field | null): void => updatePageView(screen, name, { field: changed });
+    return createDefinedField(screen, field, definition, change, field.ticket !== 0);
   }
-  if (log.field) return definedField(screen, log.field, logField, (field) => changeLog(screen, { field }));
-  return filterField && searchField(filterField, (field, text) => view.setState({ filterField: field, filter: text }));
+  if (log.field)
+    return createDefinedField(screen, log.field, logFieldDefinition, (field) => updateLogView(screen, { field }));
+  return (
+    filterField && createSearchField(filterField, (field, text) => view.setState({ filterField: field, filter: text }))
+  );
 }
 
 /** These keys work everywhere, even while typing. */
-const leaving: readonly Key[] = ['ctrl+c', 'ctrl+z'];
+const alwaysActiveKeys: readonly KeyName[] = ['ctrl+c', 'ctrl+z'];
 
-const takesKey = ({ isQuestion }: OpenField, key: Key): boolean =>
-  !leaving.includes(key) && (!isQuestion || isFieldKey(key));
+const isHandledByField = ({ isQuestion }: ActiveField, key: KeyName): boolean =>
+  !alwaysActiveKeys.includes(key) && (!isQuestion || isFieldKey(key));
 
-function handleOther(key: Key, focus: Focus, screen: Screen): void {
-  if (focus === 'sources') typeQuery(screen, key);
-  else if (focus === 'actions' && pressAction(screen, key)) return;
-  else if (isText(key) && key.trim() !== '')
+function handleUnboundKey(key: KeyName, focus: KeyboardFocus, screen: Screen): void {
+  if (focus === 'sources') handleQueryKey(screen, key);
+  else if (focus === 'actions' && runActionByKey(screen, key)) return;
+  else if (isTextKey(key) && key.trim() !== '')
     screen.showNote(`${key} does nothing here; press ${actionKeyLabel('help', '?')} for the keys`);
 }
 
@@ -129,18 +142,18 @@ function handleOther(key: Key, focus: Focus, screen: Screen): void {
  * user could have read a question are dropped.
  * @param isAlone - false if the key arrived together with others
  */
-export function handleKey(key: Key, screen: Screen, isAlone = true): void {
-  if (!leaving.includes(key) && screen.shouldDropKey()) return;
+export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {
+  if (!alwaysActiveKeys.includes(key) && screen.shouldDropKey()) return;
   if (screen.view.getState().note !== null) screen.view.setState({ note: null });
   const field = getActiveField(screen);
-  if (field && takesKey(field, key)) {
+  if (field && isHandledByField(field, key)) {
     field.press(key, isAlone);
     return;
   }
   const focus = getFocus(screen.view.getState());
-  const binding = bindingFor(key, focus, screen.bindings);
+  const binding = findBinding(key, focus, screen.bindings);
   if (!binding) {
-    handleOther(key, focus, screen);
+    handleUnboundKey(key, focus, screen);
     return;
   }
   const reason = binding.unavailable?.(screen) ?? null;
@@ -154,5 +167,5 @@ export function handlePaste(text: string, screen: Screen): void {
   if (screen.shouldDropKey()) return;
   const field = getActiveField(screen);
   if (field) field.paste(text);
-  else if (screen.view.getState().dialog === 'sources') pasteQuery(screen, text);
+  else if (screen.view.getState().dialog === 'sources') pasteIntoQuery(screen, text);
 }

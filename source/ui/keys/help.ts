@@ -1,7 +1,7 @@
-import type { Binding } from '../core/screen.ts';
-import { textField } from '../input/text-field.ts';
+import type { KeyBinding } from '../core/screen.ts';
+import { createTextFieldState } from '../input/text-field.ts';
 
-export const helpBindings: readonly Binding[] = [
+export const helpBindings: readonly KeyBinding[] = [
   {
     name: 'all-keys',
     keys: ['a'],
@@ -19,7 +19,7 @@ export const helpBindings: readonly Binding[] = [
     focus: ['dialog'],
     footer: 'search',
     description: 'in the help, search by key or description',
-    run: ({ view }) => view.setState(({ helpSearch }) => ({ helpField: textField(helpSearch) })),
+    run: ({ view }) => view.setState(({ helpSearch }) => ({ helpField: createTextFieldState(helpSearch) })),
   },
   {
     name: 'back',

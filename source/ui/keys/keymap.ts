@@ -1,65 +1,73 @@
 import { viewNames } from '../../views/views.ts';
-import { endNodeMarks, endServiceMarks, openedNode } from '../actions/marks.ts';
+import { clearNodeMarks, clearServiceMarks, getOpenNodeAddress } from '../actions/marks.ts';
 import { certificateBindings } from '../certificate/certificate-page.ts';
 import {
-  changeShare,
   cyclePane,
   findTableResizeBlocker,
   focusPane,
-  openFaults,
-  switchFault,
+  openFaultsDialog,
+  resizeNodeTable,
+  toggleSelectedFault,
 } from '../core/commands.ts';
 import { pageNames, tabPages } from '../core/page-names.ts';
-import { type Binding, planned, type Screen } from '../core/screen.ts';
+import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { findServicesBlocker } from '../core/services.ts';
-import { type Focus, getFocus } from '../core/view-state.ts';
-import { nextSort, reversedSort } from '../format/rows.ts';
-import { isText, type Key } from '../input/keys.ts';
-import { textField } from '../input/text-field.ts';
+import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
+import { cycleSortColumn, reverseSort } from '../format/rows.ts';
+import { isTextKey, type KeyName } from '../input/keys.ts';
+import { createTextFieldState } from '../input/text-field.ts';
 import { kubeconfigBindings } from '../kubeconfig/kubeconfig-page.ts';
-import { changeLog } from '../logs/commands.ts';
-import { openSources } from '../logs/sources-commands.ts';
-import { pageBindings, toggleWhole } from '../pages/commands.ts';
-import { getRunProgress, nodeAtTurn } from '../pages/run-view.ts';
+import { updateLogView } from '../logs/commands.ts';
+import { openLogPicker } from '../logs/sources-commands.ts';
+import { sharedPageBindings, toggleFullDetails } from '../pages/commands.ts';
+import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
 import { openPalette } from '../palette/palette-page.ts';
-import { rehearsalBindings } from '../rehearsal/bindings.ts';
+import { faultPickerBindings } from '../rehearsal/bindings.ts';
 import { requestQuit } from '../run/quit.ts';
 import { supportBindings } from '../support/support-page.ts';
-import { openAnew } from '../upgrade/commands.ts';
+import { openWizardAndRefresh } from '../upgrade/commands.ts';
 import { actionsBindings } from './actions.ts';
 import { applyBindings } from './apply.ts';
 import { copyBindings } from './copy.ts';
 import { deployBindings } from './deploy.ts';
 import { helpBindings } from './help.ts';
 import { logBindings } from './logs.ts';
-import { everything, move, pageSize } from './move.ts';
+import { getPageStepSize, moveFocusedCursor, stepsToEnd } from './move.ts';
 import { powerBindings } from './power.ts';
 import { recoveryBindings } from './recovery.ts';
 import { runBindings } from './run.ts';
-import { nodeBindings } from './tabs.ts';
+import { nodeScreenBindings } from './tabs.ts';
 import { upgradeBindings } from './upgrade.ts';
 import { viewBindings } from './views.ts';
 
-const panes: readonly Focus[] = ['table', 'services', 'log'];
-const everywhere: readonly Focus[] = [...panes, 'logs', 'line', 'dialog', 'faults', 'rehearsal', ...pageNames];
+const paneFocuses: readonly KeyboardFocus[] = ['table', 'services', 'log'];
+const nonTypingFocuses: readonly KeyboardFocus[] = [
+  ...paneFocuses,
+  'logs',
+  'line',
+  'dialog',
+  'faults',
+  'rehearsal',
+  ...pageNames,
+];
 /** In the log picker, letters are typed as text, so only other keys can be bound there. */
-const alsoTyping: readonly Focus[] = [...everywhere, 'sources'];
+const focusesIncludingTyping: readonly KeyboardFocus[] = [...nonTypingFocuses, 'sources'];
 
 /** Opens the faults of the node that `getNode` returns, or else of the selected node. */
 const openFaultsAction = (getNode: (screen: Screen) => string | null | undefined) =>
-  planned((screen) => {
+  defineKeyAction((screen) => {
     const address = getNode(screen) ?? screen.selectedId();
-    return address === null ? 'no nodes to show' : () => openFaults(screen, address);
+    return address === null ? 'no nodes to show' : () => openFaultsDialog(screen, address);
   });
 
-const ownBindings: readonly Binding[] = [
+const coreBindings: readonly KeyBinding[] = [
   {
     name: 'filter',
     keys: ['/'],
     focus: ['table'],
     footer: 'filter',
     description: 'filter nodes: by name, address, role or health',
-    run: (screen) => screen.view.setState((view) => ({ filterField: textField(view.filter) })),
+    run: (screen) => screen.view.setState((view) => ({ filterField: createTextFieldState(view.filter) })),
   },
   {
     name: 'upgrade',
@@ -72,7 +80,7 @@ const ownBindings: readonly Binding[] = [
     },
     description: 'plan an upgrade: Talos or Kubernetes; or open the run in progress',
     unavailable: (screen) => (screen.cluster().nodes.ids.length === 0 ? 'no nodes found yet' : null),
-    run: openAnew,
+    run: openWizardAndRefresh,
   },
   {
     name: 'sort',
@@ -80,7 +88,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['table'],
     footer: 'sort',
     description: 'sort nodes: by health, name, Talos version, CPU, memory or uptime',
-    run: (screen) => screen.view.setState(({ sort }) => ({ sort: nextSort(sort) })),
+    run: (screen) => screen.view.setState(({ sort }) => ({ sort: cycleSortColumn(sort) })),
   },
   {
     name: 'reverse',
@@ -88,7 +96,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['table'],
     footer: null,
     description: 'reverse the sort order',
-    run: (screen) => screen.view.setState(({ sort }) => ({ sort: reversedSort(sort) })),
+    run: (screen) => screen.view.setState(({ sort }) => ({ sort: reverseSort(sort) })),
   },
   {
     keys: ['escape'],
@@ -98,7 +106,7 @@ const ownBindings: readonly Binding[] = [
     unavailable: ({ view }) =>
       view.getState().filter === '' && view.getState().marked.length === 0 ? 'nothing to clear' : null,
     run: (screen) => {
-      if (screen.view.getState().marked.length > 0) endNodeMarks(screen);
+      if (screen.view.getState().marked.length > 0) clearNodeMarks(screen);
       else screen.view.setState({ filter: '' });
     },
   },
@@ -109,7 +117,7 @@ const ownBindings: readonly Binding[] = [
     description: 'open the selected service’s log',
     unavailable: findServicesBlocker,
     run: (screen) => {
-      changeLog(screen, { picked: null });
+      updateLogView(screen, { picked: null });
       focusPane(screen, 'log');
     },
   },
@@ -119,7 +127,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'nodes',
     description: 'clear the marks, then go back to the nodes',
     run: (screen) => {
-      if (screen.view.getState().markedServices.length > 0) endServiceMarks(screen);
+      if (screen.view.getState().markedServices.length > 0) clearServiceMarks(screen);
       else focusPane(screen, 'table');
     },
   },
@@ -129,7 +137,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'toggle',
     description: 'toggle the fault',
     practice: true,
-    run: switchFault,
+    run: toggleSelectedFault,
   },
   {
     keys: ['escape', 'q', 'F'],
@@ -142,42 +150,42 @@ const ownBindings: readonly Binding[] = [
   {
     name: 'down',
     keys: ['j', 'down'],
-    focus: everywhere,
+    focus: nonTypingFocuses,
     footer: null,
     description: 'move down one row or line',
-    run: (screen) => move(screen, 1),
+    run: (screen) => moveFocusedCursor(screen, 1),
   },
   {
     name: 'up',
     keys: ['k', 'up'],
-    focus: everywhere,
+    focus: nonTypingFocuses,
     footer: null,
     description: 'move up one row or line',
-    run: (screen) => move(screen, -1),
+    run: (screen) => moveFocusedCursor(screen, -1),
   },
   {
     name: 'page-down',
     keys: ['ctrl+d', 'pagedown'],
-    focus: everywhere,
+    focus: nonTypingFocuses,
     footer: null,
     description: 'move down one page',
-    run: (screen) => move(screen, pageSize(screen)),
+    run: (screen) => moveFocusedCursor(screen, getPageStepSize(screen)),
   },
   {
     name: 'page-up',
     keys: ['ctrl+u', 'pageup'],
-    focus: everywhere,
+    focus: nonTypingFocuses,
     footer: null,
     description: 'move up one page',
-    run: (screen) => move(screen, -pageSize(screen)),
+    run: (screen) => moveFocusedCursor(screen, -getPageStepSize(screen)),
   },
   {
     name: 'top',
     keys: ['g', 'home'],
-    focus: everywhere.filter((focus) => focus !== 'deploy-run'),
+    focus: nonTypingFocuses.filter((focus) => focus !== 'deploy-run'),
     footer: null,
     description: 'go to the first row, or the top',
-    run: (screen) => move(screen, -everything),
+    run: (screen) => moveFocusedCursor(screen, -stepsToEnd),
   },
   {
     name: 'bottom',
@@ -185,7 +193,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['table', 'services', 'line', 'dialog', 'faults', 'rehearsal', ...pageNames],
     footer: null,
     description: 'go to the last row, or the end',
-    run: (screen) => move(screen, everything),
+    run: (screen) => moveFocusedCursor(screen, stepsToEnd),
   },
   {
     name: 'log-pane',
@@ -201,18 +209,18 @@ const ownBindings: readonly Binding[] = [
     focus: ['table', 'services'],
     footer: 'choose logs',
     description: 'choose logs: services, kernel, events or containers',
-    run: openSources,
+    run: openLogPicker,
   },
   {
     keys: ['tab'],
-    focus: panes,
+    focus: paneFocuses,
     footer: 'pane',
     description: 'go to the next pane: nodes, services, log',
     run: (screen) => cyclePane(screen, 1),
   },
   {
     keys: ['backtab'],
-    focus: panes,
+    focus: paneFocuses,
     footer: null,
     description: 'go to the previous pane',
     run: (screen) => cyclePane(screen, -1),
@@ -220,25 +228,25 @@ const ownBindings: readonly Binding[] = [
   {
     name: 'more-nodes',
     keys: ['+', '='],
-    focus: panes,
+    focus: paneFocuses,
     footer: null,
     description: 'make the table taller',
     unavailable: (screen) => findTableResizeBlocker(screen, 1),
-    run: (screen) => changeShare(screen, 1),
+    run: (screen) => resizeNodeTable(screen, 1),
   },
   {
     name: 'fewer-nodes',
     keys: ['-'],
-    focus: panes,
+    focus: paneFocuses,
     footer: null,
     description: 'make the table shorter',
     unavailable: (screen) => findTableResizeBlocker(screen, -1),
-    run: (screen) => changeShare(screen, -1),
+    run: (screen) => resizeNodeTable(screen, -1),
   },
   {
     name: 'refresh',
     keys: ['r'],
-    focus: [...panes, 'logs'],
+    focus: [...paneFocuses, 'logs'],
     footer: 'refresh',
     description: 'refresh now',
     run: (screen) => screen.refresh(),
@@ -246,11 +254,11 @@ const ownBindings: readonly Binding[] = [
   {
     name: 'faults',
     keys: ['F'],
-    focus: [...panes, 'target', 'plan', 'preflight', 'commands', ...tabPages],
+    focus: [...paneFocuses, 'target', 'plan', 'preflight', 'commands', ...tabPages],
     footer: null,
     description: 'cause or repair a fault (practice cluster only)',
     practice: true,
-    ...openFaultsAction(openedNode),
+    ...openFaultsAction(getOpenNodeAddress),
   },
   {
     name: 'faults',
@@ -259,7 +267,7 @@ const ownBindings: readonly Binding[] = [
     footer: null,
     description: 'cause or repair a fault on the run’s current node',
     practice: true,
-    ...openFaultsAction(({ upgrade }) => nodeAtTurn(upgrade.run.getState())?.address),
+    ...openFaultsAction(({ upgrade }) => getActiveRunNode(upgrade.run.getState())?.address),
   },
   {
     name: 'quit',
@@ -279,7 +287,7 @@ const ownBindings: readonly Binding[] = [
   {
     name: 'palette',
     keys: [':', 'ctrl+p'],
-    focus: everywhere.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
+    focus: nonTypingFocuses.filter((focus) => !['palette', 'faults', 'rehearsal', 'node-files'].includes(focus)),
     footer: null,
     // In a narrow footer, this key would displace Enter.
     footerNow: (screen) => (getFocus(screen.view.getState()) === 'table' && screen.layout().side > 0 ? 'find' : null),
@@ -289,7 +297,7 @@ const ownBindings: readonly Binding[] = [
   {
     name: 'help',
     keys: ['?'],
-    focus: everywhere.filter((focus) => focus !== 'faults' && focus !== 'rehearsal'),
+    focus: nonTypingFocuses.filter((focus) => focus !== 'faults' && focus !== 'rehearsal'),
     footer: 'help',
     footerNow: ({ view }) => (view.getState().dialog === 'help' ? null : 'help'),
     description: 'show these keys',
@@ -314,21 +322,21 @@ const ownBindings: readonly Binding[] = [
   {
     name: 'quit',
     keys: ['q'],
-    focus: panes,
+    focus: paneFocuses,
     footer: 'quit',
     description: 'quit; on a page, go back',
     run: requestQuit,
   },
   {
     keys: ['ctrl+c'],
-    focus: alsoTyping,
+    focus: focusesIncludingTyping,
     footer: null,
     description: 'quit from anywhere; asks first if something is in progress',
     run: requestQuit,
   },
   {
     keys: ['ctrl+z'],
-    focus: [...alsoTyping, 'quit'],
+    focus: [...focusesIncludingTyping, 'quit'],
     footer: null,
     description: 'suspend; fg in the shell resumes',
     run: (screen) => screen.suspend(),
@@ -336,16 +344,16 @@ const ownBindings: readonly Binding[] = [
   {
     name: 'redraw',
     keys: ['ctrl+l'],
-    focus: [...alsoTyping, 'quit'],
+    focus: [...focusesIncludingTyping, 'quit'],
     footer: null,
     description: 'redraw the screen',
     run: (screen) => screen.repaint(),
   },
 ];
 
-const withoutDetails: readonly Binding[] = [
+const explicitBindings: readonly KeyBinding[] = [
   ...logBindings,
-  ...rehearsalBindings,
+  ...faultPickerBindings,
   ...runBindings,
   ...upgradeBindings,
   ...actionsBindings,
@@ -357,32 +365,36 @@ const withoutDetails: readonly Binding[] = [
   ...certificateBindings,
   ...applyBindings,
   ...deployBindings,
-  ...nodeBindings,
-  ...pageBindings,
+  ...nodeScreenBindings,
+  ...sharedPageBindings,
   ...copyBindings,
   ...helpBindings,
-  ...ownBindings,
+  ...coreBindings,
 ];
 
-const hasOwnEnter = (page: Focus): boolean =>
-  withoutDetails.some(({ focus, keys }) => focus.includes(page) && keys.includes('enter'));
+const hasEnterBinding = (page: KeyboardFocus): boolean =>
+  explicitBindings.some(({ focus, keys }) => focus.includes(page) && keys.includes('enter'));
 
-export const bindings: readonly Binding[] = [
-  ...withoutDetails,
+export const defaultBindings: readonly KeyBinding[] = [
+  ...explicitBindings,
   {
     keys: ['enter'],
     // Pages that change something are excluded, because users should not learn to try Enter there.
-    focus: [...tabPages, ...viewNames].filter((page) => !hasOwnEnter(page)),
+    focus: [...tabPages, ...viewNames].filter((page) => !hasEnterBinding(page)),
     footer: null,
     description: 'toggle the selected row’s details',
     yields: true,
-    run: toggleWhole,
+    run: toggleFullDetails,
   },
 ];
 
 /** Pass `candidates` to search the bindings that include the user's own keys. */
-export function bindingFor(key: Key, focus: Focus, among: readonly Binding[] = bindings): Binding | undefined {
+export function findBinding(
+  key: KeyName,
+  focus: KeyboardFocus,
+  candidates: readonly KeyBinding[] = defaultBindings,
+): KeyBinding | undefined {
   // In the log picker, letters are typed as text.
-  if (focus === 'sources' && isText(key)) return undefined;
-  return among.find((binding) => binding.focus.includes(focus) && binding.keys.includes(key));
+  if (focus === 'sources' && isTextKey(key)) return undefined;
+  return candidates.find((binding) => binding.focus.includes(focus) && binding.keys.includes(key));
 }

@@ -1,131 +1,133 @@
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { focusPane } from '../core/commands.ts';
-import type { Binding, Screen } from '../core/screen.ts';
-import type { Focus, ViewState } from '../core/view-state.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { KeyboardFocus, ViewState } from '../core/view-state.ts';
 import {
-  changeLog,
+  clearNextLogState,
   copyCursorLine,
-  copyLines,
-  cycleLevel,
-  cycleTimes,
+  copyLogLines,
+  cycleLogLevel,
+  cycleTimeMode,
   findCopyLinesBlocker,
   findLineActionBlocker,
   findNoMarksBlocker,
   findScrollRightBlocker,
-  followAgain,
-  goToHit,
-  goToMark,
-  hasChosen,
-  openLine,
-  openLines,
-  pauseAtNewest,
-  shiftLines,
-  stepBack,
-  stepLine,
-  toggleMark,
-  toggleRange,
-  toggleWrap,
+  goToNextMark,
+  goToNextMatch,
+  hasSelectedOrMarkedLines,
+  openLineDetails,
+  openLinesInProgram,
+  pauseAtNewestLine,
+  resumeFollowing,
+  scrollLogSideways,
+  showAdjacentLine,
+  toggleLineMark,
+  toggleLineWrap,
+  toggleRangeSelection,
+  updateLogView,
 } from '../logs/commands.ts';
-import { openField } from '../logs/fields.ts';
+import { openLogField } from '../logs/fields.ts';
 import { isEarlierBootShown, togglePreviousBoot } from '../logs/open-at.ts';
 import {
-  closeSources,
+  closeLogPicker,
   isTypingWord,
-  moveChoice,
-  openSources,
-  showChosen,
+  movePickerCursor,
+  openLogPicker,
+  showPickedLogs,
   toggleAtCursor,
 } from '../logs/sources-commands.ts';
-import { backFromLog } from '../tabs/commands.ts';
-import { pageSize } from './move.ts';
+import { returnFromLog } from '../tabs/commands.ts';
+import { getPageStepSize } from './move.ts';
 
-const logs: readonly Focus[] = ['log', 'logs'];
+const logFocuses: readonly KeyboardFocus[] = ['log', 'logs'];
 
 const getLogView = (screen: Screen): ViewState['log'] => screen.view.getState().log;
 
-const notPaused = (screen: Screen): string | null => (getLogView(screen).pause === null ? 'already following' : null);
+const findFollowBlocker = (screen: Screen): string | null =>
+  getLogView(screen).pause === null ? 'already following' : null;
 
 const isPaused = (screen: Screen): boolean => getLogView(screen).pause !== null;
 
 /** Keys for a line appear in the footer only while one is selected, because other keys matter more before that. */
-const whilePaused =
+const footerWhilePaused =
   (footer: string) =>
   (screen: Screen): string | null =>
     isPaused(screen) ? footer : null;
 
-const withLog =
+const footerWhileLogShown =
   (footer: string) =>
   (screen: Screen): string | null =>
     screen.log().sources.length > 0 ? footer : null;
 
 /** The action applies to the selected line, or to the newest one if none is selected. */
-const ofLine = (act: (screen: Screen) => void): Pick<Binding, 'unavailable' | 'run'> => ({
+const lineAction = (action: (screen: Screen) => void): Pick<KeyBinding, 'unavailable' | 'run'> => ({
   unavailable: findLineActionBlocker,
   run(screen) {
-    pauseAtNewest(screen);
-    act(screen);
+    pauseAtNewestLine(screen);
+    action(screen);
   },
 });
 
 const isSearching = (screen: Screen): boolean => getLogView(screen).search !== '';
 
-const noSearch = (screen: Screen): string | null =>
+const findNoSearchBlocker = (screen: Screen): string | null =>
   getLogView(screen).search === '' ? `no search yet; press ${actionKeyLabel('search', '/')} to search` : null;
 
-const wraps = (screen: Screen): string | null => (getLogView(screen).wrap ? 'long lines are wrapped' : null);
+const findWrapModeBlocker = (screen: Screen): string | null =>
+  getLogView(screen).wrap ? 'long lines are wrapped' : null;
 
 /** These keys work both in the log pane and in full screen. */
-const reading: readonly Binding[] = [
+const viewingBindings: readonly KeyBinding[] = [
   {
     name: 'search',
     keys: ['/'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'search',
-    footerNow: withLog('search'),
+    footerNow: footerWhileLogShown('search'),
     description: 'search for text or a /regex/',
-    run: (screen) => openField(screen, 'search'),
+    run: (screen) => openLogField(screen, 'search'),
   },
   {
     name: 'next-match',
     keys: ['n'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'next',
     urgent: isSearching,
     description: 'go to the next match',
-    unavailable: noSearch,
-    run: (screen) => goToHit(screen, 1),
+    unavailable: findNoSearchBlocker,
+    run: (screen) => goToNextMatch(screen, 1),
   },
   {
     name: 'previous-match',
     keys: ['N'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'previous',
     urgent: isSearching,
     description: 'go to the previous match',
-    unavailable: noSearch,
-    run: (screen) => goToHit(screen, -1),
+    unavailable: findNoSearchBlocker,
+    run: (screen) => goToNextMatch(screen, -1),
   },
   {
     name: 'filter-log',
     keys: ['&'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'filter',
-    footerNow: withLog('filter'),
+    footerNow: footerWhileLogShown('filter'),
     description: 'filter lines: words, "a phrase" or a /regex/; -word excludes',
-    run: (screen) => openField(screen, 'filter'),
+    run: (screen) => openLogField(screen, 'filter'),
   },
   {
     name: 'log-sources',
     keys: ['a', 'L'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'logs',
     description: 'choose logs: services, kernel, events or containers',
-    run: openSources,
+    run: openLogPicker,
   },
   {
     name: 'previous-boot',
     keys: ['P'],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     footerNow: (screen) => (isEarlierBootShown(screen) ? 'this boot' : null),
     description: 'show the previous boot (kernel log); press again for this boot',
@@ -135,166 +137,166 @@ const reading: readonly Binding[] = [
   {
     name: 'level',
     keys: ['e'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'level',
-    footerNow: withLog('level'),
+    footerNow: footerWhileLogShown('level'),
     description: 'set the minimum level: info, warning, error or all',
-    run: cycleLevel,
+    run: cycleLogLevel,
   },
   {
     name: 'bottom',
     keys: ['G', 'end'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'follow',
     urgent: isPaused,
     description: 'follow the latest lines',
-    unavailable: notPaused,
-    run: followAgain,
+    unavailable: findFollowBlocker,
+    run: resumeFollowing,
   },
   {
     name: 'wrap',
     keys: ['w'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'wrap',
-    footerNow: withLog('wrap'),
+    footerNow: footerWhileLogShown('wrap'),
     description: 'toggle line wrap',
-    run: toggleWrap,
+    run: toggleLineWrap,
   },
   {
     keys: ['right'],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     description: 'scroll long lines right',
-    unavailable: (screen) => wraps(screen) ?? findScrollRightBlocker(screen),
-    run: (screen) => shiftLines(screen, 1),
+    unavailable: (screen) => findWrapModeBlocker(screen) ?? findScrollRightBlocker(screen),
+    run: (screen) => scrollLogSideways(screen, 1),
   },
   {
     keys: ['left'],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     description: 'scroll long lines left',
     unavailable: (screen) =>
-      wraps(screen) ?? (getLogView(screen).shift === 0 ? 'already at the start of the lines' : null),
-    run: (screen) => shiftLines(screen, -1),
+      findWrapModeBlocker(screen) ?? (getLogView(screen).shift === 0 ? 'already at the start of the lines' : null),
+    run: (screen) => scrollLogSideways(screen, -1),
   },
   {
     name: 'times',
     keys: ['t'],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     description: 'change the time format: local, UTC or age',
-    run: cycleTimes,
+    run: cycleTimeMode,
   },
   {
     name: 'raw',
     keys: ['o'],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     description: 'toggle raw lines',
-    run: (screen) => changeLog(screen, { raw: !getLogView(screen).raw }),
+    run: (screen) => updateLogView(screen, { raw: !getLogView(screen).raw }),
   },
   {
     name: 'go-to-time',
     keys: ['T'],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     description: 'go to a time',
-    run: (screen) => openField(screen, 'time'),
+    run: (screen) => openLogField(screen, 'time'),
   },
 ];
 
-const taking: readonly Binding[] = [
+const selectAndExportBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'details',
-    footerNow: whilePaused('details'),
+    footerNow: footerWhilePaused('details'),
     urgent: isPaused,
     description: 'show the line’s details',
-    ...ofLine(openLine),
+    ...lineAction(openLineDetails),
   },
   {
     name: 'mark-line',
     keys: ['m'],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     description: 'mark or unmark the line',
-    ...ofLine(toggleMark),
+    ...lineAction(toggleLineMark),
   },
   {
     name: 'next-mark',
     keys: ["'"],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     description: 'go to the next mark',
     unavailable: findNoMarksBlocker,
-    run: goToMark,
+    run: goToNextMark,
   },
   {
     name: 'select',
     keys: ['v'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'select',
-    footerNow: whilePaused('select'),
+    footerNow: footerWhilePaused('select'),
     urgent: isPaused,
     description: 'select a range of lines',
-    ...ofLine(toggleRange),
+    ...lineAction(toggleRangeSelection),
   },
   {
     name: 'copy',
     keys: ['y'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'copy',
-    footerNow: whilePaused('copy'),
+    footerNow: footerWhilePaused('copy'),
     urgent: isPaused,
     description: 'copy lines: the selection, the marked ones or the current one',
     unavailable: findCopyLinesBlocker,
-    run: (screen) => void copyLines(screen),
+    run: (screen) => void copyLogLines(screen),
   },
   {
     name: 'save',
     keys: ['s'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'save',
-    footerNow: withLog('save'),
+    footerNow: footerWhileLogShown('save'),
     description: 'save to a file: the selection, the marked lines or all filtered lines',
-    run: (screen) => openField(screen, hasChosen(screen) ? 'save chosen' : 'save'),
+    run: (screen) => openLogField(screen, hasSelectedOrMarkedLines(screen) ? 'save chosen' : 'save'),
   },
   {
     name: 'save-all',
     keys: ['S'],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     description: 'save all lines (ignores the filter)',
-    run: (screen) => openField(screen, 'save everything'),
+    run: (screen) => openLogField(screen, 'save everything'),
   },
   {
     name: 'pager',
     keys: ['p'],
-    focus: logs,
+    focus: logFocuses,
     footer: 'pager',
-    footerNow: withLog('pager'),
+    footerNow: footerWhileLogShown('pager'),
     description: 'open in $PAGER (filtered lines only)',
-    run: (screen) => void openLines(screen, 'pager'),
+    run: (screen) => void openLinesInProgram(screen, 'pager'),
   },
   {
     name: 'editor',
     keys: ['E'],
-    focus: logs,
+    focus: logFocuses,
     footer: null,
     description: 'open in $EDITOR (filtered lines only)',
-    run: (screen) => void openLines(screen, 'editor'),
+    run: (screen) => void openLinesInProgram(screen, 'editor'),
   },
 ];
 
-const leaving: readonly Binding[] = [
+const fullScreenAndBackBindings: readonly KeyBinding[] = [
   {
     name: 'full-screen',
     keys: ['f'],
     focus: ['log'],
     footer: 'full screen',
     description: 'show the log full screen',
-    run: (screen) => changeLog(screen, { isFull: true }),
+    run: (screen) => updateLogView(screen, { isFull: true }),
   },
   {
     name: 'full-screen',
@@ -302,7 +304,7 @@ const leaving: readonly Binding[] = [
     focus: ['logs'],
     footer: 'back',
     description: 'leave full screen',
-    run: backFromLog,
+    run: returnFromLog,
   },
   {
     keys: ['escape'],
@@ -310,7 +312,7 @@ const leaving: readonly Binding[] = [
     footer: 'nodes',
     description: 'go back to the nodes; first clears the selection, search and filter',
     run: (screen) => {
-      if (!stepBack(screen)) focusPane(screen, 'table');
+      if (!clearNextLogState(screen)) focusPane(screen, 'table');
     },
   },
   {
@@ -319,12 +321,12 @@ const leaving: readonly Binding[] = [
     footer: null,
     description: 'go back; first clears the selection, search and filter',
     run: (screen) => {
-      if (!stepBack(screen)) backFromLog(screen);
+      if (!clearNextLogState(screen)) returnFromLog(screen);
     },
   },
 ];
 
-const lineKeys: readonly Binding[] = [
+const linePageBindings: readonly KeyBinding[] = [
   {
     name: 'back',
     keys: ['escape', 'q', 'enter'],
@@ -347,7 +349,7 @@ const lineKeys: readonly Binding[] = [
     focus: ['line'],
     footer: 'next line',
     description: 'go to the next line',
-    run: (screen) => stepLine(screen, 1),
+    run: (screen) => showAdjacentLine(screen, 1),
   },
   {
     name: 'previous-line',
@@ -355,18 +357,18 @@ const lineKeys: readonly Binding[] = [
     focus: ['line'],
     footer: 'previous line',
     description: 'go to the previous line',
-    run: (screen) => stepLine(screen, -1),
+    run: (screen) => showAdjacentLine(screen, -1),
   },
 ];
 
 /** Only non-text keys and Space are bound here, because typed text goes into the picker's search field. */
-const choosing: readonly Binding[] = [
+const logPickerBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['sources'],
     footer: 'show',
     description: 'show the marked logs, or the one under the cursor',
-    run: showChosen,
+    run: showPickedLogs,
   },
   {
     keys: [' '],
@@ -388,36 +390,42 @@ const choosing: readonly Binding[] = [
     focus: ['sources'],
     footer: 'back',
     description: 'cancel',
-    run: closeSources,
+    run: closeLogPicker,
   },
   {
     keys: ['down', 'ctrl+n'],
     focus: ['sources'],
     footer: null,
     description: 'move down',
-    run: (screen) => moveChoice(screen, 1),
+    run: (screen) => movePickerCursor(screen, 1),
   },
   {
     keys: ['up', 'ctrl+p'],
     focus: ['sources'],
     footer: null,
     description: 'move up',
-    run: (screen) => moveChoice(screen, -1),
+    run: (screen) => movePickerCursor(screen, -1),
   },
   {
     keys: ['pagedown'],
     focus: ['sources'],
     footer: null,
     description: 'move down one page',
-    run: (screen) => moveChoice(screen, pageSize(screen)),
+    run: (screen) => movePickerCursor(screen, getPageStepSize(screen)),
   },
   {
     keys: ['pageup'],
     focus: ['sources'],
     footer: null,
     description: 'move up one page',
-    run: (screen) => moveChoice(screen, -pageSize(screen)),
+    run: (screen) => movePickerCursor(screen, -getPageStepSize(screen)),
   },
 ];
 
-export const logBindings: readonly Binding[] = [...reading, ...taking, ...leaving, ...lineKeys, ...choosing];
+export const logBindings: readonly KeyBinding[] = [
+  ...viewingBindings,
+  ...selectAndExportBindings,
+  ...fullScreenAndBackBindings,
+  ...linePageBindings,
+  ...logPickerBindings,
+];

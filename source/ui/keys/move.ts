@@ -1,92 +1,95 @@
 import { type PageName, pageNames } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
-import { serviceIndex } from '../core/services.ts';
-import { chosenService, type Focus, getFocus, moveSelection } from '../core/view-state.ts';
+import { getServiceCursorIndex } from '../core/services.ts';
+import { getFocus, getSelectedService, type KeyboardFocus, moveSelection } from '../core/view-state.ts';
 import type { Pane } from '../format/layout.ts';
-import { changeLog, pauseAtNewest } from '../logs/commands.ts';
-import { moveChoice } from '../logs/sources-commands.ts';
-import { moveRehearsal } from '../rehearsal/bindings.ts';
-import { movePage, pageLines } from '../router/content.ts';
+import { pauseAtNewestLine, updateLogView } from '../logs/commands.ts';
+import { movePickerCursor } from '../logs/sources-commands.ts';
+import { moveFaultPicker } from '../rehearsal/bindings.ts';
+import { getTopPageStepSize, movePageCursor } from '../router/content.ts';
 
-function moveNode(screen: Screen, steps: number): void {
+function moveNodeCursor(screen: Screen, steps: number): void {
   const ids = screen.shownIds();
   screen.view.setState((view) => ({ selected: moveSelection(ids, view.selected, steps) }));
 }
 
-function moveService(screen: Screen, steps: number): void {
+function moveServiceCursor(screen: Screen, steps: number): void {
   const services = screen.shownServices();
-  const chosen = chosenService(screen.view.getState(), screen.selectedId() ?? undefined);
-  const at = serviceIndex(services, chosen) + steps;
+  const chosen = getSelectedService(screen.view.getState(), screen.selectedId() ?? undefined);
+  const at = getServiceCursorIndex(services, chosen) + steps;
   const next = services[Math.min(services.length - 1, Math.max(0, at))];
   if (next) screen.view.setState({ service: next.id });
 }
 
 /** This is more steps than any list has rows, so it moves to the first or last row. */
-export const everything = 100_000;
+export const stepsToEnd = 100_000;
 
-function moveLog(screen: Screen, steps: number): void {
+function moveLogCursor(screen: Screen, steps: number): void {
   const { log } = screen.view.getState();
   if (log.pause === null && steps === -1) {
-    pauseAtNewest(screen);
+    pauseAtNewestLine(screen);
     return;
   }
   const size = screen.logSize();
   const pause = screen.reader.moved(log, size, steps);
   // At the end of the log, following resumes unless lines are selected.
-  changeLog(screen, { pause: pause ?? (log.selectionStart ? screen.reader.atEnd(log, size) : null) });
+  updateLogView(screen, { pause: pause ?? (log.selectionStart ? screen.reader.atEnd(log, size) : null) });
 }
 
-function moveDialog(screen: Screen, steps: number): void {
+function scrollDialog(screen: Screen, steps: number): void {
   screen.view.setState((view) => ({
     dialogTop: Math.min(screen.dialogOverflow(), Math.max(0, view.dialogTop + steps)),
   }));
 }
 
-function moveFault(screen: Screen, steps: number): void {
+function moveFaultCursor(screen: Screen, steps: number): void {
   screen.view.setState(({ faults, faultIndex }) => ({
     faultIndex: Math.min(faults.length - 1, Math.max(0, faultIndex + steps)),
   }));
 }
 
-const movePages = Object.fromEntries(pageNames.map((page) => [page, movePage])) as Record<PageName, typeof movePage>;
+const moveHandlersByPage = Object.fromEntries(pageNames.map((page) => [page, movePageCursor])) as Record<
+  PageName,
+  typeof movePageCursor
+>;
 
-const moves: Readonly<Record<Focus, (screen: Screen, steps: number) => void>> = {
-  table: moveNode,
-  services: moveService,
-  log: moveLog,
-  logs: moveLog,
-  sources: moveChoice,
-  line: moveDialog,
-  dialog: moveDialog,
-  faults: moveFault,
-  rehearsal: moveRehearsal,
+const moveHandlersByFocus: Readonly<Record<KeyboardFocus, (screen: Screen, steps: number) => void>> = {
+  table: moveNodeCursor,
+  services: moveServiceCursor,
+  log: moveLogCursor,
+  logs: moveLogCursor,
+  sources: movePickerCursor,
+  line: scrollDialog,
+  dialog: scrollDialog,
+  faults: moveFaultCursor,
+  rehearsal: moveFaultPicker,
   quit: () => {},
-  ...movePages,
+  ...moveHandlersByPage,
 };
 
 /** Moves the cursor or scrolls the text in the given pane or page, whether or not it has the focus. */
-export function moveIn(focus: Focus, screen: Screen, steps: number): void {
-  moves[focus](screen, steps);
+export function moveCursorIn(focus: KeyboardFocus, screen: Screen, steps: number): void {
+  moveHandlersByFocus[focus](screen, steps);
 }
 
-export function move(screen: Screen, steps: number): void {
-  moveIn(getFocus(screen.view.getState()), screen, steps);
+export function moveFocusedCursor(screen: Screen, steps: number): void {
+  moveCursorIn(getFocus(screen.view.getState()), screen, steps);
 }
 
 /** Paging leaves out these lines: headings, titles, rules and one line of overlap. */
-const keptLines: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 2 };
+const fixedLinesByPane: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 2 };
 
 /** Returns the number of rows that Page Up and Page Down move. */
-export function pageSize(screen: Screen): number {
+export function getPageStepSize(screen: Screen): number {
   const focus = getFocus(screen.view.getState());
   const { page, table, card, log: logRows } = screen.layout();
   const isPage = focus !== 'table' && focus !== 'services' && focus !== 'log' && focus !== 'logs';
-  if (isPage) return screen.view.getState().dialog === 'none' ? pageLines(screen) : Math.max(1, page - 3);
+  if (isPage) return screen.view.getState().dialog === 'none' ? getTopPageStepSize(screen) : Math.max(1, page - 3);
   const { log } = screen.view.getState();
   // Wrapped lines take several rows, so a page is exactly what is visible. Otherwise lines would be skipped.
   if ((focus === 'log' || focus === 'logs') && log.wrap) {
     return Math.max(1, screen.reader.page(log, screen.logSize()).places.length - 1);
   }
   const pane = focus === 'logs' ? 'log' : focus;
-  return Math.max(1, { table, services: card, log: logRows }[pane] - keptLines[pane]);
+  return Math.max(1, { table, services: card, log: logRows }[pane] - fixedLinesByPane[pane]);
 }

@@ -1,33 +1,33 @@
-import type { Binding, Screen } from '../core/screen.ts';
-import type { Key } from '../input/keys.ts';
-import { goToPage, openWizard } from '../pages/upgrade-view.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { KeyName } from '../input/keys.ts';
+import { goToWizardPage, openWizard } from '../pages/upgrade-view.ts';
 import {
-  beginPower,
-  changeOption,
-  copyPower,
+  changePowerOption,
+  copyPowerCommands,
+  findFolderUpgradeTarget,
   findOpenRunBlocker,
   findPowerCopyBlocker,
   findPowerFindingBlocker,
   findPowerOptionBlocker,
   findPowerPageBlocker,
   findPowerStartBlocker,
-  goToPowerFinding,
-  openPower,
-  refreshPower,
-  showRun,
-  targetOfUpgrade,
+  goToNextPowerFinding,
+  openPowerPage,
+  refreshPowerPlan,
+  showRunPage,
+  startPowerRun,
 } from '../power/commands.ts';
 import {
   findPowerOverrideBlocker,
   findPowerUndoBlocker,
-  openPowerOverride,
-  takeBackPowerOverride,
+  openPowerOverrideField,
+  undoPowerOverride,
 } from '../power/override.ts';
 import type { PowerKind } from '../power/tasks.ts';
 import { chooseTarget } from '../upgrade/commands.ts';
 
 /** The key only opens the plan page and changes nothing on the nodes. */
-function opening(key: Key, kind: PowerKind, description: string): Binding {
+function createOpenPageBinding(key: KeyName, kind: PowerKind, description: string): KeyBinding {
   return {
     name: kind,
     keys: [key],
@@ -36,34 +36,34 @@ function opening(key: Key, kind: PowerKind, description: string): Binding {
     isRowAction: true,
     description,
     unavailable: (screen) => findPowerPageBlocker(screen, kind),
-    run: (screen) => openPower(screen, kind),
+    run: (screen) => openPowerPage(screen, kind),
   };
 }
 
 export function findNeededUpgradeBlocker(screen: Screen): string | null {
   const reason = findOpenRunBlocker(screen);
-  return reason === null || targetOfUpgrade(screen) ? null : reason;
+  return reason === null || findFolderUpgradeTarget(screen) ? null : reason;
 }
 
 /** Opens the run in progress or, if there is none, the wizard with the image that the config folder names. */
 export function openNeededUpgrade(screen: Screen): void {
   if (findOpenRunBlocker(screen) === null) {
-    showRun(screen);
+    showRunPage(screen);
     return;
   }
-  const target = targetOfUpgrade(screen);
+  const target = findFolderUpgradeTarget(screen);
   if (!target) return;
   openWizard(screen);
   chooseTarget(screen, target);
-  goToPage(screen, 'target');
+  goToWizardPage(screen, 'target');
 }
 
-export const powerBindings: readonly Binding[] = [
-  opening('A', 'apply', 'apply your config files; shows the changes first'),
-  opening('R', 'reboot', 'reboot; shows the checks first'),
-  opening('X', 'shutdown', 'shut down; shows the checks first'),
-  opening('Z', 'rollback', 'roll back Talos: boot the other installation; shows the checks first'),
-  opening('W', 'reset', 'reset (wipe); shows what is wiped and the checks first'),
+export const powerBindings: readonly KeyBinding[] = [
+  createOpenPageBinding('A', 'apply', 'apply your config files; shows the changes first'),
+  createOpenPageBinding('R', 'reboot', 'reboot; shows the checks first'),
+  createOpenPageBinding('X', 'shutdown', 'shut down; shows the checks first'),
+  createOpenPageBinding('Z', 'rollback', 'roll back Talos: boot the other installation; shows the checks first'),
+  createOpenPageBinding('W', 'reset', 'reset (wipe); shows what is wiped and the checks first'),
   {
     name: 'start-run',
     keys: ['R'],
@@ -72,7 +72,7 @@ export const powerBindings: readonly Binding[] = [
     description: 'start the run; asks before each node',
     urgent: (screen) => findPowerStartBlocker(screen) === null,
     unavailable: findPowerStartBlocker,
-    run: beginPower,
+    run: startPowerRun,
   },
   {
     keys: [' ', 'enter', 'right'],
@@ -80,7 +80,7 @@ export const powerBindings: readonly Binding[] = [
     footer: 'change',
     description: 'change the selected option',
     unavailable: findPowerOptionBlocker,
-    run: (screen) => changeOption(screen, 1),
+    run: (screen) => changePowerOption(screen, 1),
   },
   {
     keys: ['left'],
@@ -88,7 +88,7 @@ export const powerBindings: readonly Binding[] = [
     footer: null,
     description: 'change it to the previous value',
     unavailable: findPowerOptionBlocker,
-    run: (screen) => changeOption(screen, -1),
+    run: (screen) => changePowerOption(screen, -1),
   },
   {
     name: 'upgrade',
@@ -98,7 +98,7 @@ export const powerBindings: readonly Binding[] = [
     description: 'open the run in progress, which blocks everything else',
     urgent: (screen) => findOpenRunBlocker(screen) === null,
     unavailable: findOpenRunBlocker,
-    run: showRun,
+    run: showRunPage,
   },
   {
     name: 'upgrade',
@@ -117,7 +117,7 @@ export const powerBindings: readonly Binding[] = [
     footer: 'next finding',
     description: 'go to the next blocker or warning',
     unavailable: findPowerFindingBlocker,
-    run: goToPowerFinding,
+    run: goToNextPowerFinding,
   },
   {
     name: 'override',
@@ -126,7 +126,7 @@ export const powerBindings: readonly Binding[] = [
     footer: 'override',
     description: 'override the selected check by typing a confirmation',
     unavailable: findPowerOverrideBlocker,
-    run: openPowerOverride,
+    run: openPowerOverrideField,
   },
   {
     name: 'undo-override',
@@ -135,7 +135,7 @@ export const powerBindings: readonly Binding[] = [
     footer: 'undo',
     description: 'undo the override of the selected check',
     unavailable: findPowerUndoBlocker,
-    run: takeBackPowerOverride,
+    run: undoPowerOverride,
   },
   {
     name: 'copy',
@@ -144,7 +144,7 @@ export const powerBindings: readonly Binding[] = [
     footer: 'copy',
     description: 'copy the commands',
     unavailable: findPowerCopyBlocker,
-    run: (screen) => void copyPower(screen),
+    run: (screen) => void copyPowerCommands(screen),
   },
   {
     name: 'refresh',
@@ -152,6 +152,6 @@ export const powerBindings: readonly Binding[] = [
     focus: ['power'],
     footer: 'refresh',
     description: 'refresh the checks',
-    run: refreshPower,
+    run: refreshPowerPlan,
   },
 ];

@@ -6,40 +6,40 @@ import { emptyReplacementHistory, nextReplacementStep } from '../../domain/recov
 import { recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { findNodeRemains, selectEtcd } from '../../state/selectors.ts';
 import { findRunningActionBlocker } from '../actions/commands.ts';
-import { onlyTarget } from '../actions/marks.ts';
-import { type Binding, planned, type Screen } from '../core/screen.ts';
+import { getSingleTargetNode } from '../actions/marks.ts';
+import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { changeChoice } from '../pages/choice-rows.ts';
-import { closePage, topPage } from '../pages/commands.ts';
-import { viewRowAtCursor } from '../pages/view-table.ts';
+import { closePage, getTopPage } from '../pages/commands.ts';
+import { getViewRowAtCursor } from '../pages/view-table.ts';
 import {
-  beginRecovery,
+  getActiveRecovery,
   getRecoverySession,
-  openDraft,
-  openRecoveryField,
-  openSession,
-  planTask,
+  openRecoveryConfirmField,
+  openRecoveryPlan,
+  planRecoveryKey,
+  startRecovery,
   stopRecovery,
 } from '../recovery/commands.ts';
-import { draftRowAt, getRecoveryDraft } from '../recovery/plan-page.ts';
+import { getRecoveryDraft, getSelectedDraftRow } from '../recovery/plan-page.ts';
 
 /** Returns the task that the footer of the etcd page suggests. */
-function offeredTask(screen: Screen): RecoveryTask | null {
-  if (topPage(screen) !== 'etcd' || getRecoverySession(screen) !== null) return null;
+function getSuggestedTask(screen: Screen): RecoveryTask | null {
+  if (getTopPage(screen) !== 'etcd' || getRecoverySession(screen) !== null) return null;
   if (selectEtcd(screen.cluster()).quorum?.held === false) return 'restore';
-  const node = selectedMember(screen);
+  const node = getMemberNodeOrError(screen);
   return typeof node !== 'string' && node.contact.state === 'failing' ? 'replace' : 'backup';
 }
 
 /** A task's key stays in the footer while its session waits behind another page. */
-function taskKey(task: RecoveryTask, start: (screen: Screen) => string | (() => void)) {
+function buildTaskBinding(task: RecoveryTask, start: (screen: Screen) => string | (() => void)) {
   const isOpen = (screen: Screen): boolean => getRecoverySession(screen)?.request.task === task;
   return {
     name: task,
     footer: null,
     footerNow: (screen: Screen) =>
-      isOpen(screen) ? `show ${recoveryNounByTask[task]}` : offeredTask(screen) === task ? task : null,
+      isOpen(screen) ? `show ${recoveryNounByTask[task]}` : getSuggestedTask(screen) === task ? task : null,
     urgent: isOpen,
-    ...planned((screen) => planTask(screen, task, () => start(screen))),
+    ...defineKeyAction((screen) => planRecoveryKey(screen, task, () => start(screen))),
   };
 }
 
@@ -60,25 +60,25 @@ function planReplacement(screen: Screen, node: NodeRecord | string): string | ((
   if (step.kind === 'join') {
     return `nothing is left of ${name}; to add the new machine, run: ${talosTuiLine('deploy', 'ADDRESS')}`;
   }
-  return () => beginRecovery(screen, { task: 'replace', address: node.address, name });
+  return () => startRecovery(screen, { task: 'replace', address: node.address, name });
 }
 
-const selectedNode = (screen: Screen): NodeRecord | string =>
-  onlyTarget(screen) ??
+const getSelectedNodeOrError = (screen: Screen): NodeRecord | string =>
+  getSingleTargetNode(screen) ??
   (screen.shownIds().length === 0 ? 'no nodes to show' : 'several nodes are marked; replace one at a time');
 
-function selectedMember(screen: Screen): NodeRecord | string {
-  const member = viewRowAtCursor(screen, 'etcd') as EtcdMemberView | undefined;
+function getMemberNodeOrError(screen: Screen): NodeRecord | string {
+  const member = getViewRowAtCursor(screen, 'etcd') as EtcdMemberView | undefined;
   return screen.cluster().nodes.byId[member?.address ?? ''] ?? 'no node is known for this row';
 }
 
-const openers: readonly Binding[] = [
+const openTaskBindings: readonly KeyBinding[] = [
   {
     keys: ['b'],
     focus: ['table', 'etcd'],
     yields: true,
     description: 'back up etcd: save a verified copy, encrypt it and delete old ones',
-    ...taskKey('backup', (screen) => () => openDraft(screen, 'backup')),
+    ...buildTaskBinding('backup', (screen) => () => openRecoveryPlan(screen, 'backup')),
   },
   // A restore has no preconditions on the cluster, because it is needed when little responds.
   {
@@ -86,36 +86,36 @@ const openers: readonly Binding[] = [
     focus: ['table', 'etcd'],
     yields: true,
     description: 'restore etcd from a backup; for a permanent loss of quorum',
-    ...taskKey('restore', (screen) => () => openDraft(screen, 'restore')),
+    ...buildTaskBinding('restore', (screen) => () => openRecoveryPlan(screen, 'restore')),
   },
   {
     keys: ['P'],
     focus: ['table'],
     description: 'replace a dead machine: remove it from etcd and Kubernetes; asks first',
     isRowAction: true,
-    ...taskKey('replace', (screen) => planReplacement(screen, selectedNode(screen))),
+    ...buildTaskBinding('replace', (screen) => planReplacement(screen, getSelectedNodeOrError(screen))),
   },
   {
     keys: ['P'],
     focus: ['etcd'],
     yields: true,
     description: 'replace this member’s dead machine; asks first',
-    ...taskKey('replace', (screen) => planReplacement(screen, selectedMember(screen))),
+    ...buildTaskBinding('replace', (screen) => planReplacement(screen, getMemberNodeOrError(screen))),
     // This has its own name because the user's custom key for `replace` may mean something else on this page.
     name: 'replace-member',
   },
 ];
 
-const onPlan: readonly Binding[] = [
+const planPageBindings: readonly KeyBinding[] = [
   {
     name: 'continue',
     keys: ['c'],
     focus: ['recovery-plan'],
     footer: 'start',
     description: 'start with these settings',
-    ...planned((screen) => {
+    ...defineKeyAction((screen) => {
       const draft = getRecoveryDraft(screen);
-      return draft?.path ? () => beginRecovery(screen, draft) : 'choose a snapshot first';
+      return draft?.path ? () => startRecovery(screen, draft) : 'choose a snapshot first';
     }),
   },
   {
@@ -124,20 +124,20 @@ const onPlan: readonly Binding[] = [
     footer: 'change',
     description: 'edit this row',
     run(screen) {
-      const row = draftRowAt(screen);
+      const row = getSelectedDraftRow(screen);
       if (row) changeChoice(screen, 'recovery-plan', row, screen.sources.recovery.setDraft);
     },
   },
 ];
 
-const onSession: readonly Binding[] = [
+const sessionPageBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['recovery'],
     footer: 'confirm',
     description: 'answer the question',
     unavailable: (screen) => (getRecoverySession(screen)?.question ? null : 'nothing to confirm now'),
-    run: openRecoveryField,
+    run: openRecoveryConfirmField,
   },
   {
     name: 'abort',
@@ -146,7 +146,7 @@ const onSession: readonly Binding[] = [
     footer: 'stop',
     description: 'stop before the next step; what is done stays',
     unavailable(screen) {
-      const session = openSession(screen);
+      const session = getActiveRecovery(screen);
       if (!session) return 'it has ended';
       return session.running && `"${session.running.title}" is in progress; wait for its result`;
     },
@@ -158,17 +158,21 @@ const onSession: readonly Binding[] = [
     focus: ['recovery'],
     footer: 'start again',
     description: 'start again after a stop, with new checks and confirmations',
-    ...planned((screen) => {
+    ...defineKeyAction((screen) => {
       const { request, result } = getRecoverySession(screen) ?? {};
       if (!request || !result || result.kind === 'complete') return 'it has not stopped';
-      if (request.task === 'replace') return () => beginRecovery(screen, request);
+      if (request.task === 'replace') return () => startRecovery(screen, request);
       return () => {
         closePage(screen);
         screen.sources.recovery.setDraft(request);
-        openDraft(screen, request.task);
+        openRecoveryPlan(screen, request.task);
       };
     }),
   },
 ];
 
-export const recoveryBindings: readonly Binding[] = [...openers, ...onPlan, ...onSession];
+export const recoveryBindings: readonly KeyBinding[] = [
+  ...openTaskBindings,
+  ...planPageBindings,
+  ...sessionPageBindings,
+];

@@ -1,12 +1,17 @@
 import type { RunUserChoice } from '../../domain/run/types.ts';
-import type { Binding, Screen } from '../core/screen.ts';
-import { openPage, pageView, toggleWhole } from '../pages/commands.ts';
-import { choiceKeys, choiceName, getRunProgress, isTyped, nodeAtTurn } from '../pages/run-view.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
 import {
-  beginUncordon,
-  choose,
-  collectSupport,
+  defaultKeysByChoice,
+  getActiveRunNode,
+  getChoiceBindingName,
+  getRunProgress,
+  isConfirmedChoice,
+} from '../pages/run-view.ts';
+import {
+  collectRunSupportBundle,
   copyReport,
+  cycleRunLog,
   dismissRun,
   findDismissBlocker,
   findPauseBlocker,
@@ -15,32 +20,34 @@ import {
   findRunConfirmBlocker,
   findRunSupportBlocker,
   findRunUncordonBlocker,
-  isPaused,
-  openChoice,
-  openConfirm,
-  openSaveReport,
-  switchLog,
-  togglePause,
+  isRunPaused,
+  openChoiceConfirmField,
+  openNodeConfirmField,
+  openSaveReportField,
+  startUncordonAction,
+  submitRunChoice,
+  toggleRunPause,
 } from '../run/commands.ts';
-import { outdatedFolder } from '../run/end-lines.ts';
+import { findOutdatedFolder } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
 /** A choice that takes effect at once explains the result and needs a typed confirmation. Others need only the key. */
-function chosen(choice: RunUserChoice, footer: string, description: string): Binding {
+function createChoiceBinding(choice: RunUserChoice, footer: string, description: string): KeyBinding {
   const isOffered = (screen: Screen): boolean => findRunChoiceBlocker(screen, choice) === null;
   return {
-    name: choiceName(choice),
-    keys: [choiceKeys[choice]],
+    name: getChoiceBindingName(choice),
+    keys: [defaultKeysByChoice[choice]],
     focus: ['run'],
     footer,
-    description: isTyped(choice) ? `${description}; explains the result and asks first` : description,
-    ...(!isTyped(choice) && { urgent: isOffered }),
+    description: isConfirmedChoice(choice) ? `${description}; explains the result and asks first` : description,
+    ...(!isConfirmedChoice(choice) && { urgent: isOffered }),
     unavailable: (screen) => findRunChoiceBlocker(screen, choice),
-    run: (screen) => (isTyped(choice) ? openChoice(screen, choice) : choose(screen, choice)),
+    run: (screen) =>
+      isConfirmedChoice(choice) ? openChoiceConfirmField(screen, choice) : submitRunChoice(screen, choice),
   };
 }
 
-const onRun: readonly Binding[] = [
+const runPageBindings: readonly KeyBinding[] = [
   {
     name: 'confirm',
     keys: ['c', 'enter'],
@@ -49,42 +56,46 @@ const onRun: readonly Binding[] = [
     description: 'open the confirmation field for the node',
     urgent: (screen) => findRunConfirmBlocker(screen) === null,
     unavailable: findRunConfirmBlocker,
-    run: openConfirm,
+    run: openNodeConfirmField,
   },
-  chosen('retry', 'retry', 'retry this node; checks and asks first'),
-  chosen('watch', 'check again', 'check the node until its state is known; starts nothing'),
-  chosen('stop waiting', 'stop waiting', 'stop waiting; talosctl has exited, so use what is known of the node'),
-  chosen('reboot', 'reboot', 'reboot the node to finish; checks and asks first'),
-  chosen('rollback', 'roll back', 'boot the previous installation; checks and asks first'),
-  chosen('keep', 'keep', 'keep the trial configuration; checks and asks first'),
-  chosen('revert', 'let it revert', 'revert the trial configuration'),
-  chosen('uncordon', 'uncordon', 'uncordon the node, so that pods can be scheduled on it'),
-  chosen('override', 'override', 'stop waiting for the storage before this node'),
-  chosen('skip', 'skip', 'skip this node and continue with the next'),
+  createChoiceBinding('retry', 'retry', 'retry this node; checks and asks first'),
+  createChoiceBinding('watch', 'check again', 'check the node until its state is known; starts nothing'),
+  createChoiceBinding(
+    'stop waiting',
+    'stop waiting',
+    'stop waiting; talosctl has exited, so use what is known of the node',
+  ),
+  createChoiceBinding('reboot', 'reboot', 'reboot the node to finish; checks and asks first'),
+  createChoiceBinding('rollback', 'roll back', 'boot the previous installation; checks and asks first'),
+  createChoiceBinding('keep', 'keep', 'keep the trial configuration; checks and asks first'),
+  createChoiceBinding('revert', 'let it revert', 'revert the trial configuration'),
+  createChoiceBinding('uncordon', 'uncordon', 'uncordon the node, so that pods can be scheduled on it'),
+  createChoiceBinding('override', 'override', 'stop waiting for the storage before this node'),
+  createChoiceBinding('skip', 'skip', 'skip this node and continue with the next'),
   {
     name: 'pause',
     keys: ['p'],
     focus: ['run'],
     footer: 'pause',
-    footerNow: (screen) => (isPaused(screen) ? 'continue' : 'pause'),
+    footerNow: (screen) => (isRunPaused(screen) ? 'continue' : 'pause'),
     description: 'pause before the next node, or continue',
     urgent: (screen) => getRunProgress(screen.upgrade.run.getState())?.state.phase === 'paused',
     unavailable: findPauseBlocker,
-    run: togglePause,
+    run: toggleRunPause,
   },
-  chosen('abort', 'abort', 'end the run here'),
-  chosen('end talosctl', 'stop talosctl', 'stop the running talosctl'),
+  createChoiceBinding('abort', 'abort', 'end the run here'),
+  createChoiceBinding('end talosctl', 'stop talosctl', 'stop the running talosctl'),
 ];
 
-const onBoth: readonly Binding[] = [
+const runDetailBindings: readonly KeyBinding[] = [
   {
     name: 'run-log',
     keys: ['l'],
     focus: ['run'],
     footer: 'log',
     description: 'show talosctl’s output, then the node’s kernel log, then neither',
-    unavailable: (screen) => (nodeAtTurn(screen.upgrade.run.getState()) ? null : 'no current node'),
-    run: switchLog,
+    unavailable: (screen) => (getActiveRunNode(screen.upgrade.run.getState()) ? null : 'no current node'),
+    run: cycleRunLog,
   },
   {
     name: 'details',
@@ -103,20 +114,20 @@ const onBoth: readonly Binding[] = [
     footer: null,
     description: 'collect a support bundle of the node; changes nothing',
     unavailable: findRunSupportBlocker,
-    run: (screen) => void collectSupport(screen),
+    run: (screen) => void collectRunSupportBundle(screen),
   },
 ];
 
-const onReport: readonly Binding[] = [
+const reportPageBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['report'],
     footer: 'report',
-    footerNow: (screen) => (pageView(screen, 'report').isWhole ? 'summary' : 'report'),
+    footerNow: (screen) => (getPageViewState(screen, 'report').isWhole ? 'summary' : 'report'),
     description: 'switch between the summary and the full report',
     yields: true,
     unavailable: findReportBlocker,
-    run: toggleWhole,
+    run: toggleFullDetails,
   },
   {
     name: 'compare',
@@ -125,7 +136,7 @@ const onReport: readonly Binding[] = [
     footer: 'drift',
     description: 'show drift: your files may still name the old versions',
     yields: true,
-    unavailable: (screen) => (outdatedFolder(screen) === null ? 'no folder to update' : null),
+    unavailable: (screen) => (findOutdatedFolder(screen) === null ? 'no folder to update' : null),
     run: (screen) => openView(screen, 'drift'),
   },
   {
@@ -136,7 +147,7 @@ const onReport: readonly Binding[] = [
     description: 'uncordon nodes that a run left cordoned; asks for each by name',
     urgent: (screen) => findRunUncordonBlocker(screen) === null,
     unavailable: findRunUncordonBlocker,
-    run: beginUncordon,
+    run: startUncordonAction,
   },
   {
     name: 'write',
@@ -145,7 +156,7 @@ const onReport: readonly Binding[] = [
     footer: 'write',
     description: 'write the report to a file (the state directory keeps a copy)',
     unavailable: findReportBlocker,
-    run: openSaveReport,
+    run: openSaveReportField,
   },
   {
     name: 'copy',
@@ -167,4 +178,4 @@ const onReport: readonly Binding[] = [
   },
 ];
 
-export const runBindings: readonly Binding[] = [...onRun, ...onReport, ...onBoth];
+export const runBindings: readonly KeyBinding[] = [...runPageBindings, ...reportPageBindings, ...runDetailBindings];

@@ -1,31 +1,36 @@
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { ProcessSortKey } from '../../domain/tabs/processes.ts';
 import type { SheetRow } from '../../views/sheet.ts';
-import { idOfRow, rowKey, secretsHidden, secretsShown } from '../../views/tabs/resource-table.ts';
+import {
+  parseResourceRowKey,
+  secretsMaskedNote,
+  secretsVisibleNote,
+  toResourceRowKey,
+} from '../../views/tabs/resource-table.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
-import { type Binding, planned, type Screen } from '../core/screen.ts';
-import { changePage, pageView } from '../pages/commands.ts';
-import { chooseInTab } from '../tabs/commands.ts';
-import { getTabSheet, sheetRowAtCursor } from '../tabs/tab-state.ts';
+import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { getPageViewState, updatePageView } from '../pages/commands.ts';
+import { updateTabChoices } from '../tabs/commands.ts';
+import { getSelectedSheetRow, getTabSheet } from '../tabs/tab-state.ts';
 
 function toggleSecrets(screen: Screen): void {
   const { showsSecrets } = screen.view.getState().node.choices.configuration;
-  chooseInTab(screen, 'configuration', { showsSecrets: !showsSecrets });
+  updateTabChoices(screen, 'configuration', { showsSecrets: !showsSecrets });
 }
 
 /** Values that are hidden on the screen are hidden in these lines too. */
-const shownLines = (screen: Screen): readonly string[] =>
+const getVisibleConfigLines = (screen: Screen): readonly string[] =>
   (getTabSheet(screen, 'configuration')?.sections ?? []).flatMap(({ rows }) => rows.map(({ cells }) => cells[0] ?? ''));
 
 async function* toAsyncIterable(lines: readonly string[]): AsyncIterable<string> {
   yield* lines;
 }
 
-async function openPager(screen: Screen): Promise<void> {
+async function openConfigInPager(screen: Screen): Promise<void> {
   const name = screen.nodeName(screen.view.getState().node.address ?? '');
   const problem = await screen.exporter.open(
     'pager',
-    toAsyncIterable(shownLines(screen)),
+    toAsyncIterable(getVisibleConfigLines(screen)),
     `${name} machine configuration`,
     () => 1,
   );
@@ -36,10 +41,10 @@ async function openPager(screen: Screen): Promise<void> {
 function findPagerBlocker(screen: Screen): string | null {
   if (screen.view.getState().node.choices.configuration.showsSecrets)
     return `press ${actionKeyLabel('secrets', 'v')} to hide the secrets first, because a pager reads a file`;
-  return shownLines(screen).length === 0 ? 'nothing to open' : null;
+  return getVisibleConfigLines(screen).length === 0 ? 'nothing to open' : null;
 }
 
-export const configurationBindings: readonly Binding[] = [
+export const configurationBindings: readonly KeyBinding[] = [
   {
     name: 'secrets',
     keys: ['v'],
@@ -55,25 +60,27 @@ export const configurationBindings: readonly Binding[] = [
     footer: 'pager',
     description: 'open the shown text in $PAGER',
     unavailable: findPagerBlocker,
-    run: (screen) => void openPager(screen),
+    run: (screen) => void openConfigInPager(screen),
   },
 ];
 
-const sorts: readonly ProcessSortKey[] = ['cpu', 'memory', 'pid', 'command'];
+const processSortOrders: readonly ProcessSortKey[] = ['cpu', 'memory', 'pid', 'command'];
 
-function nextProcessSort(screen: Screen): void {
+function cycleProcessSort(screen: Screen): void {
   const { sort } = screen.view.getState().node.choices.processes;
-  chooseInTab(screen, 'processes', { sort: sorts[(sorts.indexOf(sort) + 1) % sorts.length] ?? 'cpu' });
+  updateTabChoices(screen, 'processes', {
+    sort: processSortOrders[(processSortOrders.indexOf(sort) + 1) % processSortOrders.length] ?? 'cpu',
+  });
 }
 
-export const processesBindings: readonly Binding[] = [
+export const processesBindings: readonly KeyBinding[] = [
   {
     name: 'sort',
     keys: ['s'],
     focus: ['node-processes'],
     footer: 'sort',
     description: 'sort by CPU, memory, PID or command',
-    run: nextProcessSort,
+    run: cycleProcessSort,
   },
   {
     name: 'process-tree',
@@ -82,13 +89,13 @@ export const processesBindings: readonly Binding[] = [
     footer: 'tree',
     description: 'toggle the process tree; parents are read one by one',
     run: (screen) =>
-      chooseInTab(screen, 'processes', { isTree: !screen.view.getState().node.choices.processes.isTree }),
+      updateTabChoices(screen, 'processes', { isTree: !screen.view.getState().node.choices.processes.isTree }),
   },
 ];
 
-const nextPodSort = { name: 'cpu', cpu: 'memory', memory: 'restarts', restarts: 'name' } as const;
+const nextPodSortByCurrent = { name: 'cpu', cpu: 'memory', memory: 'restarts', restarts: 'name' } as const;
 
-export const podBindings: readonly Binding[] = [
+export const podBindings: readonly KeyBinding[] = [
   {
     name: 'sort',
     keys: ['s'],
@@ -96,36 +103,36 @@ export const podBindings: readonly Binding[] = [
     footer: 'sort',
     description: 'sort the pods by name, CPU, memory or restarts',
     run: (screen) =>
-      chooseInTab(screen, 'containers', {
-        sort: nextPodSort[screen.view.getState().node.choices.containers.sort],
+      updateTabChoices(screen, 'containers', {
+        sort: nextPodSortByCurrent[screen.view.getState().node.choices.containers.sort],
       }),
   },
 ];
 
-const networkChoices = (screen: Screen): TabChoices['network'] => screen.view.getState().node.choices.network;
+const getNetworkChoices = (screen: Screen): TabChoices['network'] => screen.view.getState().node.choices.network;
 
-const connectionRows = (screen: Screen): readonly SheetRow[] =>
+const listConnectionRows = (screen: Screen): readonly SheetRow[] =>
   getTabSheet(screen, 'network')?.sections.find(({ key }) => key === 'connections')?.rows ?? [];
 
-const nextConnections = { port: 'machine', machine: 'each', each: 'port' } as const;
+const nextGroupingByCurrent = { port: 'machine', machine: 'each', each: 'port' } as const;
 
 /** Jumps to the connections at the end of the page or, if the cursor is there, switches to their next grouping. */
 function showConnections(screen: Screen): void {
-  const { cursor } = pageView(screen, 'node-network');
-  const rows = connectionRows(screen);
+  const { cursor } = getPageViewState(screen, 'node-network');
+  const rows = listConnectionRows(screen);
   // The filter may hide all connections in this grouping but only some in another.
   if (rows.length === 0 || rows.some(({ key }) => key === cursor)) {
-    chooseInTab(screen, 'network', { connections: nextConnections[networkChoices(screen).connections] });
+    updateTabChoices(screen, 'network', { connections: nextGroupingByCurrent[getNetworkChoices(screen).connections] });
   }
-  changePage(screen, 'node-network', { cursor: connectionRows(screen)[0]?.key ?? null });
+  updatePageView(screen, 'node-network', { cursor: listConnectionRows(screen)[0]?.key ?? null });
 }
 
 function findConnectionsBlocker(screen: Screen): string | null {
-  const isFiltered = pageView(screen, 'node-network').filter !== '';
-  return isFiltered || connectionRows(screen).length > 0 ? null : 'no connections found yet';
+  const isFiltered = getPageViewState(screen, 'node-network').filter !== '';
+  return isFiltered || listConnectionRows(screen).length > 0 ? null : 'no connections found yet';
 }
 
-export const networkBindings: readonly Binding[] = [
+export const networkBindings: readonly KeyBinding[] = [
   {
     name: 'connections',
     keys: ['c'],
@@ -141,7 +148,7 @@ export const networkBindings: readonly Binding[] = [
     focus: ['node-network'],
     footer: 'programs',
     description: 'toggle each connection’s program; adds a little load to the node',
-    run: (screen) => chooseInTab(screen, 'network', { hasPrograms: !networkChoices(screen).hasPrograms }),
+    run: (screen) => updateTabChoices(screen, 'network', { hasPrograms: !getNetworkChoices(screen).hasPrograms }),
   },
   {
     name: 'all-links',
@@ -149,22 +156,26 @@ export const networkBindings: readonly Binding[] = [
     focus: ['node-network'],
     footer: 'all links',
     description: 'toggle virtual links, with their addresses and routes',
-    run: (screen) => chooseInTab(screen, 'network', { isWhole: !networkChoices(screen).isWhole }),
+    run: (screen) => updateTabChoices(screen, 'network', { isWhole: !getNetworkChoices(screen).isWhole }),
   },
 ];
 
-function changeImages(screen: Screen, next: (images: TabChoices['images']) => Partial<TabChoices['images']>): void {
-  chooseInTab(screen, 'images', next(screen.view.getState().node.choices.images));
+function updateImageChoices(
+  screen: Screen,
+  next: (images: TabChoices['images']) => Partial<TabChoices['images']>,
+): void {
+  updateTabChoices(screen, 'images', next(screen.view.getState().node.choices.images));
 }
 
-export const imagesBindings: readonly Binding[] = [
+export const imagesBindings: readonly KeyBinding[] = [
   {
     name: 'namespace',
     keys: ['n'],
     focus: ['node-images'],
     footer: 'namespace',
     description: 'switch between the images of Kubernetes and Talos',
-    run: (screen) => changeImages(screen, ({ namespace }) => ({ namespace: namespace === 'cri' ? 'system' : 'cri' })),
+    run: (screen) =>
+      updateImageChoices(screen, ({ namespace }) => ({ namespace: namespace === 'cri' ? 'system' : 'cri' })),
   },
   {
     name: 'sort',
@@ -172,55 +183,57 @@ export const imagesBindings: readonly Binding[] = [
     focus: ['node-images'],
     footer: 'sort',
     description: 'sort by size or name',
-    run: (screen) => changeImages(screen, ({ sort }) => ({ sort: sort === 'size' ? 'name' : 'size' })),
+    run: (screen) => updateImageChoices(screen, ({ sort }) => ({ sort: sort === 'size' ? 'name' : 'size' })),
   },
 ];
 
-type Resources = TabChoices['resources'];
+type ResourceChoices = TabChoices['resources'];
 
-const resourceChoices = (screen: Screen): Resources => screen.view.getState().node.choices.resources;
+const getResourceChoices = (screen: Screen): ResourceChoices => screen.view.getState().node.choices.resources;
 
 /** Shows another type or resource, with the cursor on the first or the given row. Hides secrets again. */
-function showResources(screen: Screen, change: Partial<Resources>, cursor: string | null = null): void {
-  chooseInTab(screen, 'resources', { ...change, showsSecrets: false });
-  changePage(screen, 'node-resources', { cursor, filter: '', top: 0, isWhole: false });
+function showResources(screen: Screen, change: Partial<ResourceChoices>, cursor: string | null = null): void {
+  updateTabChoices(screen, 'resources', { ...change, showsSecrets: false });
+  updatePageView(screen, 'node-resources', { cursor, filter: '', top: 0, isWhole: false });
 }
 
 /** Returns the type or resource that Enter opens, or the reason why nothing can be opened. */
-function resourceUnderCursor(screen: Screen): Partial<Resources> | string {
-  const { type, id } = resourceChoices(screen);
+function getResourceToOpen(screen: Screen): Partial<ResourceChoices> | string {
+  const { type, id } = getResourceChoices(screen);
   if (id !== null) return 'already shown in full';
-  const key = sheetRowAtCursor(screen, 'resources')?.key;
+  const key = getSelectedSheetRow(screen, 'resources')?.key;
   if (key === undefined) return 'nothing to open';
   if (type === null) return { type: key };
-  const own = idOfRow(key);
+  const own = parseResourceRowKey(key);
   return own === null ? 'this row has no usable ID' : { id: own };
 }
 
-function leaveResource(screen: Screen): void {
-  const { type, id } = resourceChoices(screen);
-  if (id !== null) showResources(screen, { id: null }, rowKey(id));
+function goToParentResource(screen: Screen): void {
+  const { type, id } = getResourceChoices(screen);
+  if (id !== null) showResources(screen, { id: null }, toResourceRowKey(id));
   else showResources(screen, { type: null, isWatched: false }, type);
 }
 
 function findWatchBlocker(screen: Screen): string | null {
-  const { type, id } = resourceChoices(screen);
+  const { type, id } = getResourceChoices(screen);
   if (type === null) return 'only a type can be watched; press Enter to open one';
   return id === null ? null : `only a type can be watched; press ${actionKeyLabel('parent', '-')} to go back to it`;
 }
 
 /** The sheet has secrets if a note above its rows says that they are hidden or shown. */
 const hasSecrets = (screen: Screen): boolean =>
-  (getTabSheet(screen, 'resources')?.notes ?? []).some((note) => note === secretsShown || note === secretsHidden);
+  (getTabSheet(screen, 'resources')?.notes ?? []).some(
+    (note) => note === secretsVisibleNote || note === secretsMaskedNote,
+  );
 
-export const resourcesBindings: readonly Binding[] = [
+export const resourcesBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['node-resources'],
     footer: 'open',
     description: 'open the selected type, or the selected resource as YAML',
-    ...planned((screen) => {
-      const change = resourceUnderCursor(screen);
+    ...defineKeyAction((screen) => {
+      const change = getResourceToOpen(screen);
       return typeof change === 'string' ? change : () => showResources(screen, change);
     }),
   },
@@ -230,8 +243,8 @@ export const resourcesBindings: readonly Binding[] = [
     focus: ['node-resources'],
     footer: 'up',
     description: 'go back from a resource to its type, then to all types',
-    unavailable: (screen) => (resourceChoices(screen).type === null ? 'already showing all types' : null),
-    run: leaveResource,
+    unavailable: (screen) => (getResourceChoices(screen).type === null ? 'already showing all types' : null),
+    run: goToParentResource,
   },
   {
     name: 'watch',
@@ -240,7 +253,7 @@ export const resourcesBindings: readonly Binding[] = [
     footer: 'watch',
     description: 'watch for changes, or stop watching',
     unavailable: findWatchBlocker,
-    run: (screen) => showResources(screen, { isWatched: !resourceChoices(screen).isWatched }),
+    run: (screen) => showResources(screen, { isWatched: !getResourceChoices(screen).isWatched }),
   },
   {
     name: 'secrets',
@@ -249,6 +262,6 @@ export const resourcesBindings: readonly Binding[] = [
     footer: 'secrets',
     description: 'show or hide secrets',
     unavailable: (screen) => (hasSecrets(screen) ? null : 'no secrets here'),
-    run: (screen) => chooseInTab(screen, 'resources', { showsSecrets: !resourceChoices(screen).showsSecrets }),
+    run: (screen) => updateTabChoices(screen, 'resources', { showsSecrets: !getResourceChoices(screen).showsSecrets }),
   },
 ];

@@ -1,18 +1,18 @@
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { tabPages } from '../core/page-names.ts';
-import type { Binding, Screen } from '../core/screen.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
 import {
   copyTabCommands,
+  cycleOpenNode,
+  cycleTab,
   findNextNodeBlocker,
-  openFilter,
-  openNode,
-  readAgain,
+  openNodeScreen,
+  openTabFilter,
+  refreshTab,
   showTab,
-  stepNode,
-  stepTab,
 } from '../tabs/commands.ts';
 import { filesBindings } from '../tabs/files-bindings.ts';
-import { keyOfTab } from '../tabs/tab-bar.ts';
+import { getTabKey } from '../tabs/tab-bar.ts';
 import {
   configurationBindings,
   imagesBindings,
@@ -21,15 +21,15 @@ import {
   processesBindings,
   resourcesBindings,
 } from './tab-choices.ts';
-import { containersBindings, diagnosticsBindings, disksBindings, servicesBindings } from './tab-rows.ts';
+import { containersBindings, diagnosticsBindings, disksBindings, servicesTabBindings } from './tab-rows.ts';
 
-function openSelected(screen: Screen): void {
+function openSelectedNode(screen: Screen): void {
   const address = screen.selectedId();
-  if (address !== null) openNode(screen, address);
+  if (address !== null) openNodeScreen(screen, address);
 }
 
-const tabKeys: readonly Binding[] = tabNames.flatMap((tab) => {
-  const key = keyOfTab(tab);
+const tabNumberBindings: readonly KeyBinding[] = tabNames.flatMap((tab) => {
+  const key = getTabKey(tab);
   if (key === null) return [];
   return {
     keys: [key],
@@ -41,32 +41,32 @@ const tabKeys: readonly Binding[] = tabNames.flatMap((tab) => {
   };
 });
 
-export const nodeBindings: readonly Binding[] = [
+export const nodeScreenBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['table'],
     footer: 'open',
     description: 'open the selected node',
     unavailable: (screen) => (screen.shownIds().length === 0 ? 'no nodes to show' : null),
-    run: openSelected,
+    run: openSelectedNode,
   },
   {
     keys: ['tab', 'right'],
     focus: [...tabPages],
     footer: 'next tab',
     description: 'go to the next tab',
-    run: (screen) => stepTab(screen, 1),
+    run: (screen) => cycleTab(screen, 1),
   },
   {
     keys: ['backtab', 'left'],
     focus: [...tabPages],
     footer: null,
     description: 'go to the previous tab',
-    run: (screen) => stepTab(screen, -1),
+    run: (screen) => cycleTab(screen, -1),
   },
-  ...tabKeys,
+  ...tabNumberBindings,
   // Tab-specific keys come first, because nobody can guess them and a narrow footer drops the later keys.
-  ...servicesBindings,
+  ...servicesTabBindings,
   ...disksBindings,
   ...podBindings,
   ...imagesBindings,
@@ -83,7 +83,7 @@ export const nodeBindings: readonly Binding[] = [
     focus: [...tabPages],
     footer: 'filter',
     description: 'filter the rows of the tab',
-    run: openFilter,
+    run: openTabFilter,
   },
   {
     name: 'next-node',
@@ -92,7 +92,7 @@ export const nodeBindings: readonly Binding[] = [
     footer: 'next node',
     description: 'open this tab of the next node',
     unavailable: findNextNodeBlocker,
-    run: (screen) => stepNode(screen, 1),
+    run: (screen) => cycleOpenNode(screen, 1),
   },
   {
     name: 'previous-node',
@@ -101,7 +101,7 @@ export const nodeBindings: readonly Binding[] = [
     footer: null,
     description: 'open this tab of the previous node',
     unavailable: findNextNodeBlocker,
-    run: (screen) => stepNode(screen, -1),
+    run: (screen) => cycleOpenNode(screen, -1),
   },
   {
     name: 'copy-command',
@@ -117,6 +117,6 @@ export const nodeBindings: readonly Binding[] = [
     focus: [...tabPages],
     footer: null,
     description: 'refresh this tab now',
-    run: readAgain,
+    run: refreshTab,
   },
 ];

@@ -1,12 +1,12 @@
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
-import { stepPages, type WizardPage, wizardPages } from '../core/page-names.ts';
-import { type Binding, planned, type Screen } from '../core/screen.ts';
+import { type WizardPage, wizardPages, wizardStepPages } from '../core/page-names.ts';
+import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { changeChoice } from '../pages/choice-rows.ts';
-import { closePage, leavePage, openPage } from '../pages/commands.ts';
-import { findRunStartBlocker, getUpgradeView, goToPage } from '../pages/upgrade-view.ts';
-import { beginPower, findPowerStartBlocker, refreshPower, wantTask } from '../power/commands.ts';
-import { beginUncordon, findRunUncordonBlocker, startPlannedRun } from '../run/commands.ts';
+import { closePage, goBackOneStep, openPage } from '../pages/commands.ts';
+import { findRunStartBlocker, getUpgradeView, goToWizardPage } from '../pages/upgrade-view.ts';
+import { findPowerStartBlocker, refreshPowerPlan, setPowerTask, startPowerRun } from '../power/commands.ts';
+import { findRunUncordonBlocker, startPlannedRun, startUncordonAction } from '../run/commands.ts';
 import {
   findCanaryBlocker,
   findCheckOverrideBlocker,
@@ -14,39 +14,39 @@ import {
   findMoveBlocker,
   findRoleOrderBlocker,
   findUndoOverrideBlocker,
-  moveInOrder,
-  openOverride,
-  switchOrder,
-  takeBack,
+  moveNodeInOrder,
+  openCheckOverrideField,
   toggleCanary,
-  toggleLeftOut,
+  toggleExcluded,
+  toggleRoleOrder,
+  undoCheckOverrides,
 } from '../upgrade/choose.ts';
 import {
-  chooseAtCursor,
-  confirmPull,
+  chooseTargetAtCursor,
+  confirmImagePull,
   findCopyCommandsBlocker,
   findImagePullBlocker,
   findNextFindingBlocker,
   findPageTurnBlocker,
   findReleaseUpdateBlocker,
   findTargetChoiceBlocker,
-  goToFinding,
-  openSaveField,
-  stepPage,
+  goToAdjacentPage,
+  goToNextFinding,
+  openSaveCommandsField,
   updateReleases,
 } from '../upgrade/commands.ts';
-import { copyCommands } from '../upgrade/commands-page.ts';
-import { chosenKubernetes, forgetKubernetes } from '../upgrade/kubernetes/chosen.ts';
+import { copyUpgradeCommands } from '../upgrade/commands-page.ts';
+import { discardKubernetesPlan, getKubernetesPlan } from '../upgrade/kubernetes/chosen.ts';
 import {
-  chooseKubernetes,
+  chooseKubernetesTarget,
   findKubernetesBlocker,
-  openKubernetes,
-  showKubernetes,
-  upgradeTowards,
+  getNextUpgradeTowards,
+  goToKubernetesTargets,
+  openKubernetesPlan,
 } from '../upgrade/kubernetes/commands.ts';
 import { manifestsBindings } from '../upgrade/kubernetes/manifests-page.ts';
-import { optionAtCursor } from '../upgrade/kubernetes/plan-pages.ts';
-import { checkAtCursor } from '../upgrade/preflight-page.ts';
+import { getOptionAtCursor } from '../upgrade/kubernetes/plan-pages.ts';
+import { getCheckAtCursor } from '../upgrade/preflight-page.ts';
 
 const descriptionByPage: Readonly<Record<WizardPage, string>> = {
   target: 'go to page 1: target',
@@ -56,43 +56,43 @@ const descriptionByPage: Readonly<Record<WizardPage, string>> = {
   run: 'go to page 5: run',
 };
 
-const next = (screen: Screen): string | null => findPageTurnBlocker(screen, 1);
+const findNextPageBlocker = (screen: Screen): string | null => findPageTurnBlocker(screen, 1);
 
 /** Returns the Kubernetes upgrade that must come before the Talos upgrade, or null if there is none. */
-function kubernetesFirst(screen: Screen): KubernetesUpgradeStep | null {
+function getLeadingKubernetesStep(screen: Screen): KubernetesUpgradeStep | null {
   const [first] = screen.plan().path.steps;
   return first?.kind === 'kubernetes' ? first : null;
 }
 
 function findWizardStartBlocker(screen: Screen): string | null {
-  if (chosenKubernetes(screen)) return findPowerStartBlocker(screen);
-  return kubernetesFirst(screen) ? findKubernetesBlocker(screen) : findRunStartBlocker(screen);
+  if (getKubernetesPlan(screen)) return findPowerStartBlocker(screen);
+  return getLeadingKubernetesStep(screen) ? findKubernetesBlocker(screen) : findRunStartBlocker(screen);
 }
 
 /** Starts the run, or plans the Kubernetes upgrade that Talos needs first. */
-function start(screen: Screen): void {
-  const first = kubernetesFirst(screen);
-  if (chosenKubernetes(screen)) {
-    beginPower(screen);
-    if (getUpgradeView(screen).page === 'run') forgetKubernetes(screen);
-  } else if (first) openKubernetes(screen, upgradeTowards(screen, first.to));
+function startUpgrade(screen: Screen): void {
+  const first = getLeadingKubernetesStep(screen);
+  if (getKubernetesPlan(screen)) {
+    startPowerRun(screen);
+    if (getUpgradeView(screen).page === 'run') discardKubernetesPlan(screen);
+  } else if (first) openKubernetesPlan(screen, getNextUpgradeTowards(screen, first.to));
   else startPlannedRun(screen);
 }
 
 /** Disables a key that changes the nodes or their order while a Kubernetes upgrade is being planned. */
-const ofTalos =
+const forTalosOnly =
   (findBlocker: (screen: Screen) => string | null) =>
   (screen: Screen): string | null =>
-    chosenKubernetes(screen) ? 'Kubernetes is upgraded on all nodes, in a fixed order' : findBlocker(screen);
+    getKubernetesPlan(screen) ? 'Kubernetes is upgraded on all nodes, in a fixed order' : findBlocker(screen);
 
-const ownBindings: readonly Binding[] = [
+const pageSpecificBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['target'],
     footer: 'choose',
     description: 'choose the target and continue',
     unavailable: findTargetChoiceBlocker,
-    run: (screen) => chooseKubernetes(screen) || chooseAtCursor(screen, true),
+    run: (screen) => chooseKubernetesTarget(screen) || chooseTargetAtCursor(screen, true),
   },
   {
     keys: [' '],
@@ -100,7 +100,7 @@ const ownBindings: readonly Binding[] = [
     footer: null,
     description: 'choose the target',
     unavailable: findTargetChoiceBlocker,
-    run: (screen) => chooseKubernetes(screen) || chooseAtCursor(screen, false),
+    run: (screen) => chooseKubernetesTarget(screen) || chooseTargetAtCursor(screen, false),
   },
   {
     name: 'upgrade-k8s',
@@ -110,7 +110,7 @@ const ownBindings: readonly Binding[] = [
     description: 'upgrade Kubernetes: go to its versions',
     yields: true,
     isPage: true,
-    run: showKubernetes,
+    run: goToKubernetesTargets,
   },
   {
     name: 'update-releases',
@@ -126,7 +126,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan', 'preflight'],
     footer: 'continue',
     description: 'continue to the next page',
-    run: (screen) => stepPage(screen, 1),
+    run: (screen) => goToAdjacentPage(screen, 1),
   },
   {
     name: 'later',
@@ -134,8 +134,8 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'later',
     description: 'move the node down, to upgrade it later',
-    unavailable: ofTalos((screen) => findMoveBlocker(screen, 1)),
-    run: (screen) => moveInOrder(screen, 1),
+    unavailable: forTalosOnly((screen) => findMoveBlocker(screen, 1)),
+    run: (screen) => moveNodeInOrder(screen, 1),
   },
   {
     name: 'sooner',
@@ -143,8 +143,8 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'sooner',
     description: 'move the node up, to upgrade it sooner',
-    unavailable: ofTalos((screen) => findMoveBlocker(screen, -1)),
-    run: (screen) => moveInOrder(screen, -1),
+    unavailable: forTalosOnly((screen) => findMoveBlocker(screen, -1)),
+    run: (screen) => moveNodeInOrder(screen, -1),
   },
   {
     name: 'exclude',
@@ -152,8 +152,8 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'exclude',
     description: 'exclude or include the node',
-    unavailable: ofTalos(findExcludeBlocker),
-    run: toggleLeftOut,
+    unavailable: forTalosOnly(findExcludeBlocker),
+    run: toggleExcluded,
   },
   {
     name: 'canary',
@@ -161,7 +161,7 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'canary',
     description: 'toggle the canary, which is upgraded first',
-    unavailable: ofTalos(findCanaryBlocker),
+    unavailable: forTalosOnly(findCanaryBlocker),
     run: toggleCanary,
   },
   {
@@ -170,18 +170,18 @@ const ownBindings: readonly Binding[] = [
     focus: ['plan'],
     footer: 'order',
     description: 'switch between control planes first and workers first',
-    unavailable: ofTalos(findRoleOrderBlocker),
-    run: switchOrder,
+    unavailable: forTalosOnly(findRoleOrderBlocker),
+    run: toggleRoleOrder,
   },
   {
     keys: [' '],
     focus: ['plan'],
     footer: 'change',
     description: 'change the selected option of a Kubernetes upgrade',
-    ...planned((screen) => {
-      const option = optionAtCursor(screen);
+    ...defineKeyAction((screen) => {
+      const option = getOptionAtCursor(screen);
       if (!option) return 'nothing to change in this row';
-      return () => changeChoice(screen, 'plan', option, (task) => wantTask(screen, task));
+      return () => changeChoice(screen, 'plan', option, (task) => setPowerTask(screen, task));
     }),
   },
   {
@@ -200,7 +200,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'override',
     description: 'override a blocker by typing the node’s name',
     unavailable: findCheckOverrideBlocker,
-    run: openOverride,
+    run: openCheckOverrideField,
   },
   {
     name: 'undo-blocker',
@@ -209,7 +209,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'undo',
     description: 'undo the override of this check',
     unavailable: findUndoOverrideBlocker,
-    run: takeBack,
+    run: undoCheckOverrides,
   },
   {
     name: 'uncordon',
@@ -217,9 +217,9 @@ const ownBindings: readonly Binding[] = [
     focus: ['preflight'],
     footer: 'uncordon',
     description: 'uncordon nodes that an interrupted run left cordoned; asks for each by name',
-    urgent: (screen) => checkAtCursor(screen)?.id === 'cordons' && findRunUncordonBlocker(screen) === null,
+    urgent: (screen) => getCheckAtCursor(screen)?.id === 'cordons' && findRunUncordonBlocker(screen) === null,
     unavailable: findRunUncordonBlocker,
-    run: beginUncordon,
+    run: startUncordonAction,
   },
   {
     name: 'next-finding',
@@ -228,7 +228,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'next finding',
     description: 'go to the next blocker or warning',
     unavailable: findNextFindingBlocker,
-    run: goToFinding,
+    run: goToNextFinding,
   },
   {
     name: 'refresh',
@@ -237,7 +237,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'refresh',
     description: 'refresh the checks',
     run: (screen) => {
-      if (chosenKubernetes(screen)) return refreshPower(screen);
+      if (getKubernetesPlan(screen)) return refreshPowerPlan(screen);
       screen.upgrade.refresh();
       screen.refresh();
     },
@@ -250,7 +250,7 @@ const ownBindings: readonly Binding[] = [
     description: 'start the run; asks before each node',
     urgent: (screen) => findWizardStartBlocker(screen) === null,
     unavailable: findWizardStartBlocker,
-    run: start,
+    run: startUpgrade,
   },
   {
     keys: ['enter'],
@@ -267,7 +267,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'copy',
     description: 'copy all commands',
     unavailable: findCopyCommandsBlocker,
-    run: (screen) => void copyCommands(screen),
+    run: (screen) => void copyUpgradeCommands(screen),
   },
   {
     name: 'write',
@@ -276,7 +276,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'write',
     description: 'write all commands to a file',
     unavailable: findCopyCommandsBlocker,
-    run: openSaveField,
+    run: openSaveCommandsField,
   },
   {
     keys: ['y'],
@@ -284,7 +284,7 @@ const ownBindings: readonly Binding[] = [
     footer: 'pull',
     description: 'pull the images',
     unavailable: findImagePullBlocker,
-    run: confirmPull,
+    run: confirmImagePull,
   },
   {
     keys: ['escape', 'n', 'q', 'enter'],
@@ -303,7 +303,7 @@ const ownBindings: readonly Binding[] = [
   },
 ];
 
-const ways: readonly Binding[] = [
+const navigationBindings: readonly KeyBinding[] = [
   {
     name: 'details',
     keys: ['d'],
@@ -314,38 +314,42 @@ const ways: readonly Binding[] = [
   },
   {
     keys: ['tab', 'right'],
-    focus: stepPages,
+    focus: wizardStepPages,
     footer: 'next page',
     description: 'go to the next page',
-    unavailable: next,
-    run: (screen) => stepPage(screen, 1),
+    unavailable: findNextPageBlocker,
+    run: (screen) => goToAdjacentPage(screen, 1),
   },
   {
     keys: ['backtab', 'left'],
-    focus: stepPages,
+    focus: wizardStepPages,
     footer: null,
     description: 'go to the previous page',
     unavailable: (screen) => findPageTurnBlocker(screen, -1),
-    run: (screen) => stepPage(screen, -1),
+    run: (screen) => goToAdjacentPage(screen, -1),
   },
   ...wizardPages.map(
-    (page, index): Binding => ({
+    (page, index): KeyBinding => ({
       keys: [String(index + 1)],
-      focus: [...stepPages, 'sheet'],
+      focus: [...wizardStepPages, 'sheet'],
       footer: null,
       description: descriptionByPage[page],
       isPage: true,
-      run: (screen) => goToPage(screen, page),
+      run: (screen) => goToWizardPage(screen, page),
     }),
   ),
   {
     name: 'back',
     keys: ['escape', 'q'],
-    focus: stepPages,
+    focus: wizardStepPages,
     footer: 'back',
     description: 'go back to the nodes; keeps your choices',
-    run: leavePage,
+    run: goBackOneStep,
   },
 ];
 
-export const upgradeBindings: readonly Binding[] = [...ownBindings, ...ways, ...manifestsBindings];
+export const upgradeBindings: readonly KeyBinding[] = [
+  ...pageSpecificBindings,
+  ...navigationBindings,
+  ...manifestsBindings,
+];

@@ -1,26 +1,26 @@
 import { getViewDefinition, type ViewName, viewNames } from '../../views/views.ts';
 import { contextsBindings } from '../contexts/contexts-page.ts';
-import { pageOfTab } from '../core/page-names.ts';
-import type { Binding, Screen } from '../core/screen.ts';
-import type { Focus } from '../core/view-state.ts';
+import { toTabPageName } from '../core/page-names.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import type { KeyboardFocus } from '../core/view-state.ts';
 import { extensionsBindings } from '../extensions/extensions-page.ts';
-import { panes } from '../format/layout.ts';
-import { openFilterField, pageView } from '../pages/commands.ts';
-import { getFilteredViewTable, getViewReadings, viewRowAtCursor } from '../pages/view-table.ts';
+import { panesInTabOrder } from '../format/layout.ts';
+import { getPageViewState, openFilterField } from '../pages/commands.ts';
+import { getFilteredViewTable, getViewReadings, getViewRowAtCursor } from '../pages/view-table.ts';
 import { snapshotBinding } from '../tabs/etcd-snapshot.ts';
 import {
-  beginViewAction,
-  copyRow,
+  copyViewRow,
   findViewLogBlocker,
   openView,
   previewViewAction,
   showViewLog,
+  startViewAction,
 } from '../views/commands.ts';
 import { doctorBindings } from './doctor.ts';
 import { driftBindings } from './drift.ts';
-import { isTimelineOffered, timelineBindings } from './timeline.ts';
+import { shouldShowTimelineKey, timelineBindings } from './timeline.ts';
 
-const ownBindings: Readonly<Partial<Record<ViewName, readonly Binding[]>>> = {
+const extraBindingsByView: Readonly<Partial<Record<ViewName, readonly KeyBinding[]>>> = {
   doctor: doctorBindings,
   timeline: timelineBindings,
   etcd: [snapshotBinding],
@@ -30,20 +30,20 @@ const ownBindings: Readonly<Partial<Record<ViewName, readonly Binding[]>>> = {
 };
 
 /** The footer offers a view's key while this condition holds, even if the view is not urgent. */
-const offered: Readonly<Partial<Record<ViewName, (screen: Screen) => boolean>>> = {
+const footerConditionByView: Readonly<Partial<Record<ViewName, (screen: Screen) => boolean>>> = {
   doctor: () => true,
-  timeline: isTimelineOffered,
+  timeline: shouldShowTimelineKey,
 };
 
-function opener(name: ViewName): Binding {
+function createOpenBinding(name: ViewName): KeyBinding {
   const { title, key, keyName, description, isOfAll, isWanted, yields } = getViewDefinition(name);
   const isUrgent = (screen: Screen): boolean => isWanted?.(screen.cluster()) ?? false;
   return {
     name: keyName,
     keys: [key],
-    focus: isOfAll ? panes : ['table'],
+    focus: isOfAll ? panesInTabOrder : ['table'],
     footer: null,
-    footerNow: (screen) => (offered[name]?.(screen) || isUrgent(screen) ? title.toLowerCase() : null),
+    footerNow: (screen) => (footerConditionByView[name]?.(screen) || isUrgent(screen) ? title.toLowerCase() : null),
     ...(yields && { yields }),
     urgent: isUrgent,
     description,
@@ -53,20 +53,20 @@ function opener(name: ViewName): Binding {
 }
 
 /** Creates the keys for the actions, log and filter that the view declares. */
-function declaredBindings(name: ViewName): readonly Binding[] {
+function createDeclaredBindings(name: ViewName): readonly KeyBinding[] {
   const { actions, log, tab, filter } = getViewDefinition(name);
-  const places: readonly Focus[] = tab ? [name, pageOfTab(tab)] : [name];
+  const focuses: readonly KeyboardFocus[] = tab ? [name, toTabPageName(tab)] : [name];
   return [
     ...actions.map(
-      (action): Binding => ({
+      (action): KeyBinding => ({
         name: action.name,
         keys: [action.key],
-        focus: places,
+        focus: focuses,
         footer: action.footer,
         description: action.description,
         urgent: (screen) => action.isRemedy === true && previewViewAction(screen, name, action).why === null,
         unavailable: (screen) => previewViewAction(screen, name, action).why,
-        run: (screen) => beginViewAction(screen, name, action),
+        run: (screen) => startViewAction(screen, name, action),
       }),
     ),
     ...(log === undefined
@@ -75,12 +75,12 @@ function declaredBindings(name: ViewName): readonly Binding[] {
           {
             name: 'logs',
             keys: ['L'],
-            focus: places,
+            focus: focuses,
             footer: 'log',
             description: `open the ${log} log of this row’s node`,
             unavailable: (screen) => findViewLogBlocker(screen, name),
             run: (screen) => showViewLog(screen, name, log),
-          } satisfies Binding,
+          } satisfies KeyBinding,
         ]),
     ...(filter === undefined
       ? []
@@ -92,25 +92,25 @@ function declaredBindings(name: ViewName): readonly Binding[] {
             footer: 'filter',
             description: filter,
             unavailable: (screen) =>
-              getFilteredViewTable(screen, name).rows.length === 0 && pageView(screen, name).filter === ''
+              getFilteredViewTable(screen, name).rows.length === 0 && getPageViewState(screen, name).filter === ''
                 ? 'no rows to filter'
                 : null,
             run: (screen) => openFilterField(screen, name),
-          } satisfies Binding,
+          } satisfies KeyBinding,
         ]),
   ];
 }
 
 /** Every view has these keys, unless it binds them to something else. */
-const commonBindings = (name: ViewName): readonly Binding[] => [
+const createCommonBindings = (name: ViewName): readonly KeyBinding[] => [
   {
     name: 'copy',
     keys: ['y'],
     focus: [name],
     footer: null,
     description: 'copy this row as text',
-    unavailable: (screen) => (viewRowAtCursor(screen, name) === undefined ? getViewDefinition(name).none : null),
-    run: (screen) => void copyRow(screen, name),
+    unavailable: (screen) => (getViewRowAtCursor(screen, name) === undefined ? getViewDefinition(name).none : null),
+    run: (screen) => void copyViewRow(screen, name),
   },
   {
     name: 'refresh',
@@ -122,14 +122,14 @@ const commonBindings = (name: ViewName): readonly Binding[] => [
   },
 ];
 
-function createViewBindings(name: ViewName): readonly Binding[] {
-  const own = ownBindings[name] ?? [];
+function createViewBindings(name: ViewName): readonly KeyBinding[] {
+  const own = extraBindingsByView[name] ?? [];
   const taken = own.filter(({ focus }) => focus.includes(name)).flatMap(({ keys }) => keys);
   return [
-    opener(name),
+    createOpenBinding(name),
     ...own,
-    ...declaredBindings(name),
-    ...commonBindings(name).filter(({ keys }) => !keys.some((key) => taken.includes(key))),
+    ...createDeclaredBindings(name),
+    ...createCommonBindings(name).filter(({ keys }) => !keys.some((key) => taken.includes(key))),
   ];
 }
 

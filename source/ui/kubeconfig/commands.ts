@@ -3,25 +3,25 @@ import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
 import { describeWrittenFile } from '../../domain/kubeconfig/words.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { KubeconfigWanted } from '../core/data-sources.ts';
-import { initialKubeconfig, type KubeconfigView, type PageField } from '../core/page-states.ts';
+import type { KubeconfigFormValues } from '../core/data-sources.ts';
+import { initialKubeconfigView, type KubeconfigView, type PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { type ChoiceRow, submitChoice } from '../pages/choice-rows.ts';
-import { openPage, openPageField, pageView } from '../pages/commands.ts';
+import { type ChoiceRow, submitChoiceField } from '../pages/choice-rows.ts';
+import { getPageViewState, openPage, openPageField } from '../pages/commands.ts';
 
-const toFormValues = ({ paths, wishes }: KubeconfigView): KubeconfigWanted => ({
+const toFormValues = ({ paths, wishes }: KubeconfigView): KubeconfigFormValues => ({
   ...wishes,
   typed: paths[wishes.way],
 });
 
 /** Applies the settings, and plans their effect on the file again. */
-export function changeKubeconfigView(screen: Screen, change: Partial<KubeconfigView>): void {
+export function updateKubeconfigView(screen: Screen, change: Partial<KubeconfigView>): void {
   const view = { ...screen.view.getState().kubeconfig, written: null, problem: null, ...change };
   screen.view.setState({ kubeconfig: view });
   screen.sources.files.kubeconfig.look(toFormValues(view));
 }
 
-function currentText(screen: Screen): string {
+function describeCurrentContext(screen: Screen): string {
   const { makesCurrent } = screen.view.getState().kubeconfig.wishes;
   const plan = screen.sources.files.kubeconfig.getState().look?.plan;
   if (!plan) return makesCurrent ? 'changes to this one' : 'unchanged';
@@ -39,31 +39,31 @@ function findCurrentContextBlocker(screen: Screen): string | null {
 }
 
 /** Returns the context name to display, and the initial text of its edit field. */
-function contextNames(screen: Screen): { readonly value: string; readonly text: string } {
+function getContextNameTexts(screen: Screen): { readonly value: string; readonly text: string } {
   const { contextName, overwrites } = screen.view.getState().kubeconfig.wishes;
   const { offered, look: inspection } = screen.sources.files.kubeconfig.getState();
-  const free = inspection?.plan?.freeName ?? null;
+  const freeName = inspection?.plan?.freeName ?? null;
   const name = contextName ?? offered?.context;
   return {
-    value: name === undefined ? 'the name from Talos' : `${name}${free ? ' (already exists)' : ''}`,
-    text: contextName ?? (overwrites ? null : free) ?? offered?.context ?? '',
+    value: name === undefined ? 'the name from Talos' : `${name}${freeName ? ' (already exists)' : ''}`,
+    text: contextName ?? (overwrites ? null : freeName) ?? offered?.context ?? '',
   };
 }
 
 export function kubeconfigSettingRows(screen: Screen): readonly ChoiceRow<Partial<KubeconfigView>>[] {
   const { paths, wishes } = screen.view.getState().kubeconfig;
   const { way, makesCurrent, overwrites } = wishes;
-  const wish = (change: Partial<KubeconfigWriteOptions>): Partial<KubeconfigView> => ({
+  const withOptions = (change: Partial<KubeconfigWriteOptions>): Partial<KubeconfigView> => ({
     wishes: { ...wishes, ...change },
   });
-  const context = contextNames(screen);
+  const context = getContextNameTexts(screen);
   return [
     {
       key: 'way',
       label: 'Write to',
       value: way === 'merge' ? 'an existing kubeconfig (merge)' : 'a separate file',
       help: 'Merge into an existing kubeconfig, or write a separate file with this cluster only. Enter switches.',
-      next: () => wish({ way: way === 'merge' ? 'own' : 'merge', overwrites: false }),
+      next: () => withOptions({ way: way === 'merge' ? 'own' : 'merge', overwrites: false }),
     },
     {
       key: 'path',
@@ -74,7 +74,7 @@ export function kubeconfigSettingRows(screen: Screen): readonly ChoiceRow<Partia
         text: paths[way],
         refuses: (text) => (text === '' ? 'type a path' : null),
         // The decision to overwrite does not carry over to a different file.
-        take: (text) => ({ paths: { ...paths, [way]: text }, ...wish({ overwrites: false }) }),
+        take: (text) => ({ paths: { ...paths, [way]: text }, ...withOptions({ overwrites: false }) }),
       },
     },
     {
@@ -85,30 +85,30 @@ export function kubeconfigSettingRows(screen: Screen): readonly ChoiceRow<Partia
       typed: {
         text: sanitizeLine(context.text),
         refuses: (text) => (text === '' ? null : validateContextName(text)),
-        take: (text) => wish({ contextName: text === '' ? null : text, overwrites: false }),
+        take: (text) => withOptions({ contextName: text === '' ? null : text, overwrites: false }),
       },
     },
     {
       key: 'current',
       label: 'Current context',
-      value: sanitizeLine(currentText(screen)),
+      value: sanitizeLine(describeCurrentContext(screen)),
       help: 'The context that kubectl uses by default. Enter switches between changing and keeping it.',
       blocker: findCurrentContextBlocker(screen),
-      next: () => wish({ makesCurrent: !makesCurrent }),
+      next: () => withOptions({ makesCurrent: !makesCurrent }),
     },
     {
       key: 'overwrite',
       label: 'On conflict',
       value: overwrites ? 'replace the existing entry' : 'keep the existing entry',
       help: 'Keep or replace entries with the same name. Replacing asks for y first and saves a backup beside the file.',
-      next: () => wish({ overwrites: !overwrites }),
+      next: () => withOptions({ overwrites: !overwrites }),
     },
   ];
 }
 
-export function settingAtCursor(screen: Screen): ChoiceRow<Partial<KubeconfigView>> | undefined {
+export function getSelectedSetting(screen: Screen): ChoiceRow<Partial<KubeconfigView>> | undefined {
   const settings = kubeconfigSettingRows(screen);
-  const { cursor } = pageView(screen, 'kubeconfig');
+  const { cursor } = getPageViewState(screen, 'kubeconfig');
   return settings.find(({ key }) => key === cursor) ?? settings[0];
 }
 
@@ -119,7 +119,7 @@ export function findKubeconfigBlocker(screen: Screen): string | null {
 
 export function openKubeconfigPage(screen: Screen): void {
   const { kubeconfig } = screen.sources.files;
-  const view: KubeconfigView = { ...initialKubeconfig, paths: kubeconfig.paths() };
+  const view: KubeconfigView = { ...initialKubeconfigView, paths: kubeconfig.paths() };
   screen.view.setState({ kubeconfig: view });
   openPage(screen, 'kubeconfig');
   kubeconfig.open(toFormValues(view));
@@ -140,7 +140,7 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
   // The result is reported even if the page was closed in the meantime.
   const isOpen = screen.view.getState().pages.includes('kubeconfig');
   if ('problem' in result) {
-    if (isOpen) changeKubeconfigView(screen, { problem: result.problem });
+    if (isOpen) updateKubeconfigView(screen, { problem: result.problem });
     else screen.showNote(sanitizeLine(result.problem));
     return;
   }
@@ -148,19 +148,19 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
   if (isOpen) {
     // The permission to replace entries is only valid once.
     const { wishes } = screen.view.getState().kubeconfig;
-    changeKubeconfigView(screen, { written, wishes: { ...wishes, overwrites: false } });
+    updateKubeconfigView(screen, { written, wishes: { ...wishes, overwrites: false } });
   } else screen.showNote(sanitizeLine(written[0] ?? ''));
 }
 
 /** Asks for confirmation only if an entry would be replaced. */
-export function writeKubeconfig(screen: Screen): void {
+export function confirmAndWriteKubeconfig(screen: Screen): void {
   const { look: inspection } = screen.sources.files.kubeconfig.getState();
   if (inspection?.plan?.replaces) openPageField(screen, 'kubeconfig', 'confirm');
   else void writeKubeconfigNow(screen);
 }
 
-export function submitField(screen: Screen, field: PageField): void {
-  submitChoice(screen, 'kubeconfig', kubeconfigSettingRows(screen), field, (change) =>
-    changeKubeconfigView(screen, change),
+export function submitKubeconfigField(screen: Screen, field: PageField): void {
+  submitChoiceField(screen, 'kubeconfig', kubeconfigSettingRows(screen), field, (change) =>
+    updateKubeconfigView(screen, change),
   );
 }

@@ -10,25 +10,34 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
+import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
 import { changeChoice, choiceLines, findChoiceBlocker } from '../pages/choice-rows.ts';
-import { fieldByKind, pageView } from '../pages/commands.ts';
-import { confirmField } from '../pages/confirm-field.ts';
+import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
+import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { hanging, type Line, labelled, paragraphs, span, statusGlyphs, type Tone, toLine } from '../text/lines.ts';
 import {
-  changeKubeconfigView,
+  joinParagraphs,
+  type Line,
+  labelledLines,
+  span,
+  statusGlyphs,
+  type Tone,
+  toLine,
+  wrapHanging,
+} from '../text/lines.ts';
+import {
+  confirmAndWriteKubeconfig,
   findKubeconfigBlocker,
   findKubeconfigWriteBlocker,
+  getSelectedSetting,
   kubeconfigSettingRows,
   openKubeconfigPage,
-  settingAtCursor,
-  submitField,
-  writeKubeconfig,
+  submitKubeconfigField,
+  updateKubeconfigView,
   writeKubeconfigNow,
 } from './commands.ts';
 
-export const valueAtCursor = (screen: Screen): string => settingAtCursor(screen)?.value ?? '';
+export const getSelectedSettingValue = (screen: Screen): string => getSelectedSetting(screen)?.value ?? '';
 
 function describeStatus(
   { isReading, failure, look }: KubeconfigState,
@@ -51,73 +60,76 @@ function describeStatus(
     : [`${statusGlyphs.passed} ready; press ${actionKeyLabel('write', 'w')} to write it`, 'passed'];
 }
 
-const blockedLines = (text: string, columns: number): readonly Line[] =>
-  hanging(` ${statusGlyphs.blocked} `, sanitizeLine(text), columns, 'blocked');
+const errorLines = (text: string, columns: number): readonly Line[] =>
+  wrapHanging(` ${statusGlyphs.blocked} `, sanitizeLine(text), columns, 'blocked');
 
-function planLines(plan: KubeconfigPlan, columns: number): readonly Line[] {
+function plannedChangeLines(plan: KubeconfigPlan, columns: number): readonly Line[] {
   const { blocked } = plan;
   if (blocked !== null)
-    return isKubeconfigUpToDate(plan) ? hanging(' ', sanitizeLine(blocked), columns) : blockedLines(blocked, columns);
+    return isKubeconfigUpToDate(plan) ? wrapHanging(' ', sanitizeLine(blocked), columns) : errorLines(blocked, columns);
   return [
-    ...describeKubeconfigPlan(plan).flatMap((message) => hanging(' • ', sanitizeLine(message), columns)),
+    ...describeKubeconfigPlan(plan).flatMap((message) => wrapHanging(' • ', sanitizeLine(message), columns)),
     ...listSideEffects(plan).flatMap(({ text, isRisky }) =>
       isRisky
-        ? hanging(` ${statusGlyphs.warning} `, sanitizeLine(text), columns, 'warning')
-        : hanging(' • ', sanitizeLine(text), columns),
+        ? wrapHanging(` ${statusGlyphs.warning} `, sanitizeLine(text), columns, 'warning')
+        : wrapHanging(' • ', sanitizeLine(text), columns),
     ),
   ];
 }
 
-function offeredLines(screen: Screen, { offered }: KubeconfigState, columns: number): readonly Line[] {
+function serverAndCertificateLines(screen: Screen, { offered }: KubeconfigState, columns: number): readonly Line[] {
   if (!offered) return [];
   const nodes = selectNodes(screen.cluster().nodes);
   const warning = getServerWarning(offered.server, nodes);
   const certificate = describeCertExpiry(offered, screen.cluster().clock);
   return [
-    ...labelled('server', sanitizeLine(offered.server), columns),
-    ...labelled('certificate', certificate, columns),
-    ...(warning === null ? [] : hanging(` ${statusGlyphs.warning} `, sanitizeLine(warning), columns, 'warning')),
+    ...labelledLines('server', sanitizeLine(offered.server), columns),
+    ...labelledLines('certificate', certificate, columns),
+    ...(warning === null ? [] : wrapHanging(` ${statusGlyphs.warning} `, sanitizeLine(warning), columns, 'warning')),
   ];
 }
 
-function resultLines(screen: Screen, columns: number): readonly Line[] {
+function writeResultLines(screen: Screen, columns: number): readonly Line[] {
   const { written, problem } = screen.view.getState().kubeconfig;
   const { failure, look } = screen.sources.files.kubeconfig.getState();
   return [
-    ...(problem === null ? [] : blockedLines(problem, columns)),
-    ...(failure === null ? [] : blockedLines(failure.message, columns)),
-    ...(failure ? hanging('   → ', sanitizeLine(failure.hint ?? tryAgain), columns) : []),
-    ...(look?.problem && failure === null ? blockedLines(look.problem, columns) : []),
+    ...(problem === null ? [] : errorLines(problem, columns)),
+    ...(failure === null ? [] : errorLines(failure.message, columns)),
+    ...(failure ? wrapHanging('   → ', sanitizeLine(failure.hint ?? tryAgainHint), columns) : []),
+    ...(look?.problem && failure === null ? errorLines(look.problem, columns) : []),
     ...(written ?? []).flatMap((message) =>
-      hanging(` ${statusGlyphs.passed} `, sanitizeLine(message), columns, 'passed'),
+      wrapHanging(` ${statusGlyphs.passed} `, sanitizeLine(message), columns, 'passed'),
     ),
   ];
 }
 
-const tryAgain = 'leave this page and try again';
+const tryAgainHint = 'leave this page and try again';
 
 function kubeconfigDetailLines(screen: Screen, columns: number): readonly Line[] {
   const state = screen.sources.files.kubeconfig.getState();
   const inspection = state.look;
   const isWritten = screen.view.getState().kubeconfig.written !== null;
-  const real = inspection && inspection.path !== inspection.request.path ? inspection.path : null;
-  return paragraphs([
-    [...resultLines(screen, columns), ...(inspection?.plan && !isWritten ? planLines(inspection.plan, columns) : [])],
+  const resolvedPath = inspection && inspection.path !== inspection.request.path ? inspection.path : null;
+  return joinParagraphs([
     [
-      ...(real === null ? [] : labelled('resolves to', sanitizeLine(real), columns)),
-      ...offeredLines(screen, state, columns),
+      ...writeResultLines(screen, columns),
+      ...(inspection?.plan && !isWritten ? plannedChangeLines(inspection.plan, columns) : []),
     ],
-    hanging(' ', settingAtCursor(screen)?.help ?? '', columns, 'dim'),
+    [
+      ...(resolvedPath === null ? [] : labelledLines('resolves to', sanitizeLine(resolvedPath), columns)),
+      ...serverAndCertificateLines(screen, state, columns),
+    ],
+    wrapHanging(' ', getSelectedSetting(screen)?.help ?? '', columns, 'dim'),
   ]);
 }
 
-function content(screen: Screen, columns: number): PageContent {
+function buildPageContent(screen: Screen, columns: number): PageContent {
   const settings = kubeconfigSettingRows(screen);
   const files = screen.sources.files.kubeconfig.getState();
   const { written, problem } = screen.view.getState().kubeconfig;
   const [message, tone] =
     problem === null
-      ? describeStatus(files, written !== null, pageView(screen, 'kubeconfig').field !== null)
+      ? describeStatus(files, written !== null, getPageViewState(screen, 'kubeconfig').field !== null)
       : ([`${statusGlyphs.blocked} not written`, 'blocked'] as const);
   return {
     head: [toLine(` Kubeconfig · ${clusterTitle(screen)}`, 'bold'), [span(` ${sanitizeLine(message)}`, tone)]],
@@ -129,7 +141,7 @@ function content(screen: Screen, columns: number): PageContent {
   };
 }
 
-const replaceField = confirmField('kubeconfig', {
+const replaceConfirmField = defineConfirmField('kubeconfig', {
   ask(screen) {
     const path = screen.sources.files.kubeconfig.getState().look?.path ?? '';
     return { word: 'y', purpose: `replace the entries in ${sanitizeLine(path)}` };
@@ -139,20 +151,20 @@ const replaceField = confirmField('kubeconfig', {
 
 /** This page chooses where to write the cluster's kubeconfig, and shows what that changes. */
 export const kubeconfigPage: PageDefinition = {
-  content,
-  field: fieldByKind(
-    { confirm: replaceField },
+  content: buildPageContent,
+  field: combineFieldsByKind(
+    { confirm: replaceConfirmField },
     {
       label: (_, { kind }) => (kind === 'path' ? ' File:' : ' Context name:'),
       hint: () => 'Esc cancels',
-      submit: submitField,
+      submit: submitKubeconfigField,
       confirms: () => false,
     },
   ),
   onClose: (screen) => screen.sources.files.kubeconfig.close(),
 };
 
-export const kubeconfigBindings: readonly Binding[] = [
+export const kubeconfigBindings: readonly KeyBinding[] = [
   {
     name: 'kubeconfig',
     keys: ['K'],
@@ -167,10 +179,10 @@ export const kubeconfigBindings: readonly Binding[] = [
     focus: ['kubeconfig'],
     footer: 'change',
     description: 'edit this row, or switch its value',
-    unavailable: (screen) => findChoiceBlocker(settingAtCursor(screen)),
+    unavailable: (screen) => findChoiceBlocker(getSelectedSetting(screen)),
     run(screen) {
-      const setting = settingAtCursor(screen);
-      if (setting) changeChoice(screen, 'kubeconfig', setting, (change) => changeKubeconfigView(screen, change));
+      const setting = getSelectedSetting(screen);
+      if (setting) changeChoice(screen, 'kubeconfig', setting, (change) => updateKubeconfigView(screen, change));
     },
   },
   {
@@ -180,6 +192,6 @@ export const kubeconfigBindings: readonly Binding[] = [
     footer: 'write',
     description: 'write the file; asks before replacing anything',
     unavailable: findKubeconfigWriteBlocker,
-    run: writeKubeconfig,
+    run: confirmAndWriteKubeconfig,
   },
 ];

@@ -3,29 +3,35 @@ import type { LogLinePosition } from '../../domain/logs/order.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { sliceColumns } from '../../text/width.ts';
-import { initialLogView, type LogView, samePlace } from '../core/log-view.ts';
+import { initialLogView, isSameLinePosition, type LogView } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
-import { logLineAt, markText } from './format.ts';
+import { describeLogMark, parseLogLineAt } from './format.ts';
 import { buildLineBody } from './line-rows.ts';
-import { keptMarks, linePlacesIn, nextMark, takenPlaces, toggled } from './range.ts';
+import {
+  findNextMark,
+  iterateExportPositions,
+  iterateLinePositions,
+  listRetainedMarks,
+  withMarkToggled,
+} from './range.ts';
 import { describeLevelFilter } from './title.ts';
 
-export function changeLog(screen: Screen, change: Partial<LogView>): void {
+export function updateLogView(screen: Screen, change: Partial<LogView>): void {
   screen.view.setState((view) => ({ log: { ...view.log, ...change } }));
 }
 
 const getLogView = (screen: Screen): LogView => screen.view.getState().log;
 
 /** Pauses the log with the cursor on this line. */
-export function goTo(screen: Screen, place: LogLinePosition): void {
+export function goToLogLine(screen: Screen, position: LogLinePosition): void {
   const log = getLogView(screen);
-  changeLog(screen, { pause: screen.reader.pausedAt(log, screen.logSize(), place) });
+  updateLogView(screen, { pause: screen.reader.pausedAt(log, screen.logSize(), position) });
 }
 
 /** While the log is following, keys for a line act on the newest one, so the log is paused there first. */
-export function pauseAtNewest(screen: Screen): void {
+export function pauseAtNewestLine(screen: Screen): void {
   const log = getLogView(screen);
-  if (!log.pause) changeLog(screen, { pause: screen.reader.atEnd(log, screen.logSize()) });
+  if (!log.pause) updateLogView(screen, { pause: screen.reader.atEnd(log, screen.logSize()) });
 }
 
 export function findLineActionBlocker(screen: Screen): string | null {
@@ -33,13 +39,13 @@ export function findLineActionBlocker(screen: Screen): string | null {
 }
 
 /** Jumps to the next match below or above. Lines that have not been scanned yet may contain more. */
-export function goToHit(screen: Screen, direction: 1 | -1): void {
+export function goToNextMatch(screen: Screen, direction: 1 | -1): void {
   const log = getLogView(screen);
   // While following, the search goes up, because there is nothing below the newest line.
   const searchDirection = log.pause ? direction : -1;
   const hit = screen.reader.nextHit(log, screen.reader.cursor(log), searchDirection);
   if (hit) {
-    goTo(screen, hit);
+    goToLogLine(screen, hit);
     return;
   }
   screen.showNote(explainNoMatch(screen, searchDirection));
@@ -51,102 +57,102 @@ export function explainNoMatch(screen: Screen, searchDirection: 1 | -1): string 
   if (progress < 1) return 'still searching; press the key again';
   if (count > 0)
     return `no more matches ${searchDirection === 1 ? `below; ${actionKeyLabel('previous-match', 'N')} searches up` : `above; ${actionKeyLabel('next-match', 'n')} searches down`}`;
-  const where = screen.reader.passed(log) ? 'no filtered line' : 'no line';
-  return `${where} matches ${log.search}`;
+  const subject = screen.reader.passed(log) ? 'no filtered line' : 'no line';
+  return `${subject} matches ${log.search}`;
 }
 
 /** After the highest minimum level, the cycle returns to showing all lines. */
-const nextLevels: Readonly<Record<LogLevel, LogLevel>> = { 0: 2, 1: 2, 2: 3, 3: 4, 4: 0, 5: 0 };
+const nextLevelByLevel: Readonly<Record<LogLevel, LogLevel>> = { 0: 2, 1: 2, 2: 3, 3: 4, 4: 0, 5: 0 };
 
-export function cycleLevel(screen: Screen): void {
-  const level = nextLevels[getLogView(screen).level];
-  changeLog(screen, { level });
+export function cycleLogLevel(screen: Screen): void {
+  const level = nextLevelByLevel[getLogView(screen).level];
+  updateLogView(screen, { level });
   screen.showNote(
     level === 0 ? 'lines of every level' : `${describeLevelFilter(level)} only, including their continuation lines`,
   );
 }
 
-const nextTimes = { local: 'utc', utc: 'relative', relative: 'local' } as const;
+const nextTimeModeByMode = { local: 'utc', utc: 'relative', relative: 'local' } as const;
 const timeModeLabels = { local: 'local times', utc: 'times in UTC', relative: 'times as age' } as const;
 
-export function cycleTimes(screen: Screen): void {
-  const times = nextTimes[getLogView(screen).times];
-  changeLog(screen, { times });
+export function cycleTimeMode(screen: Screen): void {
+  const times = nextTimeModeByMode[getLogView(screen).times];
+  updateLogView(screen, { times });
   screen.showNote(timeModeLabels[times]);
 }
 
-export function toggleWrap(screen: Screen): void {
+export function toggleLineWrap(screen: Screen): void {
   const { wrap } = getLogView(screen);
-  changeLog(screen, { wrap: !wrap, shift: 0 });
+  updateLogView(screen, { wrap: !wrap, shift: 0 });
 }
 
-const shiftStep = 20;
+const scrollStepColumns = 20;
 
 export function findScrollRightBlocker(screen: Screen): string | null {
   const log = getLogView(screen);
   const { places } = screen.reader.page(log, screen.logSize());
-  const start = log.shift + shiftStep;
-  const goesOn = places.some((place) => {
-    const line = logLineAt(place);
+  const start = log.shift + scrollStepColumns;
+  const hasMoreText = places.some((position) => {
+    const line = parseLogLineAt(position);
     const { text } = buildLineBody(line.text, line, log.raw);
     return sliceColumns(text, start, 1).from < text.length;
   });
-  return goesOn ? null : 'already at the end of the lines';
+  return hasMoreText ? null : 'already at the end of the lines';
 }
 
-export function shiftLines(screen: Screen, direction: 1 | -1): void {
+export function scrollLogSideways(screen: Screen, direction: 1 | -1): void {
   const { shift } = getLogView(screen);
-  changeLog(screen, { shift: Math.max(0, shift + direction * shiftStep) });
+  updateLogView(screen, { shift: Math.max(0, shift + direction * scrollStepColumns) });
 }
 
-export function followAgain(screen: Screen): void {
-  changeLog(screen, { pause: null, selectionStart: null });
+export function resumeFollowing(screen: Screen): void {
+  updateLogView(screen, { pause: null, selectionStart: null });
 }
 
 /** The cursor is pinned, so that the details page keeps showing the same line. */
-export function openLine(screen: Screen): void {
+export function openLineDetails(screen: Screen): void {
   const log = getLogView(screen);
   const cursor = screen.reader.cursor(log);
   if (!log.pause || !cursor) return;
-  changeLog(screen, { pause: { ...log.pause, cursor } });
+  updateLogView(screen, { pause: { ...log.pause, cursor } });
   screen.view.setState({ dialog: 'line', dialogTop: 0 });
 }
 
-export function toggleMark(screen: Screen): void {
+export function toggleLineMark(screen: Screen): void {
   const log = getLogView(screen);
   const cursor = screen.reader.cursor(log);
-  if (cursor) changeLog(screen, { marks: toggled(keptMarks(screen.reader.archive, log), cursor) });
+  if (cursor) updateLogView(screen, { marks: withMarkToggled(listRetainedMarks(screen.reader.archive, log), cursor) });
 }
 
 export function findNoMarksBlocker(screen: Screen): string | null {
-  return keptMarks(screen.reader.archive, getLogView(screen)).length > 0
+  return listRetainedMarks(screen.reader.archive, getLogView(screen)).length > 0
     ? null
     : `no marked lines; press ${actionKeyLabel('mark-line', 'm')} to mark one`;
 }
 
-export function goToMark(screen: Screen): void {
-  const mark = nextMark(screen.reader, getLogView(screen));
-  if (mark) goTo(screen, mark);
+export function goToNextMark(screen: Screen): void {
+  const mark = findNextMark(screen.reader, getLogView(screen));
+  if (mark) goToLogLine(screen, mark);
 }
 
-export function toggleRange(screen: Screen): void {
+export function toggleRangeSelection(screen: Screen): void {
   const log = getLogView(screen);
-  changeLog(screen, { selectionStart: log.selectionStart ? null : screen.reader.cursor(log) });
+  updateLogView(screen, { selectionStart: log.selectionStart ? null : screen.reader.cursor(log) });
 }
 
 /** Clears the first of selection, search, filter and marks that is set. Returns false if none is set. */
-export function stepBack(screen: Screen): boolean {
-  const { selectionStart: rangeFrom, search, filter, level } = getLogView(screen);
-  if (rangeFrom) changeLog(screen, { selectionStart: null });
-  else if (search !== '') changeLog(screen, { search: '' });
-  else if (filter !== '' || level > 0) changeLog(screen, { filter: '', level: initialLogView.level });
-  else if (findNoMarksBlocker(screen) === null) changeLog(screen, { marks: [] });
+export function clearNextLogState(screen: Screen): boolean {
+  const { selectionStart, search, filter, level } = getLogView(screen);
+  if (selectionStart) updateLogView(screen, { selectionStart: null });
+  else if (search !== '') updateLogView(screen, { search: '' });
+  else if (filter !== '' || level > 0) updateLogView(screen, { filter: '', level: initialLogView.level });
+  else if (findNoMarksBlocker(screen) === null) updateLogView(screen, { marks: [] });
   else return false;
   return true;
 }
 
 /** The exporter returns a line's original text, prefixed with the log's name if several logs are shown. */
-function createTaker(screen: Screen): (place: LogLinePosition) => string {
+function createLineExporter(screen: Screen): (position: LogLinePosition) => string {
   const { sources } = screen.log();
   const prefixes = new Map(
     sources.map(({ source }) => [
@@ -156,18 +162,18 @@ function createTaker(screen: Screen): (place: LogLinePosition) => string {
   );
   return ({ ring, line }) => {
     const mark = ring.mark(line);
-    const text = mark ? `── ${markText(mark, screen.nodeName(ring.source.address))} ──` : ring.text(line);
+    const text = mark ? `── ${describeLogMark(mark, screen.nodeName(ring.source.address))} ──` : ring.text(line);
     return (prefixes.get(getLogSourceKey(ring.source)) ?? '') + text;
   };
 }
 
 function* exportLineTexts(screen: Screen, places: Iterable<LogLinePosition>): Generator<string> {
-  const take = createTaker(screen);
-  for (const place of places) yield take(place);
+  const exportLine = createLineExporter(screen);
+  for (const position of places) yield exportLine(position);
 }
 
 /** If this is true, only the selected or marked lines are copied or saved. */
-export function hasChosen(screen: Screen): boolean {
+export function hasSelectedOrMarkedLines(screen: Screen): boolean {
   return getLogView(screen).selectionStart !== null || findNoMarksBlocker(screen) === null;
 }
 
@@ -175,12 +181,12 @@ export function hasChosen(screen: Screen): boolean {
  * Yields all retained lines if `shouldSaveAll` is set. Otherwise it yields the selected lines, or else the marked ones,
  * or else all that pass the filter.
  */
-export async function* linesToTake(screen: Screen, everything: boolean): AsyncGenerator<string> {
+export async function* iterateLinesToSave(screen: Screen, shouldSaveAll: boolean): AsyncGenerator<string> {
   const { reader } = screen;
   const log = getLogView(screen);
-  if (everything) yield* exportLineTexts(screen, linePlacesIn(reader.everything));
-  else if (hasChosen(screen)) yield* exportLineTexts(screen, takenPlaces(reader, log));
-  else yield* exportLineTexts(screen, linePlacesIn(await reader.allLines(log)));
+  if (shouldSaveAll) yield* exportLineTexts(screen, iterateLinePositions(reader.everything));
+  else if (hasSelectedOrMarkedLines(screen)) yield* exportLineTexts(screen, iterateExportPositions(reader, log));
+  else yield* exportLineTexts(screen, iterateLinePositions(await reader.allLines(log)));
 }
 
 export function findCopyLinesBlocker(screen: Screen): string | null {
@@ -190,28 +196,28 @@ export function findCopyLinesBlocker(screen: Screen): string | null {
 /** Copying holds all lines in memory at once, and clipboards have a size limit. */
 const maxCopiedLines = 100_000;
 
-export async function copyLines(screen: Screen): Promise<void> {
-  if (!hasChosen(screen)) pauseAtNewest(screen);
+export async function copyLogLines(screen: Screen): Promise<void> {
+  if (!hasSelectedOrMarkedLines(screen)) pauseAtNewestLine(screen);
   const log = getLogView(screen);
   const texts: string[] = [];
-  for (const text of exportLineTexts(screen, takenPlaces(screen.reader, log))) {
+  for (const text of exportLineTexts(screen, iterateExportPositions(screen.reader, log))) {
     if (texts.push(text) <= maxCopiedLines) continue;
     screen.showNote(
       `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${actionKeyLabel('save', 's')} to save them`,
     );
     return;
   }
-  changeLog(screen, { selectionStart: null });
+  updateLogView(screen, { selectionStart: null });
   screen.showNote(await screen.exporter.copy(texts.map((text) => `${text}\n`).join('')));
 }
 
 export async function copyCursorLine(screen: Screen): Promise<void> {
   const cursor = screen.reader.cursor(getLogView(screen));
-  if (cursor) screen.showNote(await screen.exporter.copy(`${createTaker(screen)(cursor)}\n`));
+  if (cursor) screen.showNote(await screen.exporter.copy(`${createLineExporter(screen)(cursor)}\n`));
 }
 
 /** Shows the next or previous line on the line details page. */
-export function stepLine(screen: Screen, direction: 1 | -1): void {
+export function showAdjacentLine(screen: Screen, direction: 1 | -1): void {
   const log = getLogView(screen);
   const cursor = screen.reader.cursor(log);
   if (!cursor) return;
@@ -221,12 +227,12 @@ export function stepLine(screen: Screen, direction: 1 | -1): void {
     screen.showNote(direction === 1 ? 'this is the newest line' : 'this is the oldest line');
     return;
   }
-  goTo(screen, next);
+  goToLogLine(screen, next);
   screen.view.setState({ dialogTop: 0 });
 }
 
 /** Returns a title for file names, such as "ryzen kubelet" or "3 logs". */
-export function takenTitle(screen: Screen): string {
+export function getLogExportTitle(screen: Screen): string {
   const sources = screen.log().sources.map(({ source }) => source);
   const [first] = sources;
   if (first && sources.length === 1) return `${screen.nodeName(first.address)} ${first.name}`;
@@ -234,22 +240,22 @@ export function takenTitle(screen: Screen): string {
 }
 
 /** Opens the filtered lines in a pager or editor, at the selected line or, while following, at the last one. */
-export async function openLines(screen: Screen, program: 'pager' | 'editor'): Promise<void> {
+export async function openLinesInProgram(screen: Screen, program: 'pager' | 'editor'): Promise<void> {
   const { reader } = screen;
   const log = getLogView(screen);
   const cursor = reader.cursor(log);
-  const take = createTaker(screen);
+  const exportLine = createLineExporter(screen);
   let at = 0;
   async function* lines(): AsyncGenerator<string> {
     let number = 0;
-    let isBehind = false;
-    for (const place of linePlacesIn(await reader.allLines(log))) {
+    let isPastCursor = false;
+    for (const position of iterateLinePositions(await reader.allLines(log))) {
       number++;
-      if (!isBehind) at = number;
-      isBehind ||= samePlace(place, cursor);
-      yield take(place);
+      if (!isPastCursor) at = number;
+      isPastCursor ||= isSameLinePosition(position, cursor);
+      yield exportLine(position);
     }
   }
-  const problem = await screen.exporter.open(program, lines(), takenTitle(screen), () => at);
+  const problem = await screen.exporter.open(program, lines(), getLogExportTitle(screen), () => at);
   if (problem !== null) screen.showNote(problem);
 }

@@ -3,106 +3,110 @@ import { formatLogDateTime, parseTimeInput } from '../../domain/logs/times.ts';
 import { limitRegexBacktracking } from '../../text/linear-regex.ts';
 import type { LogField, LogFieldKind } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
-import { fileName } from '../format/file-name.ts';
-import { textField } from '../input/text-field.ts';
+import { buildTimestampedFileName } from '../format/file-name.ts';
+import { createTextFieldState } from '../input/text-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { changeLog, explainNoMatch, goTo, linesToTake, takenTitle } from './commands.ts';
+import { explainNoMatch, getLogExportTitle, goToLogLine, iterateLinesToSave, updateLogView } from './commands.ts';
 
-function firstText(screen: Screen, kind: LogFieldKind): string {
+function getInitialFieldText(screen: Screen, kind: LogFieldKind): string {
   const { filter } = screen.view.getState().log;
   if (kind === 'filter') return filter;
-  return kind === 'search' || kind === 'time' ? '' : fileName(takenTitle(screen), 'log', new Date());
+  return kind === 'search' || kind === 'time'
+    ? ''
+    : buildTimestampedFileName(getLogExportTitle(screen), 'log', new Date());
 }
 
-export function openField(screen: Screen, kind: LogFieldKind): void {
+export function openLogField(screen: Screen, kind: LogFieldKind): void {
   // Every search and filter pattern is typed into this field, so this runs before any is compiled.
   limitRegexBacktracking();
   const { search, filter, pause } = screen.view.getState().log;
-  const state = textField(firstText(screen, kind));
-  changeLog(screen, { field: { kind, state, before: { search, filter, pause }, problem: null } });
+  const state = createTextFieldState(getInitialFieldText(screen, kind));
+  updateLogView(screen, { field: { kind, state, before: { search, filter, pause }, problem: null } });
 }
 
 function findInputError(kind: LogFieldKind, text: string): string | null {
-  const read = kind === 'search' ? parseSearch(text) : kind === 'filter' ? parseLogFilter(text) : null;
-  return read !== null && 'problem' in read ? read.problem : null;
+  const parsed = kind === 'search' ? parseSearch(text) : kind === 'filter' ? parseLogFilter(text) : null;
+  return parsed !== null && 'problem' in parsed ? parsed.problem : null;
 }
 
 /** A search or filter applies while the user types. Invalid text changes nothing. */
-function applyText(screen: Screen, field: LogField): void {
+function applyTypedText(screen: Screen, field: LogField): void {
   const { state } = field;
   const problem = findInputError(field.kind, state.text);
-  changeLog(screen, { field: { ...field, problem } });
+  updateLogView(screen, { field: { ...field, problem } });
   if (problem !== null) return;
-  if (field.kind === 'filter') changeLog(screen, { filter: state.text });
+  if (field.kind === 'filter') updateLogView(screen, { filter: state.text });
   if (field.kind !== 'search') return;
   const { pause } = field.before;
-  changeLog(screen, { search: state.text, pause, seeking: state.text === '' ? null : { pause } });
-  seekTyped(screen);
+  updateLogView(screen, { search: state.text, pause, seeking: state.text === '' ? null : { pause } });
+  seekFirstMatch(screen);
 }
 
 /**
  * Jumps to the nearest match above the starting point, or to the newest one if the log was following. In a long log,
  * the match may only be found after the user has pressed Enter.
  */
-export function seekTyped(screen: Screen): void {
+export function seekFirstMatch(screen: Screen): void {
   const { log } = screen.view.getState();
   const { seeking, field, pause } = log;
   if (!seeking || pause !== seeking.pause) return;
   const hit = screen.reader.nextHit(log, pause?.cursor ?? null, -1);
-  if (hit) goTo(screen, hit);
+  if (hit) goToLogLine(screen, hit);
   // The search stays pending while the field is open, because a new line may still match.
   else if (field === null && screen.reader.hits(log)?.progress === 1) {
-    changeLog(screen, { seeking: null });
+    updateLogView(screen, { seeking: null });
     screen.showNote(explainNoMatch(screen, -1));
   }
 }
 
 /** Returns the error message, or null on success. */
-async function save(screen: Screen, path: string, everything: boolean): Promise<string | null> {
-  const result = await screen.exporter.save(path, linesToTake(screen, everything));
+async function saveLines(screen: Screen, path: string, shouldSaveAll: boolean): Promise<string | null> {
+  const result = await screen.exporter.save(path, iterateLinesToSave(screen, shouldSaveAll));
   if ('problem' in result) return result.problem;
   screen.showNote(result.sentence);
   return null;
 }
 
 /** Returns a text such as "2026-11-23 04:20:31". */
-function momentText(time: number): string {
+function formatLocalDateTime(time: number): string {
   return formatLogDateTime(time, 'local').slice(0, 'YYYY-MM-DD HH:MM:SS'.length);
 }
 
-function goToTime(screen: Screen, text: string): string | null {
+function goToTypedTime(screen: Screen, text: string): string | null {
   const time = parseTimeInput(text, Date.now());
-  return typeof time === 'number' ? goToMoment(screen, time) : time.problem;
+  return typeof time === 'number' ? goToLogTime(screen, time) : time.problem;
 }
 
 /** Pauses at the first line at or after this time. Returns an error message, or null on success. */
-export function goToMoment(screen: Screen, time: number): string | null {
-  const place = screen.reader.lineAt(screen.view.getState().log, time);
-  if (!place) return `no lines since ${momentText(time)}`;
-  goTo(screen, place);
-  const begins = place.ring.time(place.line);
-  const isFirst = screen.reader.lines(screen.view.getState().log).before(place, 1).length === 0;
+export function goToLogTime(screen: Screen, time: number): string | null {
+  const position = screen.reader.lineAt(screen.view.getState().log, time);
+  if (!position) return `no lines since ${formatLocalDateTime(time)}`;
+  goToLogLine(screen, position);
+  const lineTime = position.ring.time(position.line);
+  const isFirst = screen.reader.lines(screen.view.getState().log).before(position, 1).length === 0;
   screen.showNote(
-    isFirst && begins > time
-      ? `the first line is from ${momentText(begins)}, after ${momentText(time)}`
-      : `first line at or after ${momentText(time)}`,
+    isFirst && lineTime > time
+      ? `the first line is from ${formatLocalDateTime(lineTime)}, after ${formatLocalDateTime(time)}`
+      : `first line at or after ${formatLocalDateTime(time)}`,
   );
   return null;
 }
 
-async function submit(screen: Screen, field: LogField): Promise<void> {
+async function submitLogField(screen: Screen, field: LogField): Promise<void> {
   const { kind, state, problem } = field;
   // The user may have left or edited the field while the file was being written.
-  const isStill = () => screen.view.getState().log.field?.state === state;
+  const isFieldUnchanged = () => screen.view.getState().log.field?.state === state;
   if (problem !== null && (kind === 'search' || kind === 'filter')) return;
   if (kind === 'search' || kind === 'filter') {
-    changeLog(screen, { field: null });
-    if (kind === 'search') seekTyped(screen);
+    updateLogView(screen, { field: null });
+    if (kind === 'search') seekFirstMatch(screen);
     return;
   }
-  const stands =
-    kind === 'time' ? goToTime(screen, state.text) : await save(screen, state.text, kind === 'save everything');
-  if (isStill()) changeLog(screen, { field: stands === null ? null : { ...field, problem: stands } });
+  const error =
+    kind === 'time'
+      ? goToTypedTime(screen, state.text)
+      : await saveLines(screen, state.text, kind === 'save everything');
+  if (isFieldUnchanged()) updateLogView(screen, { field: error === null ? null : { ...field, problem: error } });
 }
 
 const fieldLabels: Readonly<Record<LogFieldKind, string>> = {
@@ -118,12 +122,12 @@ const fieldLabels: Readonly<Record<LogFieldKind, string>> = {
 const maxFolderLength = 14;
 
 /** A save label names the folder, unless the typed path has its own or an error message needs the space. */
-function label({ exporter: takeAway }: Screen, { kind, state, problem }: LogField): string {
+function getFieldLabel({ exporter }: Screen, { kind, state, problem }: LogField): string {
   const text = fieldLabels[kind];
   if (!kind.startsWith('save')) return text;
   if (problem !== null || /^\s*[~/]/.test(state.text)) return `${text} as:`;
-  const letters = [...takeAway.folder];
-  const folder = letters.length > maxFolderLength ? `…${letters.slice(1 - maxFolderLength).join('')}` : takeAway.folder;
+  const letters = [...exporter.folder];
+  const folder = letters.length > maxFolderLength ? `…${letters.slice(1 - maxFolderLength).join('')}` : exporter.folder;
   return `${text} in ${folder} as:`;
 }
 
@@ -136,11 +140,11 @@ const fieldHints: Readonly<Record<LogFieldKind, string>> = {
   'save everything': '',
 };
 
-export const logField: FieldDefinition<LogField> = {
-  label,
+export const logFieldDefinition: FieldDefinition<LogField> = {
+  label: getFieldLabel,
   hint: ({ kind }) => fieldHints[kind],
-  submit: (screen, field) => void submit(screen, field),
-  typed: applyText,
-  cancelled: (screen, { before }) => changeLog(screen, { ...before, seeking: null }),
+  submit: (screen, field) => void submitLogField(screen, field),
+  typed: applyTypedText,
+  cancelled: (screen, { before }) => updateLogView(screen, { ...before, seeking: null }),
   confirms: () => false,
 };

@@ -6,11 +6,11 @@ import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { formatLogTime, formatShortLogTime } from '../../domain/logs/times.ts';
 import { displayWidth, fitToWidth, padEnd, splitGraphemes, truncate } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
-import { type Body, buildLineBody, wrappedHeight } from './line-rows.ts';
-import { maxSourceLabelWidth, type SourceName } from './source-names.ts';
+import { buildLineBody, countWrappedRows, type LineBody } from './line-rows.ts';
+import { maxSourceLabelWidth, type SourceLabel } from './source-names.ts';
 
 /** Widths are in terminal columns. */
-export interface LogFormat {
+export interface LogLayout {
   readonly rows: number;
   readonly columns: number;
   /** This is 0 if there is no space for the time. */
@@ -18,7 +18,7 @@ export interface LogFormat {
   /** The width of the log's name, or 0 if only one log is shown. */
   readonly sourceWidth: number;
   readonly bodyWidth: number;
-  readonly names: ReadonlyMap<string, SourceName>;
+  readonly names: ReadonlyMap<string, SourceLabel>;
   readonly view: LogView;
   /** The time from which ages are calculated, in ms since the epoch. */
   readonly clock: number;
@@ -26,18 +26,18 @@ export interface LogFormat {
   readonly key: string;
 }
 
-const signWidth = 1;
+const gutterWidth = 1;
 const levelWidth = 2;
-const gap = 1;
-const narrow = { withoutTime: 50, withoutMilliseconds: 110 };
+const columnGapWidth = 1;
+const narrowWidthThresholds = { withoutTime: 50, withoutMilliseconds: 110 };
 /** These fit "04:58:06" and "04:58:06.551". */
 const timeWidths = { short: 8, long: 12 };
 /** A line of 64 KiB must not fill more than the screen. */
 export const maxWrappedRows = 200;
 
 function getTimeWidth(columns: number): number {
-  if (columns < narrow.withoutTime) return 0;
-  return columns < narrow.withoutMilliseconds ? timeWidths.short : timeWidths.long;
+  if (columns < narrowWidthThresholds.withoutTime) return 0;
+  return columns < narrowWidthThresholds.withoutMilliseconds ? timeWidths.short : timeWidths.long;
 }
 
 /**
@@ -46,71 +46,75 @@ function getTimeWidth(columns: number): number {
  */
 export function computeLogLayout(
   view: LogView,
-  names: LogFormat['names'],
+  names: LogLayout['names'],
   size: { readonly columns: number; readonly rows: number },
   clock: number,
-): LogFormat {
+): LogLayout {
   const { columns, rows } = size;
   const maxNameWidth = Math.max(0, ...[...names.values()].map(({ text }) => displayWidth(text)));
   const sourceWidth = names.size < 2 ? 0 : Math.min(maxNameWidth, maxSourceLabelWidth, Math.floor(columns / 4));
   const timeWidth = view.raw ? 0 : getTimeWidth(columns);
-  const before =
-    signWidth +
-    (timeWidth === 0 ? 0 : timeWidth + gap) +
+  const prefixWidth =
+    gutterWidth +
+    (timeWidth === 0 ? 0 : timeWidth + columnGapWidth) +
     (view.raw ? 0 : levelWidth) +
-    (sourceWidth === 0 ? 0 : sourceWidth + gap);
-  const bodyWidth = Math.max(1, columns - before - 1);
+    (sourceWidth === 0 ? 0 : sourceWidth + columnGapWidth);
+  const bodyWidth = Math.max(1, columns - prefixWidth - 1);
   const key = `${rows} ${bodyWidth} ${view.wrap} ${view.raw}`;
   return { rows, columns, timeWidth, sourceWidth, bodyWidth, names, view, clock, key };
 }
 
-export function logLineAt({ ring, line }: LogLinePosition): LogLine & { readonly text: string } {
+export function parseLogLineAt({ ring, line }: LogLinePosition): LogLine & { readonly text: string } {
   const text = ring.text(line);
   return { text, ...parseLogLine(text, ring.time(line)) };
 }
 
-export function bodyAt(place: LogLinePosition, { view }: LogFormat): Body {
-  const line = logLineAt(place);
+export function getLineBodyAt(position: LogLinePosition, { view }: LogLayout): LineBody {
+  const line = parseLogLineAt(position);
   return buildLineBody(line.text, line, view.raw);
 }
 
 /** The returned function gives a line's height in rows, and is valid until the layout changes. */
-export function createLineHeightGetter(format: LogFormat): (place: LogLinePosition) => number {
+export function createLineHeightGetter(format: LogLayout): (position: LogLinePosition) => number {
   if (!format.view.wrap) return () => 1;
   const maxRows = Math.min(maxWrappedRows, format.rows);
-  return (place) => (place.ring.mark(place.line) ? 1 : wrappedHeight(bodyAt(place, format), format.bodyWidth, maxRows));
+  return (position) =>
+    position.ring.mark(position.line)
+      ? 1
+      : countWrappedRows(getLineBodyAt(position, format), format.bodyWidth, maxRows);
 }
 
 /** The time, level and log name that precede a line's text, each padded to its column. */
-export interface LineHead {
+export interface LinePrefix {
   readonly time: string;
   readonly level: string;
-  readonly source: SourceName | null;
+  readonly source: SourceLabel | null;
 }
 
-function timeText(time: number | null, { view, clock, timeWidth }: LogFormat): string {
+function formatTimeColumn(time: number | null, { view, clock, timeWidth }: LogLayout): string {
   if (timeWidth === 0) return '';
   const text = (timeWidth === timeWidths.long ? formatLogTime : formatShortLogTime)(time, view.times, clock);
   return `${fitToWidth(text.trim(), timeWidth, 'right')} `;
 }
 
 /** Long names are cut in the middle, because they often differ at the end. */
-function nameText(text: string, columns: number): string {
+function fitSourceName(text: string, columns: number): string {
   if (displayWidth(text) <= columns) return padEnd(text, columns);
   const characters = splitGraphemes(text);
   let from = characters.length;
-  let room = Math.floor(columns / 2);
-  while (from > 0 && room >= displayWidth(characters[from - 1] ?? '')) room -= displayWidth(characters[--from] ?? '');
+  let remainingWidth = Math.floor(columns / 2);
+  while (from > 0 && remainingWidth >= displayWidth(characters[from - 1] ?? ''))
+    remainingWidth -= displayWidth(characters[--from] ?? '');
   const end = characters.slice(from).join('');
   return padEnd(truncate(text, columns - displayWidth(end)) + end, columns);
 }
 
-export function buildLinePrefix({ ring }: LogLinePosition, line: LogLine, format: LogFormat): LineHead {
+export function buildLinePrefix({ ring }: LogLinePosition, line: LogLine, format: LogLayout): LinePrefix {
   const name = format.sourceWidth === 0 ? null : (format.names.get(getLogSourceKey(ring.source)) ?? null);
   return {
-    time: timeText(line.time, format),
+    time: formatTimeColumn(line.time, format),
     level: format.view.raw ? '' : `${levelLetters[line.level]} `,
-    source: name && { ...name, text: `${nameText(name.text, format.sourceWidth)} ` },
+    source: name && { ...name, text: `${fitSourceName(name.text, format.sourceWidth)} ` },
   };
 }
 
@@ -120,18 +124,18 @@ function formatTimeOfDay(time: number): string {
 }
 
 /** The most important part comes first, because the end of the line may be cut off. */
-export function markText(mark: LogMark, nodeName: string): string {
-  const span = `${formatTimeOfDay(mark.from)} to ${formatTimeOfDay(mark.to)}`;
+export function describeLogMark(mark: LogMark, nodeName: string): string {
+  const timeRange = `${formatTimeOfDay(mark.from)} to ${formatTimeOfDay(mark.to)}`;
   switch (mark.kind) {
     case 'resumed':
-      return `interrupted; no lines missing (${span})`;
+      return `interrupted; no lines missing (${timeRange})`;
     case 'gap':
-      return `interrupted; lines may be missing (${span})`;
+      return `interrupted; lines may be missing (${timeRange})`;
     case 'reboot':
-      return `${nodeName} rebooted; unread lines are lost (${span})`;
+      return `${nodeName} rebooted; unread lines are lost (${timeRange})`;
     case 'replaced':
       return `the container was replaced; following the new one (${formatTimeOfDay(mark.to)})`;
     case 'stalled':
-      return `a line of 64 KiB or more stalled talosctl; lines are missing (${span})`;
+      return `a line of 64 KiB or more stalled talosctl; lines are missing (${timeRange})`;
   }
 }

@@ -1,6 +1,6 @@
 import type { LogLine } from '../../domain/logs/line.ts';
 import { sliceColumns, splitGraphemes } from '../../text/width.ts';
-import type { Range } from '../core/log-view.ts';
+import type { TextRange } from '../core/log-view.ts';
 
 /** A span's kind determines its style. */
 export type LogSpanKind = 'message' | 'rest' | 'hit' | 'sign';
@@ -14,23 +14,23 @@ export interface LogSpan {
 export type LogSpanRow = readonly LogSpan[];
 
 /** The text of a line after its time, level and log name. */
-export interface Body {
+export interface LineBody {
   readonly text: string;
   /** The offset at which the message ends and the dimmed part starts. */
   readonly messageEnd: number;
 }
 
-const betweenParts = '  ';
+const messageSeparatorText = '  ';
 
 /** Joins the message and the remaining fields. With `raw`, the original line is used instead. */
-export function buildLineBody(text: string, { message, rest }: LogLine, raw: boolean): Body {
+export function buildLineBody(text: string, { message, rest }: LogLine, raw: boolean): LineBody {
   if (raw) return { text, messageEnd: text.length };
   if (rest === '') return { text: message, messageEnd: message.length };
-  const first = message === '' ? '' : message + betweenParts;
+  const first = message === '' ? '' : message + messageSeparatorText;
   return { text: first + rest, messageEnd: first.length };
 }
 
-function listGraphemeBoundaries(text: string, { from, to }: Range): readonly number[] {
+function listGraphemeBoundaries(text: string, { from, to }: TextRange): readonly number[] {
   const bounds = [from];
   for (const character of splitGraphemes(text.slice(from, to))) bounds.push((bounds.at(-1) ?? from) + character.length);
   return bounds;
@@ -40,19 +40,23 @@ function listGraphemeBoundaries(text: string, { from, to }: Range): readonly num
  * Matches are widened to whole graphemes, because a terminal would draw a letter that is split from its combining mark
  * as two characters.
  */
-function hitsWithin(text: string, row: Range, hits: readonly Range[]): readonly Range[] {
-  const own = hits.filter(({ from, to }) => from < row.to && to > row.from);
+function findMatchesInRow(text: string, row: TextRange, matches: readonly TextRange[]): readonly TextRange[] {
+  const overlapping = matches.filter(({ from, to }) => from < row.to && to > row.from);
   const isPlain = !/[^\x20-\x7e]/.test(text.slice(row.from, row.to));
-  if (own.length === 0 || isPlain) return own;
+  if (overlapping.length === 0 || isPlain) return overlapping;
   const bounds = listGraphemeBoundaries(text, row);
-  return own.map(({ from, to }) => ({
+  return overlapping.map(({ from, to }) => ({
     from: bounds.findLast((bound) => bound <= from) ?? row.from,
     to: bounds.find((bound) => bound >= to) ?? row.to,
   }));
 }
 
 /** Splits this range of the body wherever the span kind changes. */
-function splitIntoSpans({ text, messageEnd }: Body, { from, to }: Range, hits: readonly Range[]): LogSpan[] {
+function splitIntoSpans(
+  { text, messageEnd }: LineBody,
+  { from, to }: TextRange,
+  matches: readonly TextRange[],
+): LogSpan[] {
   const spans: LogSpan[] = [];
   const push = (start: number, end: number, isHit: boolean): void => {
     if (start >= end) return;
@@ -65,7 +69,7 @@ function splitIntoSpans({ text, messageEnd }: Body, { from, to }: Range, hits: r
     if (middle < end) spans.push({ text: text.slice(middle, end), kind: 'rest' });
   };
   let at = from;
-  for (const hit of hitsWithin(text, { from, to }, hits)) {
+  for (const hit of findMatchesInRow(text, { from, to }, matches)) {
     const start = Math.max(at, hit.from);
     const end = Math.min(to, hit.to);
     if (start >= end) continue;
@@ -77,35 +81,45 @@ function splitIntoSpans({ text, messageEnd }: Body, { from, to }: Range, hits: r
   return spans;
 }
 
-const cutSign: LogSpan = { text: '…', kind: 'sign' };
+const ellipsisSpan: LogSpan = { text: '…', kind: 'sign' };
 
 /** Returns the visible part of the body, with `…` where text is cut off. At width 1, only the `…` fits. */
-export function cutRow(body: Body, hits: readonly Range[], shift: number, columns: number): LogSpanRow {
-  if (columns <= 1) return columns === 1 && body.text !== '' ? [cutSign] : [];
-  const signLeft = shift > 0 && body.text !== '';
-  const start = signLeft ? shift + 1 : shift;
-  const room = columns - (signLeft ? 1 : 0);
-  let slice = sliceColumns(body.text, start, room);
+export function buildTruncatedRow(
+  body: LineBody,
+  matches: readonly TextRange[],
+  shift: number,
+  columns: number,
+): LogSpanRow {
+  if (columns <= 1) return columns === 1 && body.text !== '' ? [ellipsisSpan] : [];
+  const hasLeftEllipsis = shift > 0 && body.text !== '';
+  const start = hasLeftEllipsis ? shift + 1 : shift;
+  const availableWidth = columns - (hasLeftEllipsis ? 1 : 0);
+  let slice = sliceColumns(body.text, start, availableWidth);
   const isCut = slice.to < body.text.length;
-  if (isCut) slice = sliceColumns(body.text, start, room - 1);
-  const blanks = Math.min(slice.halfBefore, isCut ? room - 1 : room);
+  if (isCut) slice = sliceColumns(body.text, start, availableWidth - 1);
+  const blanks = Math.min(slice.halfBefore, isCut ? availableWidth - 1 : availableWidth);
   return [
-    ...(signLeft ? [cutSign] : []),
+    ...(hasLeftEllipsis ? [ellipsisSpan] : []),
     ...(blanks > 0 ? [{ text: ' '.repeat(blanks), kind: 'message' as const }] : []),
-    ...splitIntoSpans(body, slice, hits),
-    ...(isCut ? [cutSign] : []),
+    ...splitIntoSpans(body, slice, matches),
+    ...(isCut ? [ellipsisSpan] : []),
   ];
 }
 
 /** A row of at most `fits` characters ends after a blank in its last third, if there is one. */
-function rowEnd(text: string, fits: number): number {
+function findWrapPosition(text: string, fits: number): number {
   if (text[fits] === ' ') return fits;
   const blank = text.lastIndexOf(' ', fits - 1);
   return blank >= (fits * 2) / 3 ? blank + 1 : fits;
 }
 
 /** Wraps the body into at most `maxRows` rows, and ends it with `…` if there is more. */
-export function wrapRows(body: Body, hits: readonly Range[], columns: number, maxRows: number): readonly LogSpanRow[] {
+export function buildWrappedRows(
+  body: LineBody,
+  matches: readonly TextRange[],
+  columns: number,
+  maxRows: number,
+): readonly LogSpanRow[] {
   const width = Math.max(2, columns);
   const rows: LogSpanRow[] = [];
   let from = 0;
@@ -114,17 +128,17 @@ export function wrapRows(body: Body, hits: readonly Range[], columns: number, ma
     const ahead = body.text.slice(from, from + width * 16);
     const { to } = sliceColumns(ahead, 0, width);
     const fits = Math.max(to, Math.min(1, ahead.length));
-    const end = from + (fits < ahead.length ? rowEnd(ahead, fits) : fits);
-    rows.push(splitIntoSpans(body, { from, to: end }, hits));
+    const end = from + (fits < ahead.length ? findWrapPosition(ahead, fits) : fits);
+    rows.push(splitIntoSpans(body, { from, to: end }, matches));
     from = end;
   }
   if (from >= body.text.length) return rows;
   const start = from - (rows.at(-1) ?? []).reduce((sum, { text }) => sum + text.length, 0);
   const { to } = sliceColumns(body.text.slice(start, from), 0, width - 1);
-  return [...rows.slice(0, -1), [...splitIntoSpans(body, { from: start, to: start + to }, hits), cutSign]];
+  return [...rows.slice(0, -1), [...splitIntoSpans(body, { from: start, to: start + to }, matches), ellipsisSpan]];
 }
 
-export function wrappedHeight({ text }: Body, columns: number, maxRows: number): number {
+export function countWrappedRows({ text }: LineBody, columns: number, maxRows: number): number {
   if (text.length <= columns && !/[^\x20-\x7e]/.test(text)) return 1;
-  return wrapRows({ text, messageEnd: text.length }, [], columns, maxRows).length;
+  return buildWrappedRows({ text, messageEnd: text.length }, [], columns, maxRows).length;
 }

@@ -7,28 +7,33 @@ import { Dialog } from '../components/dialog.tsx';
 import { LineText } from '../components/lines.tsx';
 import type { Screen } from '../core/screen.ts';
 import { useView } from '../core/stores.tsx';
-import { blank, type Line, span, toLine } from '../text/lines.ts';
-import { logLineAt, markText } from './format.ts';
+import { blankLine, type Line, span, toLine } from '../text/lines.ts';
+import { describeLogMark, parseLogLineAt } from './format.ts';
 
 const labelWidth = 10;
 
 /** Returns a text such as "2026-11-23 05:58:06.551 local time (2026-11-23T04:58:06.551Z)". */
-function fullTime(time: number): string {
+function formatFullTime(time: number): string {
   return `${formatLogDateTime(time, 'local')} local time (${new Date(time).toISOString()})`;
 }
 
-function labelled(label: string, text: string, columns: number): readonly Line[] {
+function labelledLines(label: string, text: string, columns: number): readonly Line[] {
   return wrapWords(text, columns - labelWidth - 3).map((line, index) => [
     span(` ${fitToWidth(index === 0 ? label : '', labelWidth)} `, 'dim'),
     span(line),
   ]);
 }
 
-const block = (heading: string, text: string, columns: number, split = (all: string) => [all]): readonly Line[] =>
+const sectionLines = (
+  heading: string,
+  text: string,
+  columns: number,
+  split = (all: string) => [all],
+): readonly Line[] =>
   text === ''
     ? []
     : [
-        blank,
+        blankLine,
         toLine(` ${heading}`, 'dim'),
         ...split(text)
           .flatMap((part) => wrapWords(part, columns - 4))
@@ -36,7 +41,7 @@ const block = (heading: string, text: string, columns: number, split = (all: str
       ];
 
 /** Splits before each `key=` that is not in quotes, and before the Go caller (`file.go:123`). */
-export function eachField(text: string): string[] {
+export function splitLogFields(text: string): string[] {
   const fields: string[] = [];
   for (const [word] of text.matchAll(/\s*(?:"(?:\\.|[^"\\])*"?|[^\s"])+|\s+/g)) {
     const isNew = /^\s*(?:[\w./-]+=|\S+\.go:\d+$)/.test(word);
@@ -45,42 +50,43 @@ export function eachField(text: string): string[] {
   return fields;
 }
 
-function detailLines(place: LogLinePosition, nodeName: string, columns: number): readonly Line[] {
-  const { source } = place.ring;
+function detailLines(position: LogLinePosition, nodeName: string, columns: number): readonly Line[] {
+  const { source } = position.ring;
   const head = [
-    ...labelled('node', `${nodeName} (${source.address})`, columns),
-    ...labelled('log', source.name, columns),
+    ...labelledLines('node', `${nodeName} (${source.address})`, columns),
+    ...labelledLines('log', source.name, columns),
   ];
-  const mark = place.ring.mark(place.line);
-  if (mark) return [...head, ...block('what happened here', markText(mark, nodeName), columns)];
-  if (place.line < place.ring.first) return [...head, ...block('gone', 'this line is no longer kept', columns)];
-  const line = logLineAt(place);
+  const mark = position.ring.mark(position.line);
+  if (mark) return [...head, ...sectionLines('what happened here', describeLogMark(mark, nodeName), columns)];
+  if (position.line < position.ring.first)
+    return [...head, ...sectionLines('gone', 'this line is no longer kept', columns)];
+  const line = parseLogLineAt(position);
   return [
     ...head,
-    ...labelled('written', line.time === null ? 'this line has no time' : fullTime(line.time), columns),
-    ...labelled('level', levelNames[line.level], columns),
-    ...block('message', line.message, columns),
-    ...block('fields', line.rest, columns, eachField),
-    ...block('raw line', line.text, columns),
+    ...labelledLines('written', line.time === null ? 'this line has no time' : formatFullTime(line.time), columns),
+    ...labelledLines('level', levelNames[line.level], columns),
+    ...sectionLines('message', line.message, columns),
+    ...sectionLines('fields', line.rest, columns, splitLogFields),
+    ...sectionLines('raw line', line.text, columns),
   ];
 }
 
 /** Returns no lines if no log line is selected. */
-export function logLineLines(screen: Screen, columns: number): readonly Line[] {
+export function selectedLineDetailLines(screen: Screen, columns: number): readonly Line[] {
   const { pause } = screen.view.getState().log;
   if (!pause) return [];
   return detailLines(pause.cursor, screen.nodeName(pause.cursor.ring.source.address), columns);
 }
 
-export interface LogLineProps {
+export interface LogLinePageProps {
   readonly screen: Screen;
   readonly columns: number;
   readonly rows: number;
 }
 
-export function LogLinePage({ screen, columns, rows }: LogLineProps): ReactElement {
+export function LogLinePage({ screen, columns, rows }: LogLinePageProps): ReactElement {
   const top = useView((view) => view.dialogTop);
-  const lines = logLineLines(screen, columns).map((line, index) => (
+  const lines = selectedLineDetailLines(screen, columns).map((line, index) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: lines of one text have no other identity.
     <LineText key={index} line={line} />
   ));

@@ -9,11 +9,18 @@ import { ListRow } from '../components/lines.tsx';
 import type { LogReader } from '../core/log-view.ts';
 import { levelColours } from '../core/theme.ts';
 import type { Tone } from '../text/lines.ts';
-import { buildLinePrefix, type LineHead, type LogFormat, logLineAt, markText, maxWrappedRows } from './format.ts';
-import { buildLineBody, cutRow, type LogSpan, type LogSpanRow, wrapRows } from './line-rows.ts';
+import {
+  buildLinePrefix,
+  describeLogMark,
+  type LinePrefix,
+  type LogLayout,
+  maxWrappedRows,
+  parseLogLineAt,
+} from './format.ts';
+import { buildLineBody, buildTruncatedRow, buildWrappedRows, type LogSpan, type LogSpanRow } from './line-rows.ts';
 
-interface DrawnLine {
-  readonly head: LineHead;
+interface RenderedLine {
+  readonly head: LinePrefix;
   readonly level: LogLevel;
   readonly rows: readonly LogSpanRow[];
   /** This is true if the line matches the search. */
@@ -21,48 +28,48 @@ interface DrawnLine {
 }
 
 /** A line written by talos-tui itself, about an interruption of the log. */
-interface DrawnMark {
+interface RenderedMark {
   readonly mark: string;
 }
 
-export type Drawn = DrawnLine | DrawnMark;
+export type RenderedLogEntry = RenderedLine | RenderedMark;
 
 /** Renders a page's lines. An unchanged line gives the same object, so that React does not re-render it. */
-type Drawer = (places: readonly LogLinePosition[], format: LogFormat) => readonly Drawn[];
+type LineRenderer = (places: readonly LogLinePosition[], format: LogLayout) => readonly RenderedLogEntry[];
 
 /** The mark is stored with the rendered line, because a line's mark can change later. */
-interface Kept {
+interface CachedLine {
   readonly mark: LogMark | null;
-  readonly drawn: Drawn;
+  readonly drawn: RenderedLogEntry;
 }
 
 /** This is keyed by ring rather than by log, because a reopened log gets a new ring with new line numbers. */
-type Page = Map<LogRing, Map<number, Kept>>;
+type LineCache = Map<LogRing, Map<number, CachedLine>>;
 
 /** `nodeNames` returns the name of the node at an address. */
-export function createDrawer(reader: LogReader, nodeNames: (address: string) => string): Drawer {
+export function createLineRenderer(reader: LogReader, nodeNames: (address: string) => string): LineRenderer {
   /** Only the last page is cached, because lines can be long. */
-  let kept: Page = new Map();
-  let keptFor = '';
+  let cache: LineCache = new Map();
+  let cachedKey = '';
 
-  function draw(place: LogLinePosition, mark: LogMark | null, format: LogFormat): Drawn {
+  function draw(position: LogLinePosition, mark: LogMark | null, format: LogLayout): RenderedLogEntry {
     const { view, bodyWidth, rows, names, sourceWidth } = format;
     if (mark) {
-      const { source } = place.ring;
-      const text = markText(mark, nodeNames(source.address));
-      const whose = sourceWidth === 0 ? '' : (names.get(getLogSourceKey(source))?.text ?? '');
+      const { source } = position.ring;
+      const text = describeLogMark(mark, nodeNames(source.address));
+      const sourceName = sourceWidth === 0 ? '' : (names.get(getLogSourceKey(source))?.text ?? '');
       // The node's name is not repeated if the text already starts with it.
-      return { mark: whose === '' || text.startsWith(whose) ? text : `${whose}: ${text}` };
+      return { mark: sourceName === '' || text.startsWith(sourceName) ? text : `${sourceName}: ${text}` };
     }
-    const line = logLineAt(place);
+    const line = parseLogLineAt(position);
     const body = buildLineBody(line.text, line, view.raw);
     const hits = reader.hitsIn(view, body.text);
     return {
-      head: buildLinePrefix(place, line, format),
+      head: buildLinePrefix(position, line, format),
       level: line.level,
       rows: view.wrap
-        ? wrapRows(body, hits, bodyWidth, Math.min(maxWrappedRows, rows))
-        : [cutRow(body, hits, view.shift, bodyWidth)],
+        ? buildWrappedRows(body, hits, bodyWidth, Math.min(maxWrappedRows, rows))
+        : [buildTruncatedRow(body, hits, view.shift, bodyWidth)],
       isHit: hits.length > 0 || reader.hitsIn(view, line.text).length > 0,
     };
   }
@@ -72,31 +79,31 @@ export function createDrawer(reader: LogReader, nodeNames: (address: string) => 
     // Ages change with the clock. Absolute times only change at the end of a day, and may then update a bit late.
     const times = view.times === 'relative' ? clock : view.times;
     const names = [...format.names.values()].map(({ text }) => text).join(' ');
-    const all = [key, timeWidth, sourceWidth, times, view.shift, view.search, names].join('\n');
-    const known: Page = keptFor === all ? kept : new Map();
-    keptFor = all;
-    kept = new Map();
-    return places.map((place) => {
-      const { ring, line } = place;
+    const cacheKey = [key, timeWidth, sourceWidth, times, view.shift, view.search, names].join('\n');
+    const previousCache: LineCache = cachedKey === cacheKey ? cache : new Map();
+    cachedKey = cacheKey;
+    cache = new Map();
+    return places.map((position) => {
+      const { ring, line } = position;
       const mark = ring.mark(line);
-      const before = known.get(ring)?.get(line);
-      const now = before && before.mark === mark ? before : { mark, drawn: draw(place, mark, format) };
-      const ofRing = kept.get(ring) ?? new Map<number, Kept>();
-      kept.set(ring, ofRing.set(line, now));
+      const before = previousCache.get(ring)?.get(line);
+      const now = before && before.mark === mark ? before : { mark, drawn: draw(position, mark, format) };
+      const ringCache = cache.get(ring) ?? new Map<number, CachedLine>();
+      cache.set(ring, ringCache.set(line, now));
       return now.drawn;
     });
   };
 }
 
 /** One glyph before the line shows these states, so they are visible even without colours. */
-interface LineSigns {
+interface LineFlags {
   readonly isCursor: boolean;
   readonly isChosen: boolean;
   readonly isMarked: boolean;
 }
 
-interface LogRowProps extends LineSigns {
-  readonly drawn: Drawn;
+interface LogRowProps extends LineFlags {
+  readonly drawn: RenderedLogEntry;
   /** The index of this row within its wrapped line. */
   readonly row: number;
   readonly columns: number;
@@ -104,35 +111,35 @@ interface LogRowProps extends LineSigns {
   readonly focused: boolean;
 }
 
-function getGutterGlyph({ isCursor, isChosen, isMarked }: LineSigns, drawn: Drawn): string {
+function getGutterGlyph({ isCursor, isChosen, isMarked }: LineFlags, drawn: RenderedLogEntry): string {
   if (isCursor) return isMarked ? '◆' : '▸';
   if (isChosen) return '┃';
   if (isMarked) return '●';
   return 'mark' in drawn || !drawn.isHit ? ' ' : '*';
 }
 
-const levelTones: Readonly<Partial<Record<LogLevel, Tone>>> = { 3: 'warning', 4: 'blocked', 5: 'blocked' };
+const toneByLevel: Readonly<Partial<Record<LogLevel, Tone>>> = { 3: 'warning', 4: 'blocked', 5: 'blocked' };
 
-function colour(name: string | null): { color?: string } {
+function toColourProps(name: string | null): { color?: string } {
   return name === null ? {} : { color: name };
 }
 
 function LogSpanText({ piece, level }: { readonly piece: LogSpan; readonly level: LogLevel }): ReactElement {
   if (piece.kind === 'hit') return <Text inverse>{piece.text}</Text>;
-  if (piece.kind === 'message') return <Text {...colour(levelColours[level])}>{piece.text}</Text>;
+  if (piece.kind === 'message') return <Text {...toColourProps(levelColours[level])}>{piece.text}</Text>;
   return <Text dimColor>{piece.text}</Text>;
 }
 
-function Head({ drawn, isFirst }: { readonly drawn: DrawnLine; readonly isFirst: boolean }): ReactElement {
+function LinePrefixText({ drawn, isFirst }: { readonly drawn: RenderedLine; readonly isFirst: boolean }): ReactElement {
   const { time, source, level } = drawn.head;
   if (!isFirst) return <Text>{' '.repeat(displayWidth(time + level + (source?.text ?? '')))}</Text>;
   return (
     <>
       <Text dimColor>{time}</Text>
-      <Text bold {...colour(levelColours[drawn.level])}>
+      <Text bold {...toColourProps(levelColours[drawn.level])}>
         {level}
       </Text>
-      {source ? <Text {...colour(source.colour)}>{source.text}</Text> : null}
+      {source ? <Text {...toColourProps(source.colour)}>{source.text}</Text> : null}
     </>
   );
 }
@@ -142,21 +149,21 @@ function getSpanKey(row: LogSpanRow, index: number): string {
 }
 
 /** Shows one screen row of a log line, and re-renders only if that row changes. */
-export const LogRow = memo(function LogRow({ drawn, row, columns, focused, ...signs }: LogRowProps): ReactElement {
-  const sign = row === 0 ? getGutterGlyph(signs, drawn) : signs.isChosen ? '┃' : ' ';
+export const LogRow = memo(function LogRow({ drawn, row, columns, focused, ...flags }: LogRowProps): ReactElement {
+  const glyph = row === 0 ? getGutterGlyph(flags, drawn) : flags.isChosen ? '┃' : ' ';
   if ('mark' in drawn) {
     return (
       <Text dimColor wrap="truncate">
-        {sign}
+        {glyph}
         {truncate(`── ${drawn.mark} ──`, columns - 2)}
       </Text>
     );
   }
   const spans = drawn.rows[row] ?? [];
   return (
-    <ListRow isSelected={signs.isCursor && focused} tone={levelTones[drawn.level]}>
-      {sign}
-      <Head drawn={drawn} isFirst={row === 0} />
+    <ListRow isSelected={flags.isCursor && focused} tone={toneByLevel[drawn.level]}>
+      {glyph}
+      <LinePrefixText drawn={drawn} isFirst={row === 0} />
       {spans.map((piece, index) => (
         <LogSpanText key={getSpanKey(spans, index)} piece={piece} level={drawn.level} />
       ))}

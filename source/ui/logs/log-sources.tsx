@@ -2,17 +2,17 @@ import { Box, Text } from 'ink';
 import { type ReactElement, useRef } from 'react';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { displayWidth, truncateMiddle } from '../../text/width.ts';
-import { LineText, Rule } from '../components/lines.tsx';
-import { MouseRows } from '../components/mouse-areas.tsx';
+import { LineText, TitleRule } from '../components/lines.tsx';
+import { ClickableRows } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
 import type { LogChoice } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
-import { windowAround } from '../format/layout.ts';
+import { getRowsAroundCursor } from '../format/layout.ts';
 import { type Line, span } from '../text/lines.ts';
-import { chosenPart } from './picker.ts';
+import { getChoiceCheckState } from './picker.ts';
 
-export interface LogSourcesProps {
+export interface LogPickerPageProps {
   readonly screen: Screen;
   readonly columns: number;
   readonly rows: number;
@@ -20,22 +20,22 @@ export interface LogSourcesProps {
 }
 
 const minNameWidth = 24;
-const usualName = 33;
+const defaultNameWidth = 33;
 const maxNameWidth = 64;
 /** This fits "control-plane-1, not running". */
-const placeWidth = 30;
+const nodeLabelWidth = 30;
 
 /** Node names are aligned in one column, which moves right to make space for long container names. */
 function getNameWidth(choices: readonly LogChoice[], columns: number): number {
   const maxLength = choices.reduce((max, { name }) => Math.max(max, name.length), 0);
-  return Math.max(usualName, Math.min(maxLength, maxNameWidth, columns - placeWidth));
+  return Math.max(defaultNameWidth, Math.min(maxLength, maxNameWidth, columns - nodeLabelWidth));
 }
 
-const boxes = { all: '[x]', some: '[~]', none: '[ ]' } as const;
+const checkboxTexts = { all: '[x]', some: '[~]', none: '[ ]' } as const;
 
 function getCheckboxText(one: LogChoice, chosen: ReadonlySet<string>): string {
   if (one.sources.length === 0) return '   ';
-  return boxes[chosenPart(one, chosen)];
+  return checkboxTexts[getChoiceCheckState(one, chosen)];
 }
 
 /** Shows e.g. "all logs ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
@@ -43,8 +43,8 @@ function choiceLabelLine({ name, place, sources }: LogChoice, nameWidth: number,
   // The count is omitted if it would only repeat the number in a label like "12 nodes".
   const count = sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : `  ${place}${count}`;
-  const room = Math.min(nameWidth, Math.max(minNameWidth, columns - displayWidth(rest)));
-  return [span(truncateMiddle(name, room).padEnd(room)), span(rest, 'dim')];
+  const availableWidth = Math.min(nameWidth, Math.max(minNameWidth, columns - displayWidth(rest)));
+  return [span(truncateMiddle(name, availableWidth).padEnd(availableWidth)), span(rest, 'dim')];
 }
 
 /** Decides what fits into this many rows. The field and one line of the list take priority. */
@@ -59,7 +59,7 @@ function layoutPicker(rows: number): {
 }
 
 /** On this page the user types to search the logs, marks several with Space or Tab, and shows them with Enter. */
-export function LogSources({ screen, columns, rows, colours }: LogSourcesProps): ReactElement {
+export function LogPickerPage({ screen, columns, rows, colours }: LogPickerPageProps): ReactElement {
   const picker = useView((view) => view.picker);
   // The choices are derived from the nodes, so this subscription covers them too.
   useCluster((state) => state.nodes);
@@ -67,18 +67,18 @@ export function LogSources({ screen, columns, rows, colours }: LogSourcesProps):
   const previousTop = useRef(0);
   const heights = choices.map(() => 1);
   const { hasTitle, hasPart, list } = layoutPicker(rows);
-  const { top, end } = windowAround(heights, picker.cursor, previousTop.current, list);
+  const { top, end } = getRowsAroundCursor(heights, picker.cursor, previousTop.current, list);
   previousTop.current = top;
   const chosen = new Set(picker.chosen.map(getLogSourceKey));
-  const room = columns - ' ▸ [x] '.length - 1;
-  const nameWidth = getNameWidth(choices, room);
+  const availableWidth = columns - ' ▸ [x] '.length - 1;
+  const nameWidth = getNameWidth(choices, availableWidth);
   const count = chosen.size === 0 ? '' : ` · ${chosen.size} marked`;
-  const part = end - top < choices.length ? `${top + 1}–${end} of ${choices.length}` : '';
+  const rangeText = end - top < choices.length ? `${top + 1}–${end} of ${choices.length}` : '';
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">
-      {hasTitle ? <Rule title={`which logs?${count}`} columns={columns} /> : null}
+      {hasTitle ? <TitleRule title={`which logs?${count}`} columns={columns} /> : null}
       <TextField label=" find:" state={picker.query} columns={columns - 8} colours={colours} />
-      <MouseRows pane={null} visible={{ heights, top, end, cursor: picker.cursor }}>
+      <ClickableRows pane={null} visible={{ heights, top, end, cursor: picker.cursor }}>
         {choices.length === 0 ? (
           <Text dimColor>{'   no match; list a node’s containers to search them too'}</Text>
         ) : null}
@@ -86,16 +86,16 @@ export function LogSources({ screen, columns, rows, colours }: LogSourcesProps):
           const isCursor = top + index === picker.cursor;
           const box = `${isCursor ? ' ▸ ' : '   '}${getCheckboxText(one, chosen)} `;
           const line = [
-            span(box, chosenPart(one, chosen) === 'none' ? 'dim' : 'accent'),
-            ...choiceLabelLine(one, nameWidth, room),
+            span(box, getChoiceCheckState(one, chosen) === 'none' ? 'dim' : 'accent'),
+            ...choiceLabelLine(one, nameWidth, availableWidth),
           ];
           return (
             // biome-ignore lint/suspicious/noArrayIndexKey: by place, as in the log: a text changes, no row moves.
             <LineText key={index} line={line} isSelected={isCursor} />
           );
         })}
-      </MouseRows>
-      {hasPart ? <Rule title={part} columns={columns} /> : null}
+      </ClickableRows>
+      {hasPart ? <TitleRule title={rangeText} columns={columns} /> : null}
     </Box>
   );
 }

@@ -11,7 +11,7 @@ import { isRequestLog } from '../../domain/logs/source.ts';
 import type { LogView } from '../core/log-view.ts';
 
 /** Scans lines for the filter and the search, one time slice at a time. */
-export interface Looker {
+export interface LogScanner {
   /** Returns the lines that pass the filter and level, or null if neither is set and no requests are hidden. */
   passed(view: LogView): FilteredLogSequence | null;
   /** Returns whether the log lines about requests served by machined are hidden. */
@@ -25,7 +25,7 @@ export interface Looker {
   stop(): void;
 }
 
-export interface LookerOptions {
+export interface LogScannerOptions {
   readonly archive: LogArchive;
   /** Returns a time in ms, which is only used to measure durations. */
   readonly now: () => number;
@@ -36,16 +36,16 @@ export interface LookerOptions {
 }
 
 /** A slice is short enough to handle a key within a frame, however many lines there are. */
-const sliceMs = 8;
+const scanSliceMs = 8;
 
-const drawnEveryMs = 60;
+const redrawIntervalMs = 60;
 
 /** The result is cached until the key changes. */
-function remembering<T>(make: (view: LogView) => T) {
-  let known: { readonly key: string; readonly value: T } | null = null;
+function memoizeLast<T>(compute: (view: LogView) => T) {
+  let cached: { readonly key: string; readonly value: T } | null = null;
   return (key: string, view: LogView): T => {
-    if (known?.key !== key) known = { key, value: make(view) };
-    return known.value;
+    if (cached?.key !== key) cached = { key, value: compute(view) };
+    return cached.value;
   };
 }
 
@@ -58,28 +58,28 @@ export function parseSearchPattern(search: string): SearchPattern | null {
 /** An invalid or incomplete filter hides nothing. */
 function buildLogFilter(view: LogView): LogFilter {
   const { filter, level, raw, search } = view;
-  const read = parseLogFilter(filter);
-  const patterns = 'problem' in read ? { include: [], exclude: [] } : read;
+  const parsed = parseLogFilter(filter);
+  const patterns = 'problem' in parsed ? { include: [], exclude: [] } : parsed;
   // Requests are not hidden during a search or an including filter, as the user may be looking for one.
   const hidesRequests = !raw && search.trim() === '' && patterns.include.length === 0;
   return { ...patterns, level, hidesRequests };
 }
 
-export const hasFilter = ({ filter, level }: LogView): boolean => filter.trim() !== '' || level > 0;
+export const hasLogFilter = ({ filter, level }: LogView): boolean => filter.trim() !== '' || level > 0;
 
-export function createLooker({ archive, now, later, onObserved }: LookerOptions): Looker {
-  let callOff: (() => void) | null = null;
+export function createLogScanner({ archive, now, later, onObserved }: LogScannerOptions): LogScanner {
+  let cancelScan: (() => void) | null = null;
   let drawnAt = 0;
-  let looking: readonly FilteredLogSequence[] = [];
+  let activeSelections: readonly FilteredLogSequence[] = [];
 
   const hidesRequests = (view: LogView): boolean =>
     archive.rings.some(({ source }) => isRequestLog(source)) && buildLogFilter(view).hidesRequests === true;
-  const filtered = remembering((view) =>
-    hasFilter(view) || hidesRequests(view)
+  const filtered = memoizeLast((view) =>
+    hasLogFilter(view) || hidesRequests(view)
       ? createFilteredSequence(archive, compileLogFilter(buildLogFilter(view), null), { withMarks: true })
       : null,
   );
-  const searched = remembering((view) => {
+  const searched = memoizeLast((view) => {
     const pattern = parseSearchPattern(view.search);
     return pattern
       ? createFilteredSequence(archive, compileLogFilter(buildLogFilter(view), pattern), { withMarks: false })
@@ -90,19 +90,19 @@ export function createLooker({ archive, now, later, onObserved }: LookerOptions)
 
   /** Returns true if lines remain to be scanned. */
   function scanSlice(): boolean {
-    const end = now() + sliceMs;
-    return looking.some((selection) => selection.advance(Math.max(1, end - now()), now));
+    const end = now() + scanSliceMs;
+    return activeSelections.some((selection) => selection.advance(Math.max(1, end - now()), now));
   }
 
   function scheduleScan(): void {
-    callOff ??= later(() => {
-      callOff = null;
-      const isMore = scanSlice();
-      if (!isMore || now() - drawnAt >= drawnEveryMs) {
+    cancelScan ??= later(() => {
+      cancelScan = null;
+      const hasMore = scanSlice();
+      if (!hasMore || now() - drawnAt >= redrawIntervalMs) {
         drawnAt = now();
         onObserved();
       }
-      if (isMore) scheduleScan();
+      if (hasMore) scheduleScan();
     });
   }
 
@@ -111,17 +111,17 @@ export function createLooker({ archive, now, later, onObserved }: LookerOptions)
     hidesRequests,
     hits,
     look(view) {
-      looking = [passed(view), hits(view)].filter((selection) => selection !== null);
-      if (looking.length > 0 && scanSlice()) scheduleScan();
+      activeSelections = [passed(view), hits(view)].filter((selection) => selection !== null);
+      if (activeSelections.length > 0 && scanSlice()) scheduleScan();
     },
     async finish(view) {
       const selection = passed(view);
-      while (selection?.advance(sliceMs, now)) await new Promise<void>((resolve) => later(resolve));
+      while (selection?.advance(scanSliceMs, now)) await new Promise<void>((resolve) => later(resolve));
     },
     stop() {
-      callOff?.();
-      callOff = null;
-      looking = [];
+      cancelScan?.();
+      cancelScan = null;
+      activeSelections = [];
     },
   };
 }

@@ -9,8 +9,8 @@ import {
 import { getBootTime } from '../../domain/on-the-way.ts';
 import type { Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
-import { changeLog, followAgain } from './commands.ts';
-import { goToMoment } from './fields.ts';
+import { resumeFollowing, updateLogView } from './commands.ts';
+import { goToLogTime } from './fields.ts';
 
 export const isEarlierBootShown = (screen: Screen): boolean =>
   screen.log().sources.some(({ source }) => source.kind === 'earlier-boot');
@@ -19,10 +19,10 @@ export const isEarlierBootShown = (screen: Screen): boolean =>
 export function togglePreviousBoot(screen: Screen): void {
   const addresses = new Set(screen.log().sources.map(({ source }) => source.address));
   const createSource = isEarlierBootShown(screen) ? kernelLogSource : earlierBootLogSource;
-  changeLog(screen, { picked: [...addresses].map((address) => createSource(address)), isFull: true });
+  updateLogView(screen, { picked: [...addresses].map((address) => createSource(address)), isFull: true });
 }
 
-function sourceAt(screen: Screen, address: string, id: string, moment: LogMoment): LogSource {
+function getLogSourceForTime(screen: Screen, address: string, id: string, moment: LogMoment): LogSource {
   const node = screen.cluster().nodes.byId[address];
   const booted = node ? getBootTime(node) : null;
   // Only the kernel log is read from earlier boots.
@@ -36,20 +36,20 @@ function sourceAt(screen: Screen, address: string, id: string, moment: LogMoment
   return { ...source, moment };
 }
 
-const seekMs = 200;
+const seekRetryDelayMs = 200;
 /** Attempts count once lines are arriving. All past lines have arrived after this many. */
 const maxSeekAttempts = 15;
 
 /** Jumps to the time as soon as its line has arrived, unless the user has moved on. */
-function seek(screen: Screen, source: LogSource, at: number, attempts = 0): void {
-  screen.later(seekMs, () => {
+function seekToTime(screen: Screen, source: LogSource, at: number, attempts = 0): void {
+  screen.later(seekRetryDelayMs, () => {
     const { picked, pause } = screen.view.getState().log;
     if (picked?.[0] !== source || pause !== null) return;
-    const problem = goToMoment(screen, at);
+    const problem = goToLogTime(screen, at);
     if (problem === null) return;
     const status = screen.log().sources[0]?.status;
     if (status !== 'ended' && attempts < maxSeekAttempts)
-      seek(screen, source, at, attempts + Number(status === 'following'));
+      seekToTime(screen, source, at, attempts + Number(status === 'following'));
     else if (screen.reader.archive.rings.some(({ next }) => next > 0)) screen.showNote(problem);
   });
 }
@@ -61,15 +61,15 @@ function seek(screen: Screen, source: LogSource, at: number, attempts = 0): void
  */
 export function openLogAt(screen: Screen, address: string, log: LogMoment & { readonly id: string }): void {
   const { id, at, isBeforeBoot } = log;
-  const source = sourceAt(screen, address, id, { at, isBeforeBoot });
+  const source = getLogSourceForTime(screen, address, id, { at, isBeforeBoot });
   closeAllPages(screen);
   screen.view.setState(({ node }) => ({
     pane: 'log',
     selected: address,
     node: { ...node, behindLog: { page: 'timeline' } },
   }));
-  followAgain(screen);
+  resumeFollowing(screen);
   // An earlier filter could hide the lines that matter.
-  changeLog(screen, { picked: [source], isFull: true, filter: '', level: 0 });
-  if (!isBeforeBoot) seek(screen, source, at);
+  updateLogView(screen, { picked: [source], isFull: true, filter: '', level: 0 });
+  if (!isBeforeBoot) seekToTime(screen, source, at);
 }

@@ -2,37 +2,44 @@ import { findMatchRanges } from '../../domain/logs/filter.ts';
 import { createFullSequence, type LogLinePosition, type LogSequence } from '../../domain/logs/order.ts';
 import type { FilteredLogSequence } from '../../domain/logs/selection.ts';
 import {
+  isSameLinePosition,
   type LineCountsAtPause,
-  type LogPage,
-  type LogPause,
   type LogReader,
   type LogView,
-  type SearchHit,
-  samePlace,
-  type WindowSize,
+  type LogWindowSize,
+  type PausedLogPosition,
+  type ScanProgress,
+  type VisibleLogPage,
 } from '../core/log-view.ts';
-import { createLooker, hasFilter, type LookerOptions, parseSearchPattern } from './looker.ts';
-import { createFollowWindow, fillDown, findTopLine, followCursor, isWholeIn, nearest } from './window.ts';
+import { createLogScanner, hasLogFilter, type LogScannerOptions, parseSearchPattern } from './looker.ts';
+import {
+  createFollowWindow,
+  fillWindowFromTop,
+  findNearestLine,
+  findTopLine,
+  isLineFullyVisible,
+  scrollToCursor,
+} from './window.ts';
 
 /** Beyond this number, new lines are not checked one by one. */
 const maxCountedLines = 1000;
 
 /** Moving up by at least this many lines always goes to the first line. */
-const toTheFirst = 100_000;
+const jumpToStartThreshold = 100_000;
 
 function countUnseenLines(order: LogSequence, arrived: number, last: LogLinePosition | undefined): number {
   if (!last || arrived === 0 || arrived > maxCountedLines) return arrived;
   return Math.min(arrived, order.after(last, arrived).filter(({ ring, line }) => !ring.mark(line)).length);
 }
 
-const toScanProgress = (selection: FilteredLogSequence | null): SearchHit | null =>
+const toScanProgress = (selection: FilteredLogSequence | null): ScanProgress | null =>
   selection && { count: selection.count, progress: selection.progress };
 
 /** Returns undefined if the steps go past the last line. Steps up stop at the first line. */
-function stepped(order: LogSequence, from: LogLinePosition, steps: number): LogLinePosition | undefined {
+function stepFromLine(order: LogSequence, from: LogLinePosition, steps: number): LogLinePosition | undefined {
   if (steps > 0) return order.after(from, steps)[steps - 1];
   const [first] = order.after(null, 1);
-  return (-steps >= toTheFirst ? first : order.before(from, -steps).at(-1)) ?? from;
+  return (-steps >= jumpToStartThreshold ? first : order.before(from, -steps).at(-1)) ?? from;
 }
 
 interface PausedViewport {
@@ -47,20 +54,20 @@ interface PausedViewport {
  */
 function resolvePausedViewport(
   order: LogSequence,
-  pause: LogPause,
-  { rows, heightOf }: WindowSize,
+  pause: PausedLogPosition,
+  { rows, heightOf }: LogWindowSize,
   isSameOrder: boolean,
 ): PausedViewport | null {
-  const cursor = nearest(order, pause.cursor);
+  const cursor = findNearestLine(order, pause.cursor);
   if (!cursor) return null;
-  const at = (place: LogLinePosition | null) => {
-    const { places, isFull } = fillDown(order, place, rows, heightOf);
+  const at = (position: LogLinePosition | null) => {
+    const { places, isFull } = fillWindowFromTop(order, position, rows, heightOf);
     return { top: places[0] ?? cursor, cursor, places, isFull };
   };
   const before = at(pause.top);
-  const hasRoom = !before.isFull && !isSameOrder;
-  if (!hasRoom) {
-    if (isWholeIn(before.places, cursor, rows, heightOf)) return before;
+  const hasFreeSpace = !before.isFull && !isSameOrder;
+  if (!hasFreeSpace) {
+    if (isLineFullyVisible(before.places, cursor, rows, heightOf)) return before;
     const middle = at(findTopLine(order, cursor, Math.ceil(rows / 2), heightOf));
     if (middle.isFull) return middle;
   }
@@ -68,7 +75,7 @@ function resolvePausedViewport(
 }
 
 /** Each order gets a number, because storing the order itself would keep dropped lines in memory. */
-function numbering(): (order: LogSequence) => number {
+function createOrderIdGetter(): (order: LogSequence) => number {
   const numbers = new WeakMap<LogSequence, number>();
   let last = 0;
   return (order) => {
@@ -78,18 +85,18 @@ function numbering(): (order: LogSequence) => number {
   };
 }
 
-export function createLogReader(options: LookerOptions): LogReader {
+export function createLogReader(options: LogScannerOptions): LogReader {
   const { archive } = options;
   const everything = createFullSequence(archive);
-  const looker = createLooker(options);
-  const followed = createFollowWindow(archive);
+  const scanner = createLogScanner(options);
+  const followWindow = createFollowWindow(archive);
 
   /** This only covers the lines scanned so far. */
-  const passing = (view: LogView): LogSequence => looker.passed(view) ?? everything;
+  const getFilteredLines = (view: LogView): LogSequence => scanner.passed(view) ?? everything;
 
-  const getOrderId = numbering();
+  const getOrderId = createOrderIdGetter();
 
-  const getViewport = (order: LogSequence, pause: LogPause, size: WindowSize): PausedViewport | null =>
+  const getViewport = (order: LogSequence, pause: PausedLogPosition, size: LogWindowSize): PausedViewport | null =>
     resolvePausedViewport(order, pause, size, getOrderId(order) === pause.seen.order);
 
   /** Counts the lines since the pause. A filter that was set later only counts from then on. */
@@ -99,49 +106,54 @@ export function createLogReader(options: LookerOptions): LogReader {
     return Math.min(all, order.arrived - (getOrderId(order) === seen.order ? seen.passed : 0));
   }
 
-  function page(view: LogView, size: WindowSize): LogPage {
-    looker.look(view);
-    const order = passing(view);
+  function page(view: LogView, size: LogWindowSize): VisibleLogPage {
+    scanner.look(view);
+    const order = getFilteredLines(view);
     const { pause } = view;
-    if (!pause) return { places: followed.places(order, size), cursor: null, unseen: 0 };
-    followed.leave();
+    if (!pause) return { places: followWindow.places(order, size), cursor: null, unseen: 0 };
+    followWindow.leave();
     const { places, cursor } = getViewport(order, pause, size) ?? { places: [], cursor: null };
     const arrived = arrivedSince(order, pause.seen);
     return { places, cursor, unseen: countUnseenLines(order, arrived, places.at(-1)) };
   }
 
-  function topNow({ pause }: LogView, order: LogSequence, size: WindowSize): LogLinePosition | undefined {
-    return pause ? getViewport(order, pause, size)?.top : followed.places(order, size)[0];
+  function getTopLine({ pause }: LogView, order: LogSequence, size: LogWindowSize): LogLinePosition | undefined {
+    return pause ? getViewport(order, pause, size)?.top : followWindow.places(order, size)[0];
   }
 
   function getLineCounts({ pause }: LogView, order: LogSequence): LineCountsAtPause {
     return pause?.seen ?? { all: archive.arrived, passed: order.arrived, order: getOrderId(order) };
   }
 
-  function pausedWith(view: LogView, size: WindowSize, cursor: LogLinePosition, isUpwards: boolean): LogPause {
-    const order = passing(view);
-    const top = topNow(view, order, size) ?? cursor;
-    return { ...followCursor(order, { top, cursor }, size, isUpwards), seen: getLineCounts(view, order) };
+  function pauseWithCursor(
+    view: LogView,
+    size: LogWindowSize,
+    cursor: LogLinePosition,
+    isUpwards: boolean,
+  ): PausedLogPosition {
+    const order = getFilteredLines(view);
+    const top = getTopLine(view, order, size) ?? cursor;
+    return { ...scrollToCursor(order, { top, cursor }, size, isUpwards), seen: getLineCounts(view, order) };
   }
 
-  function moved(view: LogView, size: WindowSize, steps: number): LogPause | null {
-    looker.look(view);
-    const order = passing(view);
+  function moved(view: LogView, size: LogWindowSize, steps: number): PausedLogPosition | null {
+    scanner.look(view);
+    const order = getFilteredLines(view);
     // There is nothing below the newest lines.
     if (!view.pause && steps > 0) return null;
-    const from = view.pause ? nearest(order, view.pause.cursor) : (order.before(null, 1)[0] ?? null);
-    const cursor = from && stepped(order, from, steps);
-    return cursor ? pausedWith(view, size, cursor, steps < 0) : null;
+    const from = view.pause ? findNearestLine(order, view.pause.cursor) : (order.before(null, 1)[0] ?? null);
+    const cursor = from && stepFromLine(order, from, steps);
+    return cursor ? pauseWithCursor(view, size, cursor, steps < 0) : null;
   }
 
-  function pausedAt(view: LogView, size: WindowSize, place: LogLinePosition): LogPause | null {
-    looker.look(view);
-    const order = passing(view);
-    const cursor = nearest(order, place);
+  function pausedAt(view: LogView, size: LogWindowSize, position: LogLinePosition): PausedLogPosition | null {
+    scanner.look(view);
+    const order = getFilteredLines(view);
+    const cursor = findNearestLine(order, position);
     if (!cursor) return null;
-    const top = topNow(view, order, size) ?? cursor;
-    const { places } = fillDown(order, top, size.rows, size.heightOf);
-    if (places.some((one) => samePlace(one, cursor))) return pausedWith(view, size, cursor, false);
+    const top = getTopLine(view, order, size) ?? cursor;
+    const { places } = fillWindowFromTop(order, top, size.rows, size.heightOf);
+    if (places.some((one) => isSameLinePosition(one, cursor))) return pauseWithCursor(view, size, cursor, false);
     // Centre the line the user jumped to, to show what happened around it.
     const middle = findTopLine(order, cursor, Math.ceil(size.rows / 2), size.heightOf) ?? cursor;
     return { top: middle, cursor, seen: getLineCounts(view, order) };
@@ -150,37 +162,37 @@ export function createLogReader(options: LookerOptions): LogReader {
   return {
     archive,
     everything,
-    lines: passing,
+    lines: getFilteredLines,
     async allLines(view) {
-      await looker.finish(view);
-      return passing(view);
+      await scanner.finish(view);
+      return getFilteredLines(view);
     },
     page,
     cursor(view) {
       if (!view.pause) return null;
-      looker.look(view);
-      return nearest(passing(view), view.pause.cursor);
+      scanner.look(view);
+      return findNearestLine(getFilteredLines(view), view.pause.cursor);
     },
     moved,
     atEnd(view, size) {
-      const [last] = passing(view).before(null, 1);
-      return last ? pausedWith(view, size, last, false) : null;
+      const [last] = getFilteredLines(view).before(null, 1);
+      return last ? pauseWithCursor(view, size, last, false) : null;
     },
     pausedAt,
     nextHit(view, from, direction) {
-      looker.look(view);
-      const selection = looker.hits(view);
+      scanner.look(view);
+      const selection = scanner.hits(view);
       if (!selection) return null;
       return (direction === 1 ? selection.after(from, 1) : selection.before(from, 1))[0] ?? null;
     },
-    hits: (view) => toScanProgress(looker.hits(view)),
-    passed: (view) => (hasFilter(view) ? toScanProgress(looker.passed(view)) : null),
-    hidesRequests: looker.hidesRequests,
+    hits: (view) => toScanProgress(scanner.hits(view)),
+    passed: (view) => (hasLogFilter(view) ? toScanProgress(scanner.passed(view)) : null),
+    hidesRequests: scanner.hidesRequests,
     hitsIn(view, text) {
       const pattern = parseSearchPattern(view.search);
       return pattern ? findMatchRanges(pattern, text) : [];
     },
-    lineAt: (view, time) => passing(view).from(time, 1)[0] ?? null,
-    stop: looker.stop,
+    lineAt: (view, time) => getFilteredLines(view).from(time, 1)[0] ?? null,
+    stop: scanner.stop,
   };
 }

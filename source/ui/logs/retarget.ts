@@ -1,10 +1,10 @@
 import { getLogSourceKey, kernelLogSource, type LogSource, serviceLogSource } from '../../domain/logs/source.ts';
 import type { NodeRecord, TalosService } from '../../domain/node.ts';
-import { atNewLogs } from '../core/log-view.ts';
-import { serviceIndex } from '../core/services.ts';
-import { chosenService, type ViewStore } from '../core/view-state.ts';
+import { resetForNewLogs } from '../core/log-view.ts';
+import { getServiceCursorIndex } from '../core/services.ts';
+import { getSelectedService, type ViewStore } from '../core/view-state.ts';
 
-export interface RetargetOptions {
+export interface LogSyncOptions {
   readonly view: ViewStore;
   readonly isLogShown: () => boolean;
   readonly selectedNode: () => NodeRecord | undefined;
@@ -17,40 +17,40 @@ export interface RetargetOptions {
   readonly showLogs: (sources: readonly LogSource[]) => void;
 }
 
-function withoutDoubles(sources: readonly LogSource[]): readonly LogSource[] {
+function dedupeSources(sources: readonly LogSource[]): readonly LogSource[] {
   const keys = sources.map(getLogSourceKey);
   return sources.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);
 }
 
 /** Returns a function that follows the logs the screen needs. Call it whenever those may have changed. */
-export function createRetarget(options: RetargetOptions): () => void {
+export function createLogSync(options: LogSyncOptions): () => void {
   const { view, isLogShown, selectedNode, shownServices, otherLog, runNode, showLogs } = options;
 
-  function logUnderCursor(): LogSource | null {
+  function getSelectedLog(): LogSource | null {
     const node = selectedNode();
     const services = shownServices();
-    const service = services[serviceIndex(services, chosenService(view.getState(), node?.address))];
+    const service = services[getServiceCursorIndex(services, getSelectedService(view.getState(), node?.address))];
     return node && service ? serviceLogSource(node.address, service.id) : null;
   }
 
   /** A hidden log is followed only if the user picked it, because its lines would otherwise be lost. */
-  function wantedLogs(): readonly LogSource[] {
+  function getRequiredLogs(): readonly LogSource[] {
     const { picked } = view.getState().log;
     const address = runNode();
-    if (address !== null) return withoutDoubles([...(picked ?? []), kernelLogSource(address)]);
+    if (address !== null) return dedupeSources([...(picked ?? []), kernelLogSource(address)]);
     if (picked) return picked;
-    const source = otherLog() ?? logUnderCursor();
+    const source = otherLog() ?? getSelectedLog();
     return source && isLogShown() ? [source] : [];
   }
 
-  let wanted = '';
+  let followedKeys = '';
   return () => {
-    const sources = wantedLogs();
+    const sources = getRequiredLogs();
     const keys = sources.map(getLogSourceKey).join('\n');
-    if (keys === wanted) return;
-    wanted = keys;
+    if (keys === followedKeys) return;
+    followedKeys = keys;
     view.setState(({ log, shownLog, dialog }) => ({
-      log: atNewLogs(log),
+      log: resetForNewLogs(log),
       // The selected line disappears with its log.
       dialog: dialog === 'line' ? 'none' : dialog,
       shownLog: log.picked || runNode() !== null ? shownLog : (sources[0] ?? null),

@@ -1,7 +1,7 @@
 import { hashText } from '../../domain/hash.ts';
 import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 
-export interface SourceName {
+export interface SourceLabel {
   readonly text: string;
   /** This is one of the 16 terminal colours. The same set of logs always gets the same colours. */
   readonly colour: string;
@@ -14,7 +14,7 @@ export const maxSourceLabelWidth = 24;
  * Red and yellow are reserved for severity. Bright colours come last because they are hard to read on a light
  * background.
  */
-const colours = [
+const sourceColours = [
   'cyan',
   'green',
   'magenta',
@@ -24,7 +24,7 @@ const colours = [
   'magentaBright',
   'blueBright',
 ] as const;
-const darkColours = 4;
+const darkColourCount = 4;
 
 /** Gives each log the colour that its key hashes to or, if that is taken, the next free one. */
 function assignColours(keys: readonly string[]): ReadonlyMap<string, string> {
@@ -32,52 +32,53 @@ function assignColours(keys: readonly string[]): ReadonlyMap<string, string> {
   return new Map(
     // The keys are sorted so that the result does not depend on the order of selection.
     keys.toSorted().map((key) => {
-      const own = hashText(key) % darkColours;
-      const round = Array.from({ length: darkColours }, (_, step) => (own + step) % darkColours);
-      const places = [...round, ...round.map((place) => place + darkColours)];
-      const place = places.find((one) => !taken.has(one)) ?? own;
-      taken.add(place);
-      return [key, colours[place] ?? colours[0]];
+      const own = hashText(key) % darkColourCount;
+      const darkIndices = Array.from({ length: darkColourCount }, (_, step) => (own + step) % darkColourCount);
+      const indices = [...darkIndices, ...darkIndices.map((index) => index + darkColourCount)];
+      const index = indices.find((one) => !taken.has(one)) ?? own;
+      taken.add(index);
+      return [key, sourceColours[index] ?? sourceColours[0]];
     }),
   );
 }
 
 /** Returns the container's name alone, with its pod, and in full. */
-function containerNames(id: string): readonly string[] {
+function listContainerLabels(id: string): readonly string[] {
   const { pod, container } = parseContainerId(id);
   const short = pod.slice(pod.indexOf('/') + 1);
   return [container ?? short, container ? `${short}:${container}` : short, id];
 }
 
 /** Returns the possible labels of a log within its node, shortest first. */
-function ownNames({ kind, name }: LogSource): readonly string[] {
-  return kind === 'container' ? containerNames(name) : [name];
+function listLabelCandidates({ kind, name }: LogSource): readonly string[] {
+  return kind === 'container' ? listContainerLabels(name) : [name];
 }
 
-const allDiffer = (names: readonly string[]): boolean => new Set(names).size === names.length;
+const areAllUnique = (names: readonly string[]): boolean => new Set(names).size === names.length;
 
 /**
  * Returns the shortest labels that tell the logs apart: the node if only the nodes differ, the service if only the
  * services differ, and otherwise both.
  */
-export function nameSources(
+export function buildSourceLabels(
   sources: readonly LogSource[],
   nodeNames: (address: string) => string,
-): ReadonlyMap<string, SourceName> {
+): ReadonlyMap<string, SourceLabel> {
   const nodes = sources.map(({ address }) => nodeNames(address));
-  const own = (at: number) => sources.map((source) => ownNames(source).at(at) ?? ownNames(source).at(-1) ?? '');
+  const own = (at: number) =>
+    sources.map((source) => listLabelCandidates(source).at(at) ?? listLabelCandidates(source).at(-1) ?? '');
   const both = (at: number) => own(at).map((name, index) => `${nodes[index]}/${name}`);
   const isOneNode = new Set(nodes).size === 1;
   const isOneName = new Set(own(0)).size === 1;
-  const tries = isOneNode
+  const candidates = isOneNode
     ? [own(0), own(1), own(2), both(2)]
     : [...(isOneName ? [nodes] : []), both(0), both(1), both(2)];
-  const names = tries.find(allDiffer) ?? sources.map((source) => `${source.address}/${source.name}`);
-  const ownColours = assignColours(sources.map(getLogSourceKey));
+  const names = candidates.find(areAllUnique) ?? sources.map((source) => `${source.address}/${source.name}`);
+  const colourByKey = assignColours(sources.map(getLogSourceKey));
   return new Map(
     sources.map((source, index) => {
       const key = getLogSourceKey(source);
-      const colour = ownColours.get(key) ?? colours[0];
+      const colour = colourByKey.get(key) ?? sourceColours[0];
       return [key, { text: names[index] ?? source.name, colour }];
     }),
   );
@@ -85,17 +86,17 @@ export function nameSources(
 
 const maxListedNames = 4;
 
-const listed = (names: readonly string[], what: string): string =>
-  names.length > maxListedNames ? `${names.length} ${what}` : names.join(', ');
+const formatNamesOrCount = (names: readonly string[], pluralNoun: string): string =>
+  names.length > maxListedNames ? `${names.length} ${pluralNoun}` : names.join(', ');
 
 /** Returns e.g. "ryzen · kubelet log", "3 logs: etcd of ryzen, intel, m1mac" or "14 logs: 14 kinds of ryzen". */
 export function describeSources(sources: readonly LogSource[], nodeNames: (address: string) => string): string {
   const [first] = sources;
   if (!first) return 'log';
   const nodes = [...new Set(sources.map(({ address }) => nodeNames(address)))];
-  const names = [...new Set(sources.map((source) => ownNames(source)[0] ?? ''))];
+  const names = [...new Set(sources.map((source) => listLabelCandidates(source)[0] ?? ''))];
   if (sources.length === 1) {
     return `${nodes[0]} · ${names[0]}${first.kind === 'events' ? '' : ' log'}`;
   }
-  return `${sources.length} logs: ${listed(names, 'kinds')} of ${listed(nodes, 'nodes')}`;
+  return `${sources.length} logs: ${formatNamesOrCount(names, 'kinds')} of ${formatNamesOrCount(nodes, 'nodes')}`;
 }

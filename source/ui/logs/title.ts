@@ -7,28 +7,32 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
-import { clockTime } from '../../views/words.ts';
-import type { LogPage, LogReader, LogView, SearchHit } from '../core/log-view.ts';
-import { keptMarks, takenPlaces } from './range.ts';
-import { describeSources, nameSources } from './source-names.ts';
+import { formatClockTime } from '../../views/words.ts';
+import type { LogReader, LogView, ScanProgress, VisibleLogPage } from '../core/log-view.ts';
+import { iterateExportPositions, listRetainedMarks } from './range.ts';
+import { buildSourceLabels, describeSources } from './source-names.ts';
 
-type NodeNames = (address: string) => string;
+type NodeNameLookup = (address: string) => string;
 
 /** Returns e.g. "following" or "following, opening m1mac". If only some logs are open, it names the others. */
-function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNames): string {
-  const names = nameSources(
+function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNameLookup): string {
+  const names = buildSourceLabels(
     sources.map(({ source }) => source),
     nodeNames,
   );
-  const still = (verb: string, wanted: FollowedLog['status']): string | null => {
-    const missing = sources.filter(({ status }) => status === wanted);
+  const describePending = (verb: string, pendingStatus: FollowedLog['status']): string | null => {
+    const missing = sources.filter(({ status }) => status === pendingStatus);
     const [first, ...others] = missing;
     if (!first || missing.length === sources.length) return first ? verb : null;
     const name = names.get(getLogSourceKey(first.source))?.text;
     return `${verb} ${others.length === 0 ? name : `${missing.length} of ${sources.length}`}`;
   };
   const isAnyOpen = sources.some(({ status }) => status === 'following');
-  return [isAnyOpen ? 'following' : null, still('opening', 'starting'), still('retrying', 'waiting')]
+  return [
+    isAnyOpen ? 'following' : null,
+    describePending('opening', 'starting'),
+    describePending('retrying', 'waiting'),
+  ]
     .filter(Boolean)
     .join(', ');
 }
@@ -37,7 +41,7 @@ function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNa
  * Names the nodes of these logs that stopped responding, or returns null. Their streams stay open for many minutes, so
  * nothing else shows that no new lines can arrive.
  */
-export function silenceText(sources: readonly FollowedLog[], { byId }: NodeInventory): string | null {
+export function describeSilentNodes(sources: readonly FollowedLog[], { byId }: NodeInventory): string | null {
   const silent = new Set(
     sources.flatMap(({ source, status }) => {
       const node = byId[source.address];
@@ -46,15 +50,15 @@ export function silenceText(sources: readonly FollowedLog[], { byId }: NodeInven
   );
   const [first] = silent;
   if (!first) return null;
-  const who = sources.length === 1 ? '' : silent.size === 1 ? `${nodeName(first)} ` : `${silent.size} nodes `;
-  return `${who}not responding since ${clockTime(first.contact.since ?? 0)}`;
+  const subject = sources.length === 1 ? '' : silent.size === 1 ? `${nodeName(first)} ` : `${silent.size} nodes `;
+  return `${subject}not responding since ${formatClockTime(first.contact.since ?? 0)}`;
 }
 
-const count = (value: number): string => value.toLocaleString('en-US');
+const formatLineCount = (value: number): string => value.toLocaleString('en-US');
 
 /** Returns e.g. "12 lines", or "12 lines, 40 % searched" during a search. */
-function describeMatchCount({ count: number, progress }: SearchHit, one: string, several: string): string {
-  const label = `${count(number)} ${number === 1 ? one : several}`;
+function describeMatchCount({ count: number, progress }: ScanProgress, one: string, several: string): string {
+  const label = `${formatLineCount(number)} ${number === 1 ? one : several}`;
   return progress < 1 ? `${label}, ${Math.floor(progress * 100)} % searched` : label;
 }
 
@@ -64,35 +68,35 @@ export function describeLevelFilter(level: LogLevel): string {
 }
 
 /** The query is clipped to the first of these widths that leaves space for the number of matches. */
-const typedWidths = [24, 8] as const;
+const queryWidthSteps = [24, 8] as const;
 
-function filterText(view: LogView, passed: SearchHit | null, typedWidth: number): string | null {
+function describeFilter(view: LogView, passed: ScanProgress | null, queryWidth: number): string | null {
   if (!passed) return null;
   const level = view.level > 0 ? describeLevelFilter(view.level) : '';
-  const label = [truncate(view.filter.trim(), typedWidth), level].filter(Boolean).join(', ');
+  const label = [truncate(view.filter.trim(), queryWidth), level].filter(Boolean).join(', ');
   return `& ${label}: ${describeMatchCount(passed, 'line', 'lines')}`;
 }
 
-function searchText(view: LogView, hits: SearchHit | null, typedWidth: number): string | null {
-  return hits && `/ ${truncate(view.search, typedWidth)}: ${describeMatchCount(hits, 'line', 'lines')}`;
+function describeSearch(view: LogView, hits: ScanProgress | null, queryWidth: number): string | null {
+  return hits && `/ ${truncate(view.search, queryWidth)}: ${describeMatchCount(hits, 'line', 'lines')}`;
 }
 
 const maxCountedLines = 1000;
 
-export function chosenText(reader: LogReader, view: LogView): string {
+export function describeSelectedLines(reader: LogReader, view: LogView): string {
   let chosen = 0;
-  for (const _ of takenPlaces(reader, view))
-    if (++chosen > maxCountedLines) return `over ${count(maxCountedLines)} lines`;
-  return chosen === 1 ? '1 line' : `${count(chosen)} lines`;
+  for (const _ of iterateExportPositions(reader, view))
+    if (++chosen > maxCountedLines) return `over ${formatLineCount(maxCountedLines)} lines`;
+  return chosen === 1 ? '1 line' : `${formatLineCount(chosen)} lines`;
 }
 
 const minLogNameWidth = 16;
-const between = ' · ';
+const titleSeparator = ' · ';
 
 interface TitleOptions {
-  readonly nodeNames: NodeNames;
+  readonly nodeNames: NodeNameLookup;
   readonly columns: number;
-  /** This is the result of `silenceText`. */
+  /** This is the result of `describeSilentNodes`. */
   readonly silence?: string | null;
   /** Replaces the text of a filter that the user has not set. */
   readonly filterLabel?: string | null;
@@ -102,39 +106,39 @@ interface TitleOptions {
  * Returns e.g. "ryzen · kubelet log · following", or "… paused, 12 new" while scrolled up, plus the filter and search
  * results. If space is short, the log names are cut first.
  */
-export function logTitle(
+export function formatLogTitle(
   { sources }: LogState,
   view: LogView,
   reader: LogReader,
-  { cursor, unseen }: LogPage,
+  { cursor, unseen }: VisibleLogPage,
   { nodeNames, columns, silence = null, filterLabel = null }: TitleOptions,
 ): string {
   const name = describeSources(
     sources.map(({ source }) => source),
     nodeNames,
   );
-  const paused = unseen === 0 ? 'paused' : `paused, ${count(unseen)} new`;
+  const paused = unseen === 0 ? 'paused' : `paused, ${formatLineCount(unseen)} new`;
   const dropped = reader.archive.rings.reduce((sum, ring) => sum + ring.dropped, 0);
-  const othersWith = (typedWidth: number): string =>
+  const formatDetails = (queryWidth: number): string =>
     [
       cursor || view.pause ? paused : (silence ?? describeFollowStatus(sources, nodeNames)),
-      searchText(view, reader.hits(view), typedWidth),
-      filterLabel ?? filterText(view, reader.passed(view), typedWidth),
-      reader.hidesRequests(view) ? `API requests hidden (${rawKey()})` : null,
-      view.selectionStart ? `${chosenText(reader, view)} selected` : null,
-      view.marks.length > 0 ? `${keptMarks(reader.archive, view).length} marked` : null,
-      dropped > 0 ? `${count(dropped)} oldest dropped` : null,
+      describeSearch(view, reader.hits(view), queryWidth),
+      filterLabel ?? describeFilter(view, reader.passed(view), queryWidth),
+      reader.hidesRequests(view) ? `API requests hidden (${getRawModeKey()})` : null,
+      view.selectionStart ? `${describeSelectedLines(reader, view)} selected` : null,
+      view.marks.length > 0 ? `${listRetainedMarks(reader.archive, view).length} marked` : null,
+      dropped > 0 ? `${formatLineCount(dropped)} oldest dropped` : null,
     ]
       .filter(Boolean)
-      .join(between);
-  const roomBeside = (others: string): number => columns - displayWidth(others) - between.length;
-  const texts = typedWidths.map(othersWith);
-  const others = texts.find((text) => roomBeside(text) >= minLogNameWidth) ?? texts.at(-1) ?? '';
-  return [truncate(name, Math.max(minLogNameWidth, roomBeside(others))), others].filter(Boolean).join(between);
+      .join(titleSeparator);
+  const widthBeside = (others: string): number => columns - displayWidth(others) - titleSeparator.length;
+  const texts = queryWidthSteps.map(formatDetails);
+  const others = texts.find((text) => widthBeside(text) >= minLogNameWidth) ?? texts.at(-1) ?? '';
+  return [truncate(name, Math.max(minLogNameWidth, widthBeside(others))), others].filter(Boolean).join(titleSeparator);
 }
 
 /** Returns the first error and the number of other failing logs as one line, or null. */
-export function describeLogErrors(sources: readonly FollowedLog[], nodeNames: NodeNames): string | null {
+export function describeLogErrors(sources: readonly FollowedLog[], nodeNames: NodeNameLookup): string | null {
   const failing = sources.filter(({ error }) => error !== null);
   const [first] = failing;
   if (!first) return null;
@@ -144,9 +148,9 @@ export function describeLogErrors(sources: readonly FollowedLog[], nodeNames: No
 }
 
 /** Raw mode shows every line as it was written. */
-const rawKey = (): string => actionKeyLabel('raw', 'o');
+const getRawModeKey = (): string => actionKeyLabel('raw', 'o');
 
-export function noLogText(node: NodeRecord | undefined): string {
+export function explainMissingLog(node: NodeRecord | undefined): string {
   if (!node) return 'No node is selected.';
   const name = nodeName(node);
   const others = `${actionKeyLabel('logs', 'L')} lists other logs.`;
@@ -155,9 +159,9 @@ export function noLogText(node: NodeRecord | undefined): string {
   return `Waiting for the services of ${name} …`;
 }
 
-export function emptyText({ sources }: LogState, passed: SearchHit | null, hidesRequests: boolean): string {
+export function explainEmptyLog({ sources }: LogState, passed: ScanProgress | null, hidesRequests: boolean): string {
   if (sources.some(({ error }) => error !== null)) return '';
   if (sources.some(({ status }) => status === 'starting')) return 'Waiting for the first line …';
-  if (!passed) return hidesRequests ? `Only API requests; ${rawKey()} shows them.` : 'The log is empty.';
+  if (!passed) return hidesRequests ? `Only API requests; ${getRawModeKey()} shows them.` : 'The log is empty.';
   return passed.progress < 1 ? 'No matching lines so far …' : 'No lines match the filter. Esc clears it.';
 }

@@ -3,10 +3,10 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
 import type { NodeRecord, TalosService } from '../../domain/node.ts';
 import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { clockTime } from '../../views/words.ts';
+import { formatClockTime } from '../../views/words.ts';
 import type { LogReader } from '../core/log-view.ts';
 import type { ViewState } from '../core/view-state.ts';
-import { hasFilter } from './looker.ts';
+import { hasLogFilter } from './looker.ts';
 
 export const warningLevel: LogLevel = 3;
 
@@ -16,7 +16,7 @@ export const isBrokenService = (service: TalosService): boolean =>
 
 /** Whether the user has left the log pane to talos-tui: they work in the table, and have chosen no log and no filter. */
 export const isLogUntouched = ({ pane, service, log }: ViewState): boolean =>
-  pane === 'table' && service === null && !log.picked && !log.pause && log.search === '' && !hasFilter(log);
+  pane === 'table' && service === null && !log.picked && !log.pause && log.search === '' && !hasLogFilter(log);
 
 /** The log of a broken service is shown whole, because its last words, such as a panic, may have no level. */
 export const isServiceBroken = (node: NodeRecord | undefined, id: string): boolean =>
@@ -28,6 +28,6 @@ export const warningsOnlyText = (): string => `warnings only (${actionKeyLabel('
 export function noWarningsText({ everything }: LogReader, progress: number): string | null {
   const [first] = everything.after(null, 1);
   if (!first || progress < 1) return null;
-  const since = clockTime(first.ring.time(first.line));
+  const since = formatClockTime(first.ring.time(first.line));
   return `No warnings or errors since ${since}. Press ${actionKeyLabel('log-pane', 'l')} to see every line.`;
 }

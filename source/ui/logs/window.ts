@@ -3,10 +3,10 @@ import type { LogLinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { memoize } from '../../state/selectors.ts';
-import { type LineHeightGetter, type LogView, samePlace, type WindowSize } from '../core/log-view.ts';
-import { logLines } from '../format/layout.ts';
-import { computeLogLayout, createLineHeightGetter, type LogFormat } from './format.ts';
-import { nameSources } from './source-names.ts';
+import { isSameLinePosition, type LineHeightGetter, type LogView, type LogWindowSize } from '../core/log-view.ts';
+import { getLogTextHeight } from '../format/layout.ts';
+import { computeLogLayout, createLineHeightGetter, type LogLayout } from './format.ts';
+import { buildSourceLabels } from './source-names.ts';
 import { describeLogErrors } from './title.ts';
 
 /** The window holds the visible lines. The last line may be cut off at the bottom. */
@@ -17,25 +17,25 @@ interface LogWindow {
 }
 
 /** Returns the given line if `order` contains it, otherwise the next line, otherwise the previous one. */
-export function nearest(order: LogSequence, place: LogLinePosition): LogLinePosition | null {
-  const [before] = order.before(place, 1);
+export function findNearestLine(order: LogSequence, position: LogLinePosition): LogLinePosition | null {
+  const [before] = order.before(position, 1);
   return order.after(before ?? null, 1)[0] ?? before ?? null;
 }
 
-export function fillDown(
+export function fillWindowFromTop(
   order: LogSequence,
   top: LogLinePosition | null,
   rows: number,
   heightOf: LineHeightGetter,
 ): LogWindow {
-  const first = top === null ? null : nearest(order, top);
+  const first = top === null ? null : findNearestLine(order, top);
   if (!first) return { places: [], isFull: false };
   const places: LogLinePosition[] = [];
   let used = 0;
-  for (const place of [first, ...order.after(first, rows)]) {
+  for (const position of [first, ...order.after(first, rows)]) {
     if (used >= rows) return { places, isFull: true };
-    places.push(place);
-    used += heightOf(place);
+    places.push(position);
+    used += heightOf(position);
   }
   return { places, isFull: used > rows };
 }
@@ -50,40 +50,40 @@ export function findTopLine(
   const before = order.before(last, rows);
   let top: LogLinePosition | null = null;
   let used = 0;
-  for (const place of last === null ? before : [last, ...before]) {
-    used += heightOf(place);
+  for (const position of last === null ? before : [last, ...before]) {
+    used += heightOf(position);
     if (used > rows && top !== null) break;
-    top = place;
+    top = position;
   }
   return top;
 }
 
 /** A line that is alone in the window counts as fully visible, even if it is cut off at the bottom. */
-export function isWholeIn(
+export function isLineFullyVisible(
   places: readonly LogLinePosition[],
-  place: LogLinePosition,
+  position: LogLinePosition,
   rows: number,
   heightOf: LineHeightGetter,
 ): boolean {
-  const at = places.findIndex((one) => samePlace(one, place));
+  const at = places.findIndex((one) => isSameLinePosition(one, position));
   if (at < places.length - 1 || at <= 0) return at >= 0;
   return places.reduce((sum, one) => sum + heightOf(one), 0) <= rows;
 }
 
-interface Position {
+interface ScrollPosition {
   readonly top: LogLinePosition;
   readonly cursor: LogLinePosition;
 }
 
 /** Scrolls as little as possible to make the cursor visible. */
-export function followCursor(
+export function scrollToCursor(
   order: LogSequence,
-  { top, cursor }: Position,
-  { rows, heightOf }: Pick<WindowSize, 'rows' | 'heightOf'>,
+  { top, cursor }: ScrollPosition,
+  { rows, heightOf }: Pick<LogWindowSize, 'rows' | 'heightOf'>,
   isUpwards: boolean,
-): Position {
-  const { places } = fillDown(order, top, rows, heightOf);
-  if (isWholeIn(places, cursor, rows, heightOf)) return { top: places[0] ?? top, cursor };
+): ScrollPosition {
+  const { places } = fillWindowFromTop(order, top, rows, heightOf);
+  if (isLineFullyVisible(places, cursor, rows, heightOf)) return { top: places[0] ?? top, cursor };
   if (isUpwards) return { top: cursor, cursor };
   return { top: findTopLine(order, cursor, rows, heightOf) ?? cursor, cursor };
 }
@@ -104,19 +104,23 @@ export function createFollowWindow(archive: LogArchive) {
     readonly last: LogLinePosition;
   } | null = null;
 
-  function turned(order: LogSequence, { rows, heightOf, key }: WindowSize, free: number): readonly LogLinePosition[] {
+  function scrollToEnd(
+    order: LogSequence,
+    { rows, heightOf, key }: LogWindowSize,
+    free: number,
+  ): readonly LogLinePosition[] {
     const top = findTopLine(order, null, rows - free, heightOf);
-    const { places: filled } = fillDown(order, top, rows, heightOf);
+    const { places: filled } = fillWindowFromTop(order, top, rows, heightOf);
     const last = filled.at(-1);
     before = top && last ? { key, order, top, last } : null;
     return filled;
   }
 
-  function places(order: LogSequence, size: WindowSize): readonly LogLinePosition[] {
+  function places(order: LogSequence, size: LogWindowSize): readonly LogLinePosition[] {
     const { rows, heightOf, key } = size;
     const known = before?.key === key && before.order === order ? before : null;
-    if (!known || !archive.rings.includes(known.top.ring)) return turned(order, size, 0);
-    const { places: filled, isFull } = fillDown(order, known.top, rows, heightOf);
+    if (!known || !archive.rings.includes(known.top.ring)) return scrollToEnd(order, size, 0);
+    const { places: filled, isFull } = fillWindowFromTop(order, known.top, rows, heightOf);
     const last = filled.at(-1);
     if (!isFull && last) {
       before = { ...known, last };
@@ -124,7 +128,7 @@ export function createFollowWindow(archive: LogArchive) {
     }
     const free = Math.min(maxFreeRowsAfterScroll, Math.floor(rows / 4));
     const isBurst = order.after(known.last, free).length >= free;
-    return turned(order, size, isBurst ? 0 : free);
+    return scrollToEnd(order, size, isBurst ? 0 : free);
   }
 
   return {
@@ -136,7 +140,7 @@ export function createFollowWindow(archive: LogArchive) {
   };
 }
 
-interface LogNames {
+interface LogFormatContext {
   readonly nodeNames: (address: string) => string;
   /** Ages are calculated from this time, in ms since the epoch. */
   readonly clock: number;
@@ -144,8 +148,8 @@ interface LogNames {
 
 /** This runs for every key press and new line, but the result changes only with the logs or their status. */
 const getCachedSourceLabels = memoize((logs: readonly FollowedLog[]) =>
-  memoize((nodeNames: LogNames['nodeNames']) =>
-    nameSources(
+  memoize((nodeNames: LogFormatContext['nodeNames']) =>
+    buildSourceLabels(
       logs.map(({ source }) => source),
       nodeNames,
     ),
@@ -153,17 +157,17 @@ const getCachedSourceLabels = memoize((logs: readonly FollowedLog[]) =>
 );
 
 /** The size of the pane includes its title. */
-export function logFormat(
+export function buildLogFormat(
   { sources }: LogState,
   view: LogView,
   pane: { readonly columns: number; readonly rows: number },
-  { nodeNames, clock }: LogNames,
-): LogFormat {
-  const rows = logLines(pane.rows, describeLogErrors(sources, nodeNames) !== null);
+  { nodeNames, clock }: LogFormatContext,
+): LogLayout {
+  const rows = getLogTextHeight(pane.rows, describeLogErrors(sources, nodeNames) !== null);
   const names = getCachedSourceLabels(sources)(nodeNames);
   return computeLogLayout(view, names, { columns: pane.columns, rows }, clock);
 }
 
-export function windowSize(format: LogFormat): WindowSize {
+export function getLogWindowSize(format: LogLayout): LogWindowSize {
   return { rows: format.rows, heightOf: createLineHeightGetter(format), key: format.key };
 }

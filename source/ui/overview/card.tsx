@@ -4,14 +4,14 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { nodeName } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { selectEtcd, selectStaleNodeAges } from '../../state/selectors.ts';
-import { PaneLines, Rule } from '../components/lines.tsx';
+import { PaneLines, TitleRule } from '../components/lines.tsx';
 import { useMouseArea } from '../components/mouse-areas.tsx';
 import { useCluster, useSelectedNode } from '../core/stores.tsx';
-import { nodeCells } from '../format/cells.ts';
-import { cardLines } from './card-lines.ts';
+import { getNodeCells } from '../format/cells.ts';
+import { nodeCardLines } from './card-lines.ts';
 import type { PlannedOutage } from './planned.ts';
 
-interface CardProps {
+interface NodeCardProps {
   readonly columns: number;
   /** The height includes the title line. */
   readonly rows: number;
@@ -20,7 +20,7 @@ interface CardProps {
 }
 
 /** Shows the selected node. A click expands its services. */
-export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStrip }: CardProps): ReactElement {
+export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStrip }: NodeCardProps): ReactElement {
   const node = useSelectedNode();
   const meters = useCluster(selectMeters);
   const etcd = useCluster(selectEtcd);
@@ -28,12 +28,14 @@ export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStri
   const clock = useCluster((state) => state.clock);
   const members = useCluster((state) => getLastValue(state.etcdMembers));
   const area = useMouseArea({ pane: 'services', targetAt: () => null, wheelSteps: () => 0 });
-  const cells = node && nodeCells(node, { etcd, members, clock, late, configs: null });
+  const cells = node && getNodeCells(node, { etcd, members, clock, late, configs: null });
   const lines =
-    node && cells ? cardLines({ node, cells, meters, planned, hasStrip, columns: columns - 2, rows: rows - 1 }) : [];
+    node && cells
+      ? nodeCardLines({ node, cells, meters, planned, hasStrip, columns: columns - 2, rows: rows - 1 })
+      : [];
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
-      <Rule title={node ? nodeName(node) : ''} columns={columns} />
+      <TitleRule title={node ? nodeName(node) : ''} columns={columns} />
       <PaneLines lines={lines} columns={columns} />
     </Box>
   );

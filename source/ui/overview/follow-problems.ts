@@ -4,23 +4,23 @@ import { type LogSource, serviceLogSource } from '../../domain/logs/source.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
-import { cursorIndex, getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
-import { selectNodeAddresses, shownNodes } from '../format/rows.ts';
+import { getCursorIndex, getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
+import { selectNodeAddresses, selectVisibleNodes } from '../format/rows.ts';
 import { isBrokenService } from '../logs/warnings-view.ts';
 
 /** Returns 0 unless the node is known to have a problem. */
-const badness = (node: NodeRecord): number =>
+const getProblemSeverity = (node: NodeRecord): number =>
   Math.max(0, getHealthSeverity(selectNodeVerdict(node).health) - getHealthSeverity('unknown'));
 
 /** Returns the selected node unless another one is worse, or null if no node has a problem. */
 function findWorstNode(shown: readonly NodeRecord[], selected: string | null): NodeRecord | null {
-  const current = shown[cursorIndex(selectNodeAddresses(shown), selected)];
-  const worst = current && shown.reduce((a, b) => (badness(b) > badness(a) ? b : a), current);
-  return worst && badness(worst) > 0 ? worst : null;
+  const current = shown[getCursorIndex(selectNodeAddresses(shown), selected)];
+  const worst = current && shown.reduce((a, b) => (getProblemSeverity(b) > getProblemSeverity(a) ? b : a), current);
+  return worst && getProblemSeverity(worst) > 0 ? worst : null;
 }
 
 /** Returns null if a broken service's log is already shown, or if the user has chosen or paused the log. */
-function logThatMatters(node: NodeRecord, { service, shownLog, log }: ViewState): LogSource | null {
+function findBrokenServiceLog(node: NodeRecord, { service, shownLog, log }: ViewState): LogSource | null {
   const broken = (getLastValue(node.facts.services) ?? []).filter(isBrokenService);
   const [first] = broken;
   if (!first || service !== null || log.picked || log.pause) return null;
@@ -36,7 +36,7 @@ function findPeerEtcdLog(node: NodeRecord, nodes: readonly NodeRecord[]): LogSou
 }
 
 /** Returns true if the user is working with the selected node or searching for a node. */
-const isBusy = (view: ViewState): boolean =>
+const isUserBusy = (view: ViewState): boolean =>
   getFocus(view) !== 'table' || view.marked.length > 0 || view.filterField !== null;
 
 interface ProblemFollower {
@@ -53,22 +53,22 @@ interface ProblemFollower {
 export function createProblemFollower(view: ViewStore, cluster: () => ClusterState): ProblemFollower {
   let peerLog: LogSource | null = null;
   let followed: string | null = null;
-  let isUsers = false;
+  let hasUserSelected = false;
   view.subscribe(({ selected }) => {
-    isUsers ||= selected !== followed;
+    hasUserSelected ||= selected !== followed;
   });
 
   function follow(): void {
-    const now = view.getState();
-    if (isUsers || isBusy(now)) return;
-    const shown = shownNodes(cluster().nodes, now);
-    const worst = findWorstNode(shown, now.selected);
+    const viewState = view.getState();
+    if (hasUserSelected || isUserBusy(viewState)) return;
+    const shown = selectVisibleNodes(cluster().nodes, viewState);
+    const worst = findWorstNode(shown, viewState.selected);
     peerLog = null;
     if (!worst) return;
     // If the node's own log is open, its last lines before the outage are more useful.
-    const hasOwnLog = now.shownLog?.address === worst.address;
+    const hasOwnLog = viewState.shownLog?.address === worst.address;
     if (!hasOwnLog) peerLog = findPeerEtcdLog(worst, shown);
-    const shownLog = peerLog ? null : logThatMatters(worst, now);
+    const shownLog = peerLog ? null : findBrokenServiceLog(worst, viewState);
     if (followed === worst.address && shownLog === null) return;
     followed = worst.address;
     view.setState({ selected: followed, ...(shownLog && { shownLog }) });
@@ -78,7 +78,7 @@ export function createProblemFollower(view: ViewStore, cluster: () => ClusterSta
     follow,
     otherLog() {
       const { pane, service } = view.getState();
-      return isUsers || pane === 'services' || service !== null ? null : peerLog;
+      return hasUserSelected || pane === 'services' || service !== null ? null : peerLog;
     },
   };
 }

@@ -5,8 +5,8 @@ import { buildLargeLoadGraph, type ClusterMeters, getDisplayedCpu } from '../../
 import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { getMemoryPercent } from '../../domain/steady.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
-import { percent, unknownCell } from '../format/cells.ts';
-import { graphRows, graphTop, meterBar } from '../format/graph.ts';
+import { formatPercentCell, unknownCellText } from '../format/cells.ts';
+import { chooseGraphMaximum, renderGraphRows, renderMeterBar } from '../format/graph.ts';
 import { type Line, span } from '../text/lines.ts';
 
 interface GraphInput {
@@ -23,22 +23,22 @@ const minCurveColumns = 8;
 
 /** Puts the label on the left and, if it fits, the note on the right. */
 function graphLabelLine(name: string, value: string, note: string, width: number): Line {
-  const room = width - displayWidth(`${name} ${value}`);
+  const freeWidth = width - displayWidth(`${name} ${value}`);
   return [
     span(`${name} `, 'dim'),
     span(truncate(value, width - name.length - 1), 'bold'),
-    span(fitToWidth(room > note.length + 1 ? note : '', Math.max(0, room), 'right'), 'dim'),
+    span(fitToWidth(freeWidth > note.length + 1 ? note : '', Math.max(0, freeWidth), 'right'), 'dim'),
   ];
 }
 
-function currentValue({ node, name }: GraphInput): { label: string; text: string; share: number | null } {
+function getCurrentUsage({ node, name }: GraphInput): { label: string; text: string; share: number | null } {
   if (name === 'cpu') {
     const load = getDisplayedCpu(node);
     const share = load?.percent ?? null;
-    return { label: 'CPU', text: `${percent(share)}${load?.isRough ? ' since boot' : ''}`, share };
+    return { label: 'CPU', text: `${formatPercentCell(share)}${load?.isRough ? ' since boot' : ''}`, share };
   }
   const used = node.shown.memory ?? getLastValue(node.facts.memory);
-  if (!used) return { label: 'memory', text: unknownCell, share: null };
+  if (!used) return { label: 'memory', text: unknownCellText, share: null };
   const text = `${formatGibibytes(used.usedBytes).replace(' GiB', '')} of ${formatGibibytes(used.totalBytes)}`;
   return { label: 'memory', text, share: getMemoryPercent(used) };
 }
@@ -46,18 +46,18 @@ function currentValue({ node, name }: GraphInput): { label: string; text: string
 /** Returns a label with the current value, followed by the graph. Every line has the full width. */
 export function graphLines(input: GraphInput): readonly Line[] {
   const { node, meters, name, width, height } = input;
-  const { label, text, share } = currentValue(input);
+  const { label, text, share } = getCurrentUsage(input);
   const { values, seconds } = buildLargeLoadGraph(meters, node.address, name, width);
   const hasCurve = values.filter((value) => value !== null).length >= Math.min(minCurveColumns, width);
   if (!hasCurve && share !== null && !isUnresponsive(node)) {
-    const { filled, rest } = meterBar(share, width);
+    const { filled, rest } = renderMeterBar(share, width);
     const bar = [span(filled, name), span(rest, 'dim')];
     return [graphLabelLine(label, text, '0–100 %', width), ...Array.from({ length: height }, () => bar)];
   }
-  const top = name === 'cpu' ? graphTop(values) : 100;
+  const top = name === 'cpu' ? chooseGraphMaximum(values) : 100;
   const note = name === 'cpu' ? `0–${top} %` : `last ${formatTimeSpan(seconds)}`;
   return [
     graphLabelLine(label, text, note, width),
-    ...graphRows(values, height, { top }).map((row) => [span(row, name)]),
+    ...renderGraphRows(values, height, { top }).map((row) => [span(row, name)]),
   ];
 }

@@ -2,27 +2,27 @@ import { Box } from 'ink';
 import { memo, type ReactElement } from 'react';
 import { nodeName } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
-import { PaneLines, Rule } from '../components/lines.tsx';
+import { PaneLines, TitleRule } from '../components/lines.tsx';
 import { useCluster } from '../core/stores.tsx';
-import { blank } from '../text/lines.ts';
+import { blankLine } from '../text/lines.ts';
 import { graphLines } from './graph-lines.ts';
 
-const nodesSideBySide = 3;
+const maxNodesInStrip = 3;
 
 /** Returns the group of three table rows that contains the selected node. */
-export function stripNodes(addresses: readonly string[], selected: string | null): readonly string[] {
+export function pickStripNodes(addresses: readonly string[], selected: string | null): readonly string[] {
   const at = Math.max(0, selected === null ? 0 : addresses.indexOf(selected));
-  const start = Math.max(0, Math.min(at - (at % nodesSideBySide), addresses.length - nodesSideBySide));
-  return addresses.slice(start, start + nodesSideBySide);
+  const start = Math.max(0, Math.min(at - (at % maxNodesInStrip), addresses.length - maxNodesInStrip));
+  return addresses.slice(start, start + maxNodesInStrip);
 }
 
-interface Size {
+interface StripSize {
   readonly columns: number;
   /** The height includes the title line. */
   readonly rows: number;
 }
 
-const NodeGraphs = memo(function NodeGraphs({ address, columns, rows }: Size & { readonly address: string }) {
+const NodeGraphs = memo(function NodeGraphs({ address, columns, rows }: StripSize & { readonly address: string }) {
   const node = useCluster((state) => state.nodes.byId[address]);
   const meters = useCluster(selectMeters);
   if (!node) return null;
@@ -30,19 +30,19 @@ const NodeGraphs = memo(function NodeGraphs({ address, columns, rows }: Size & {
   const [width, cpuHeight] = [columns - 2, Math.ceil((rows - 4) * 0.6)];
   const lines = [
     ...graphLines({ node, meters, name: 'cpu', width, height: cpuHeight }),
-    blank,
+    blankLine,
     ...graphLines({ node, meters, name: 'memory', width, height: rows - 4 - cpuHeight }),
   ];
   return (
     <Box flexDirection="column" width={columns} height={rows} flexShrink={0} overflow="hidden">
-      <Rule title={nodeName(node)} columns={columns} />
+      <TitleRule title={nodeName(node)} columns={columns} />
       <PaneLines lines={lines} columns={columns} />
     </Box>
   );
 });
 
 /** Shows the graphs of up to three nodes side by side on a large terminal. */
-export function GraphStrip(props: Size & { readonly addresses: readonly string[] }): ReactElement {
+export function GraphStrip(props: StripSize & { readonly addresses: readonly string[] }): ReactElement {
   const { addresses, columns, rows } = props;
   const edge = (at: number): number => Math.round((at * columns) / addresses.length);
   return (

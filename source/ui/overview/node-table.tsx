@@ -5,20 +5,20 @@ import { getCachedNodeInfo } from '../../domain/node.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';
-import { MouseRows } from '../components/mouse-areas.tsx';
+import { ClickableRows } from '../components/mouse-areas.tsx';
 import { Notice } from '../components/notice.tsx';
 import type { PageSources } from '../core/data-sources.ts';
 import { useCluster, useView } from '../core/stores.tsx';
-import { selectedRow, selectedTint, stylesByTone } from '../core/theme.ts';
-import { cursorIndex } from '../core/view-state.ts';
-import { headingLine } from '../format/columns.ts';
-import { windowAround } from '../format/layout.ts';
-import { type Sort, selectNodeAddresses, sortText } from '../format/rows.ts';
-import { tableContent } from '../format/table-content.ts';
+import { selectedRowColour, selectedTintColour, stylesByTone } from '../core/theme.ts';
+import { getCursorIndex } from '../core/view-state.ts';
+import { columnHeadingsLine } from '../format/columns.ts';
+import { getRowsAroundCursor } from '../format/layout.ts';
+import { describeSort, type NodeSort, selectNodeAddresses } from '../format/rows.ts';
+import { buildTableContent } from '../format/table-content.ts';
 import type { Line } from '../text/lines.ts';
-import { GraphStrip, stripNodes } from './graph-strip.tsx';
+import { GraphStrip, pickStripNodes } from './graph-strip.tsx';
 import type { PlannedOutage } from './planned.ts';
-import { rowLine } from './row-line.ts';
+import { nodeRowLine } from './row-line.ts';
 
 interface NodeRowProps {
   /** The name is already padded to the width of its column. */
@@ -34,14 +34,15 @@ interface NodeRowProps {
   readonly remembered: boolean;
 }
 
-const isSame = (before: NodeRowProps, now: NodeRowProps): boolean => JSON.stringify(before) === JSON.stringify(now);
+const hasSameRowProps = (before: NodeRowProps, now: NodeRowProps): boolean =>
+  JSON.stringify(before) === JSON.stringify(now);
 
 /** A row re-renders only if its props change. Selection and mark are visible even without colours. */
 const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
   const { name, line, selected, focused, marked, remembered } = props;
   const row = (
     <Text wrap="truncate">
-      <Text {...(focused && { backgroundColor: selectedRow })}>
+      <Text {...(focused && { backgroundColor: selectedRowColour })}>
         {marked ? '*' : ' '}
         <Text {...stylesByTone[remembered ? 'dim' : focused ? 'accent' : selected ? 'bold' : 'plain']}>
           {`${selected ? '▸' : ' '} ${name}`}
@@ -50,8 +51,8 @@ const NodeRow = memo(function NodeRow(props: NodeRowProps): ReactElement {
       <Spans line={line} />
     </Text>
   );
-  return focused ? <Box backgroundColor={selectedTint}>{row}</Box> : row;
-}, isSame);
+  return focused ? <Box backgroundColor={selectedTintColour}>{row}</Box> : row;
+}, hasSameRowProps);
 
 interface NodeTableProps {
   readonly columns: number;
@@ -68,11 +69,11 @@ interface NodeTableProps {
   readonly graphRows?: number;
 }
 
-function emptyText(filter: string): string {
+function emptyTableText(filter: string): string {
   return filter === '' ? 'No nodes found yet.' : `No nodes match “${filter}”. Esc clears the filter.`;
 }
 
-interface Place {
+interface VisibleRange {
   readonly top: number;
   readonly end: number;
   readonly shown: number;
@@ -80,22 +81,22 @@ interface Place {
 }
 
 /** Returns a text such as "by health · 1–20 of 50". */
-function placeText({ top, end, shown, all }: Place, sort: Sort): string {
+function describeSortAndRange({ top, end, shown, all }: VisibleRange, sort: NodeSort): string {
   const part = end - top < shown ? `${top + 1}–${end} of ${shown}` : '';
   const count = shown < all ? `${part || shown} shown, ${all} total` : part;
-  return [sortText(sort), count].filter(Boolean).join(' · ');
+  return [describeSort(sort), count].filter(Boolean).join(' · ');
 }
 
-interface StatusProps extends Pick<NodeTableProps, 'columns' | 'notice'> {
+interface StatusLineProps extends Pick<NodeTableProps, 'columns' | 'notice'> {
   readonly configs: string | null;
   readonly place: string;
 }
 
 /** This line is always rendered, so that a notice does not shift the layout when it appears. */
-function Status({ columns, notice, configs, place }: StatusProps): ReactElement {
+function TableStatusLine({ columns, notice, configs, place: rangeText }: StatusLineProps): ReactElement {
   const needed = displayWidth(notice.lines[0] ?? '') + 2;
-  const all = [configs, place].filter(Boolean).join(' · ');
-  const text = notice.rows > 1 ? '' : notice.rows === 0 || needed + displayWidth(all) < columns ? all : place;
+  const all = [configs, rangeText].filter(Boolean).join(' · ');
+  const text = notice.rows > 1 ? '' : notice.rows === 0 || needed + displayWidth(all) < columns ? all : rangeText;
   const right = text === '' ? '' : ` ${truncate(text, columns - 2)} `;
   const left = columns - displayWidth(right);
   return (
@@ -111,8 +112,8 @@ function Status({ columns, notice, configs, place }: StatusProps): ReactElement 
 }
 
 /** Requests only the meter values that are on the screen. */
-function useWantedMeters(meters: PageSources['meters'], wanted: VisibleMeters): void {
-  useEffect(() => meters.want(wanted));
+function useRequestMeters(meters: PageSources['meters'], requested: VisibleMeters): void {
+  useEffect(() => meters.want(requested));
   useEffect(() => () => meters.want({ rows: [], card: null }), [meters]);
 }
 
@@ -134,21 +135,21 @@ export function NodeTable({
   const selected = useView((view) => view.selected);
   const marked = useView((view) => view.marked);
   const focused = useView((view) => view.pane === 'table');
-  const compared = useSyncExternalStore(drift.subscribe, drift.getState);
-  const content = useCluster((state) => tableContent(state, { filter, sort }, columns, compared));
+  const driftState = useSyncExternalStore(drift.subscribe, drift.getState);
+  const content = useCluster((state) => buildTableContent(state, { filter, sort }, columns, driftState));
   const { shown, cells, placed, configs } = content;
   const meters = useCluster(selectMeters);
   const heights = useMemo(() => shown.map(() => 1), [shown]);
-  const isMarked = useMemo(() => new Set(marked), [marked]);
+  const markedSet = useMemo(() => new Set(marked), [marked]);
   const previousTop = useRef(0);
-  const cursor = cursorIndex(selectNodeAddresses(shown), selected);
-  const room = Math.max(1, rows - 1 - Math.max(1, notice.rows));
-  const { top, end } = windowAround(heights, cursor, previousTop.current, room);
+  const cursor = getCursorIndex(selectNodeAddresses(shown), selected);
+  const capacity = Math.max(1, rows - 1 - Math.max(1, notice.rows));
+  const { top, end } = getRowsAroundCursor(heights, cursor, previousTop.current, capacity);
   previousTop.current = top;
-  const gauged = placed.some(({ name }) => name === 'disk') ? selectNodeAddresses(shown).slice(top, end) : [];
-  const graphs = stripNodes(selectNodeAddresses(shown), shown[cursor]?.address ?? null);
-  useWantedMeters(sources.meters, {
-    rows: gauged,
+  const meteredAddresses = placed.some(({ name }) => name === 'disk') ? selectNodeAddresses(shown).slice(top, end) : [];
+  const graphs = pickStripNodes(selectNodeAddresses(shown), shown[cursor]?.address ?? null);
+  useRequestMeters(sources.meters, {
+    rows: meteredAddresses,
     card: (hasCard && shown[cursor]?.address) || null,
     hasPods,
     ...(graphRows > 0 && { graphs }),
@@ -157,30 +158,30 @@ export function NodeTable({
   const table = (
     <Box flexDirection="column" height={rows} flexShrink={0} overflow="hidden">
       <Text dimColor wrap="truncate">
-        {headingLine(placed)}
+        {columnHeadingsLine(placed)}
       </Text>
-      <MouseRows pane="table" visible={{ heights, top, end, cursor }}>
-        {shown.length === 0 ? <Text dimColor>{`   ${emptyText(filter)}`}</Text> : null}
+      <ClickableRows pane="table" visible={{ heights, top, end, cursor }}>
+        {shown.length === 0 ? <Text dimColor>{`   ${emptyTableText(filter)}`}</Text> : null}
         {shown.slice(top, end).map((node, offset) => {
           const row = cells[top + offset];
           return row ? (
             <NodeRow
               key={node.address}
               name={fitToWidth(row.name, placed[0]?.width ?? 0)}
-              line={rowLine({ node, cells: row, placed, meters, planned })}
+              line={nodeRowLine({ node, cells: row, placed, meters, planned })}
               selected={top + offset === cursor}
               focused={focused && top + offset === cursor}
-              marked={isMarked.has(node.address)}
+              marked={markedSet.has(node.address)}
               remembered={getCachedNodeInfo(node) !== null}
             />
           ) : null;
         })}
-      </MouseRows>
-      <Status
+      </ClickableRows>
+      <TableStatusLine
         columns={columns}
         notice={notice}
         configs={configs}
-        place={placeText({ top, end, shown: shown.length, all }, sort)}
+        place={describeSortAndRange({ top, end, shown: shown.length, all }, sort)}
       />
     </Box>
   );

@@ -1,15 +1,15 @@
 import type { ReactElement } from 'react';
 import type { Screen } from '../core/screen.ts';
-import type { Layout } from '../format/layout.ts';
+import type { ScreenLayout } from '../format/layout.ts';
 import { minCardRowsForPods } from './card-lines.ts';
 import { NodeTable } from './node-table.tsx';
-import { Panes } from './panes.tsx';
+import { DetailPanes } from './panes.tsx';
 import { usePlannedOutage } from './planned.ts';
 
 interface OverviewProps {
   readonly screen: Screen;
   readonly columns: number;
-  readonly layout: Layout;
+  readonly layout: ScreenLayout;
   readonly notice: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           graphRows={layout.graphs}
         />
       )}
-      <Panes layout={layout} columns={columns} planned={planned} timeline={screen.sources.timeline} />
+      <DetailPanes layout={layout} columns={columns} planned={planned} timeline={screen.sources.timeline} />
     </>
   );
 }

@@ -3,21 +3,21 @@ import { Component, type ReactElement, type ReactNode } from 'react';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { TimelineSource } from '../core/data-sources.ts';
 import { useView } from '../core/stores.tsx';
-import type { Layout } from '../format/layout.ts';
+import type { ScreenLayout } from '../format/layout.ts';
 import { LogPane } from '../logs/log-pane.tsx';
 import { NodeCard } from './card.tsx';
 import type { PlannedOutage } from './planned.ts';
 import { ServicesPane } from './services-pane.tsx';
-import { SidePane } from './side-pane.tsx';
+import { TimelinePane } from './side-pane.tsx';
 
-interface Props {
+interface ErrorBoundaryProps {
   /** The pane's name in the error message, e.g. "the node table". */
   readonly pane: string;
   readonly children: ReactNode;
 }
 
 /** If a pane fails to draw, only that pane disappears. */
-export class ErrorBoundary extends Component<Props, { readonly message: string | null }> {
+export class ErrorBoundary extends Component<ErrorBoundaryProps, { readonly message: string | null }> {
   override state: { readonly message: string | null } = { message: null };
 
   static getDerivedStateFromError(error: unknown): { message: string } {
@@ -34,19 +34,19 @@ export class ErrorBoundary extends Component<Props, { readonly message: string |
   }
 }
 
-interface PanesProps {
-  readonly layout: Layout;
+interface DetailPanesProps {
+  readonly layout: ScreenLayout;
   readonly columns: number;
   readonly planned: PlannedOutage | null;
   readonly timeline: TimelineSource;
 }
 
-function Divider({ rows }: { readonly rows: number }): ReactElement {
+function VerticalDivider({ rows }: { readonly rows: number }): ReactElement {
   return <Text dimColor>{['┬', ...Array.from({ length: rows - 1 }, () => '│')].join('\n')}</Text>;
 }
 
 /** Shows the selected node's card and the side pane, with the full-width log below them. */
-export function Panes({ layout, columns, planned, timeline }: PanesProps): ReactElement {
+export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesProps): ReactElement {
   const { graphs, card, side, log } = layout;
   const pane = useView((view) => view.pane);
   const left = side === 0 ? columns : columns - side - 1;
@@ -66,11 +66,11 @@ export function Panes({ layout, columns, planned, timeline }: PanesProps): React
           {side === 0 ? null : (
             <>
               <Box width={1} flexShrink={0}>
-                <Divider rows={card} />
+                <VerticalDivider rows={card} />
               </Box>
               <Box width={side} flexShrink={0} flexDirection="column">
                 <ErrorBoundary pane="the timeline">
-                  <SidePane timeline={timeline} columns={side} rows={card} />
+                  <TimelinePane timeline={timeline} columns={side} rows={card} />
                 </ErrorBoundary>
               </Box>
             </>

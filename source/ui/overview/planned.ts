@@ -17,9 +17,9 @@ export interface PlannedOutage {
 }
 
 /** This glyph replaces the node's health glyph. */
-export const plannedGlyph = '◆';
+export const plannedOutageGlyph = '◆';
 
-const doings: Readonly<Partial<Record<RunAction, string>>> = {
+const activityLabelsByAction: Readonly<Partial<Record<RunAction, string>>> = {
   upgrade: 'upgrading',
   shutdown: 'shutting down',
   rollback: 'rolling back',
@@ -33,7 +33,7 @@ export const selectPlannedOutage = memoizeStable((view: RunView): PlannedOutage 
   const { plan, at, action } = state;
   const node = plan.nodes[at];
   if (!node || !infoByAction[action].takesDown) return null;
-  const doing = doings[action] ?? 'rebooting';
+  const doing = activityLabelsByAction[action] ?? 'rebooting';
   const count = plan.nodes.length > 1 ? `, ${at + 1} of ${plan.nodes.length}` : '';
   return { address: node.address, doing, words: `${doing} ${node.name}${count}` };
 });
@@ -43,7 +43,7 @@ export function usePlannedOutage({ subscribe, getState }: RunSource): PlannedOut
 }
 
 /** Returns true if the planned outage explains everything that is wrong with the cluster. */
-export function isAsPlanned(state: ClusterState, planned: PlannedOutage | null): boolean {
+export function isExplainedByOutage(state: ClusterState, planned: PlannedOutage | null): boolean {
   if (planned === null) return false;
   const { quorum, alarms, members, healthyVoters } = selectEtcd(state);
   const voters = members?.filter(({ learner }) => !learner).length ?? 0;

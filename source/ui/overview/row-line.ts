@@ -6,11 +6,11 @@ import { getMemoryPercent } from '../../domain/steady.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';
-import { glyphs, type NodeCells, percent, unknownCell } from '../format/cells.ts';
-import { columnSpaces, figureWidth, type NodeColumn } from '../format/columns.ts';
-import { graphTop, meterBar, sparkRow } from '../format/graph.ts';
+import { formatPercentCell, healthGlyphs, type NodeCells, unknownCellText } from '../format/cells.ts';
+import { columnSeparatorText, type NodeColumn, percentWidth } from '../format/columns.ts';
+import { chooseGraphMaximum, renderMeterBar, renderSparkline } from '../format/graph.ts';
 import { type Line, type Span, span, type Tone } from '../text/lines.ts';
-import { type PlannedOutage, plannedGlyph } from './planned.ts';
+import { type PlannedOutage, plannedOutageGlyph } from './planned.ts';
 
 export const gaugeTones = {
   filling: 'warning',
@@ -19,7 +19,7 @@ export const gaugeTones = {
   critical: 'blocked',
 } as const;
 
-export interface RowInput {
+export interface NodeRowInput {
   readonly node: NodeRecord;
   readonly cells: NodeCells;
   readonly placed: readonly NodeColumn[];
@@ -27,64 +27,64 @@ export interface RowInput {
   readonly planned: PlannedOutage | null;
 }
 
-const graphMinutes = 120;
+const maxGraphMinutes = 120;
 
-function healthCell({ node, cells, placed, planned }: RowInput, width: number): Span {
+function healthCell({ node, cells, placed, planned }: NodeRowInput, width: number): Span {
   const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
-  if (planned?.address === node.address) return cell(`${plannedGlyph} ${planned.doing}`, 'accent');
+  if (planned?.address === node.address) return cell(`${plannedOutageGlyph} ${planned.doing}`, 'accent');
   const { health } = selectNodeVerdict(node);
   if (health === 'healthy' && cells.age !== '' && !getCachedNodeInfo(node)) {
-    return cell(`${glyphs.healthy} as of ${cells.age} ago`, 'warning');
+    return cell(`${healthGlyphs.healthy} as of ${cells.age} ago`, 'warning');
   }
   const isCordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {
     return cell(`${cells.health} cordoned`, 'warning');
   }
   const isShortened = displayWidth(cells.health) > width && assessNodeInDetail(node).reasons[0]?.key === 'kubernetes';
-  return cell(isShortened ? `${glyphs[health]} NotReady` : cells.health, healthTones[health]);
+  return cell(isShortened ? `${healthGlyphs[health]} NotReady` : cells.health, healthTones[health]);
 }
 
 /** The space is dropped if it does not fit: "12 %", but "100%". */
-const figure = (text: string): string =>
-  fitToWidth(text.length > figureWidth ? text.replace(' ', '') : text, figureWidth, 'right');
+const alignPercentText = (text: string): string =>
+  fitToWidth(text.length > percentWidth ? text.replace(' ', '') : text, percentWidth, 'right');
 
 /** Until this many columns have a value, a gauge stands in for the graph. */
 const minSparkColumns = 3;
 
 /** The number comes first, so that it sits below its heading. */
-function loadCell({ node, cells, meters }: RowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
+function loadCell({ node, cells, meters }: NodeRowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
   const cpu = name === 'cpu' ? getDisplayedCpu(node) : null;
-  const text = name === 'cpu' ? percent(cpu?.percent ?? null) : cells.memory;
-  const value = span(figure(/\d/.test(text) ? text : unknownCell), cpu?.isRough ? 'dim' : tone);
-  if (width <= figureWidth) return [value];
-  const { values } = buildLoadGraph(meters, node.address, name, width - figureWidth - 1, graphMinutes);
+  const text = name === 'cpu' ? formatPercentCell(cpu?.percent ?? null) : cells.memory;
+  const value = span(alignPercentText(/\d/.test(text) ? text : unknownCellText), cpu?.isRough ? 'dim' : tone);
+  if (width <= percentWidth) return [value];
+  const { values } = buildLoadGraph(meters, node.address, name, width - percentWidth - 1, maxGraphMinutes);
   const memory = getLastValue(node.facts.memory);
   const share = name === 'cpu' ? cpu?.percent : memory && getMemoryPercent(memory);
   if (values.filter((one) => one !== null).length < minSparkColumns && share != null && !isUnresponsive(node)) {
-    const { filled, rest } = meterBar(share, values.length);
+    const { filled, rest } = renderMeterBar(share, values.length);
     return [value, span(` ${filled}`, name), span(rest, 'dim')];
   }
   // A CPU scale of 100 % would flatten a quiet machine's graph, and one below 50 % would make it look busy.
-  const top = name === 'cpu' ? Math.max(50, graphTop(values)) : 100;
+  const top = name === 'cpu' ? Math.max(50, chooseGraphMaximum(values)) : 100;
   // An eighth stays free, so that a peak does not touch the row above.
   const lower = values.map((one) => one && (one * 7) / 8);
-  return [value, span(` ${sparkRow(lower, { top })}`, name)];
+  return [value, span(` ${renderSparkline(lower, { top })}`, name)];
 }
 
-function diskCell({ node, meters }: RowInput, width: number): Line {
+function diskCell({ node, meters }: NodeRowInput, width: number): Line {
   const { disk } = getNodeMeters(meters, node.address);
-  if (!disk) return [span(figure(unknownCell).padEnd(width), 'dim')];
+  if (!disk) return [span(alignPercentText(unknownCellText).padEnd(width), 'dim')];
   const tone = disk.fullness ? gaugeTones[disk.fullness] : 'plain';
-  const value = span(figure(percent(disk.usedPercent)), tone);
-  if (width <= figureWidth) return [value];
-  const { filled, rest } = meterBar(disk.usedPercent, width - figureWidth - 1);
+  const value = span(alignPercentText(formatPercentCell(disk.usedPercent)), tone);
+  if (width <= percentWidth) return [value];
+  const { filled, rest } = renderMeterBar(disk.usedPercent, width - percentWidth - 1);
   return [value, span(` ${filled}`, disk.fullness ? tone : 'dim'), span(rest, 'dim')];
 }
 
-const briefly = (text: string, width: number): string =>
+const abbreviateCellText = (text: string, width: number): string =>
   text.length <= width ? text : text === 'not allowed' ? 'denied' : (text.split(/,? /).at(-1) ?? text);
 
-function buildCell(input: RowInput, { name, width, align }: NodeColumn, tone: Tone): Line {
+function buildCell(input: NodeRowInput, { name, width, align }: NodeColumn, tone: Tone): Line {
   const { node, cells, meters } = input;
   const cell = (text: string, own: Tone): Line => [span(fitToWidth(text, width, align), own)];
   if (name === 'health') return [healthCell(input, width)];
@@ -92,21 +92,21 @@ function buildCell(input: RowInput, { name, width, align }: NodeColumn, tone: To
   if (name === 'disk') return diskCell(input, width);
   if (name === 'temperature') {
     const { temperature } = getNodeMeters(meters, node.address);
-    if (!temperature) return cell(unknownCell, 'dim');
+    if (!temperature) return cell(unknownCellText, 'dim');
     return cell(`${Math.round(temperature.celsius)}°C`, temperature.heat ? gaugeTones[temperature.heat] : tone);
   }
-  const isAside = name === 'address' || name === 'role';
-  return cell(name === 'address' ? cells[name] : briefly(cells[name], width), isAside ? 'dim' : tone);
+  const isSecondary = name === 'address' || name === 'role';
+  return cell(name === 'address' ? cells[name] : abbreviateCellText(cells[name], width), isSecondary ? 'dim' : tone);
 }
 
 /** Returns the cells after the name. Adjacent spans of one colour are merged, as many spans slow down scrolling. */
-export function rowLine(input: RowInput): Line {
-  const isOld = isUnresponsive(input.node) || input.cells.age !== '';
+export function nodeRowLine(input: NodeRowInput): Line {
+  const isStale = isUnresponsive(input.node) || input.cells.age !== '';
   const line: Span[] = [];
   for (const column of input.placed.slice(1)) {
-    for (const [index, { text, tone }] of buildCell(input, column, isOld ? 'dim' : 'plain').entries()) {
+    for (const [index, { text, tone }] of buildCell(input, column, isStale ? 'dim' : 'plain').entries()) {
       const before = line.at(-1)?.tone === tone ? (line.pop()?.text ?? '') : '';
-      line.push(span(`${before}${index === 0 ? columnSpaces : ''}${text}`, tone));
+      line.push(span(`${before}${index === 0 ? columnSeparatorText : ''}${text}`, tone));
     }
   }
   return line;

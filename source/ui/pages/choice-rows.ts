@@ -2,8 +2,8 @@ import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { blank, hanging, type Line, span, type Tone } from '../text/lines.ts';
-import { closePageField, keepField, openPageField } from './commands.ts';
+import { blankLine, type Line, span, type Tone, wrapHanging } from '../text/lines.ts';
+import { closePageField, openPageField, showFieldError } from './commands.ts';
 
 /** Describes one possible value of a setting. `T` holds all settings of the page. */
 interface ChoiceValue<T> {
@@ -50,7 +50,7 @@ export interface ChoiceRow<T> {
   readonly values?: readonly (ChoiceValue<T> & { readonly isCurrent: boolean })[];
 }
 
-const withShort = ({ value, short = '' }: Pick<ChoiceValue<unknown>, 'value' | 'short'>): string =>
+const formatChoiceValue = ({ value, short = '' }: Pick<ChoiceValue<unknown>, 'value' | 'short'>): string =>
   short === '' ? value : `${value} · ${short}`;
 
 /**
@@ -67,16 +67,16 @@ export function buildChoiceRow<T extends object>(
   const values = choices.map((one) => ({ ...one, isCurrent: isCurrent(one) }));
   const at = values.findIndex((one) => one.isCurrent);
   const others = [...values.slice(at + 1), ...values.slice(0, Math.max(0, at))];
-  const open = others.filter(({ blocker = null }) => blocker === null);
-  const change = (direction: 1 | -1): T => ({ ...all, ...open.at(direction === 1 ? 0 : -1)?.change });
+  const available = others.filter(({ blocker = null }) => blocker === null);
+  const change = (direction: 1 | -1): T => ({ ...all, ...available.at(direction === 1 ? 0 : -1)?.change });
   const blocker = others.find((one) => one.blocker)?.blocker ?? 'no other choice';
   const current = values[at];
   return {
     help: '',
     ...row,
-    value: current ? withShort(current) : '',
+    value: current ? formatChoiceValue(current) : '',
     values,
-    ...(open.length === 0 ? { blocker } : { next: change }),
+    ...(available.length === 0 ? { blocker } : { next: change }),
   };
 }
 
@@ -89,7 +89,7 @@ export function changeChoice<T>(
   screen: Screen,
   page: PageName,
   { key, next, typed }: ChoiceRow<T>,
-  set: (wanted: T) => void,
+  set: (settings: T) => void,
   direction: 1 | -1 = 1,
 ): void {
   if (typed) openPageField(screen, page, key, typed.text);
@@ -97,18 +97,18 @@ export function changeChoice<T>(
 }
 
 /** Applies the text typed for a row. Invalid text stays in the field, together with the reason. */
-export function submitChoice<T>(
+export function submitChoiceField<T>(
   screen: Screen,
   page: PageName,
   rows: readonly ChoiceRow<T>[],
   field: PageField,
-  set: (wanted: T) => void,
+  set: (settings: T) => void,
 ): void {
   const typed = rows.find(({ key }) => key === field.kind)?.typed;
   const text = field.state.text.trim();
   const problem = typed?.refuses?.(text) ?? null;
   if (problem !== null) {
-    keepField(screen, page, field, problem);
+    showFieldError(screen, page, field, problem);
     return;
   }
   closePageField(screen, page);
@@ -124,28 +124,28 @@ export function choiceLines<T>(rows: readonly ChoiceRow<T>[]): readonly Line[] {
   ]);
 }
 
-const marks = { current: ' ● ', other: ' ○ ' } as const;
+const radioGlyphs = { current: ' ● ', other: ' ○ ' } as const;
 
 /** Shows the selected row's problem, its possible values and its help text. */
-export function choiceDetails<T>(
+export function choiceDetailLines<T>(
   { problem = null, help, values = [] }: ChoiceRow<T>,
   columns: number,
 ): readonly Line[] {
   const paragraphs = (before: string, text: string, tone: Tone = 'plain'): readonly Line[] =>
-    text === '' ? [] : text.split('\n').flatMap((one) => hanging(before, one, columns, tone));
+    text === '' ? [] : text.split('\n').flatMap((one) => wrapHanging(before, one, columns, tone));
   const parts = [
-    problem === null ? [] : hanging(' ✖ ', problem, columns, 'blocked'),
+    problem === null ? [] : wrapHanging(' ✖ ', problem, columns, 'blocked'),
     values.flatMap((one) => [
-      ...hanging(
-        one.isCurrent ? marks.current : marks.other,
-        withShort(one),
+      ...wrapHanging(
+        one.isCurrent ? radioGlyphs.current : radioGlyphs.other,
+        formatChoiceValue(one),
         columns,
         one.isCurrent ? 'bold' : 'plain',
       ),
       ...paragraphs('   ', one.means ?? '', 'dim'),
-      ...(one.blocker ? hanging('   – ', `not now: ${one.blocker}`, columns) : []),
+      ...(one.blocker ? wrapHanging('   – ', `not now: ${one.blocker}`, columns) : []),
     ]),
     paragraphs(' ', help),
   ].filter((lines) => lines.length > 0);
-  return parts.flatMap((lines, index) => (index === 0 ? lines : [blank, ...lines]));
+  return parts.flatMap((lines, index) => (index === 0 ? lines : [blankLine, ...lines]));
 }

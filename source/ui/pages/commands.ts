@@ -1,127 +1,127 @@
 import { isWizardPage, type PageName, pageNames } from '../core/page-names.ts';
-import { initialPageView, type PageField, type PageView } from '../core/page-states.ts';
-import type { Binding, Screen } from '../core/screen.ts';
-import { textField } from '../input/text-field.ts';
+import { initialPageViewState, type PageField, type PageViewState } from '../core/page-states.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import { createTextFieldState } from '../input/text-field.ts';
 import type { FieldDefinition } from './page.ts';
 
-export function topPage(screen: Screen): PageName | null {
+export function getTopPage(screen: Screen): PageName | null {
   return screen.view.getState().pages.at(-1) ?? null;
 }
 
-export function pageView(screen: Screen, name: PageName): PageView {
-  return screen.view.getState().pageViews[name] ?? initialPageView;
+export function getPageViewState(screen: Screen, name: PageName): PageViewState {
+  return screen.view.getState().pageViews[name] ?? initialPageViewState;
 }
 
-export function changePage(screen: Screen, name: PageName, change: Partial<PageView>): void {
+export function updatePageView(screen: Screen, name: PageName, change: Partial<PageViewState>): void {
   screen.view.setState(({ pageViews }) => ({
-    pageViews: { ...pageViews, [name]: { ...initialPageView, ...pageViews[name], ...change } },
+    pageViews: { ...pageViews, [name]: { ...initialPageViewState, ...pageViews[name], ...change } },
   }));
 }
 
 /** Opens a page on top of the others, or moves it to the top if it is already open. */
-export function openPage(screen: Screen, name: PageName, view: Partial<PageView> = {}): void {
+export function openPage(screen: Screen, name: PageName, view: Partial<PageViewState> = {}): void {
   screen.view.setState(({ pages, pageViews }) => ({
     dialog: 'none',
     pages: [...pages.filter((one) => one !== name), name],
-    pageViews: { ...pageViews, [name]: { ...initialPageView, ...view } },
+    pageViews: { ...pageViews, [name]: { ...initialPageViewState, ...view } },
   }));
 }
 
 export function openPageField(screen: Screen, name: PageName, kind: string, text = '', ticket = 0): void {
-  changePage(screen, name, { field: { kind, state: textField(text), problem: null, ticket } });
+  updatePageView(screen, name, { field: { kind, state: createTextFieldState(text), problem: null, ticket } });
 }
 
 export function closePageField(screen: Screen, name: PageName): void {
-  changePage(screen, name, { field: null });
+  updatePageView(screen, name, { field: null });
 }
 
-export function refuseField(screen: Screen, name: PageName, field: PageField, problem: string): void {
-  changePage(screen, name, { field: { ...field, state: textField(''), problem } });
+export function clearFieldWithError(screen: Screen, name: PageName, field: PageField, problem: string): void {
+  updatePageView(screen, name, { field: { ...field, state: createTextFieldState(''), problem } });
 }
 
 /** The typed text stays in the field. */
-export function keepField(screen: Screen, name: PageName, field: PageField, problem: string): void {
-  changePage(screen, name, { field: { ...field, problem } });
+export function showFieldError(screen: Screen, name: PageName, field: PageField, problem: string): void {
+  updatePageView(screen, name, { field: { ...field, problem } });
 }
 
 /** Returns to the page below the top one. */
 export function closePage(screen: Screen): void {
-  const name = topPage(screen);
+  const name = getTopPage(screen);
   if (name === null) return;
   screen.view.setState(({ pages: open }) => ({ pages: open.filter((one) => one !== name) }));
   screen.onPageClosed(name);
 }
 
 export function closeAllPages(screen: Screen): void {
-  while (topPage(screen) !== null) closePage(screen);
+  while (getTopPage(screen) !== null) closePage(screen);
 }
 
 /** Switches between the list and the full details of the selected row. */
-export function toggleWhole(screen: Screen): void {
-  const name = topPage(screen);
-  if (name !== null) changePage(screen, name, { isWhole: !pageView(screen, name).isWhole, top: 0 });
+export function toggleFullDetails(screen: Screen): void {
+  const name = getTopPage(screen);
+  if (name !== null) updatePageView(screen, name, { isWhole: !getPageViewState(screen, name).isWhole, top: 0 });
 }
 
 /** Goes from the details to the list, from filtered rows to all rows, or otherwise to the page below. */
-export function leavePage(screen: Screen): void {
-  const name = topPage(screen);
-  if (name !== null && pageView(screen, name).isWhole) toggleWhole(screen);
-  else if (name !== null && pageView(screen, name).filter !== '') changePage(screen, name, { filter: '' });
+export function goBackOneStep(screen: Screen): void {
+  const name = getTopPage(screen);
+  if (name !== null && getPageViewState(screen, name).isWhole) toggleFullDetails(screen);
+  else if (name !== null && getPageViewState(screen, name).filter !== '') updatePageView(screen, name, { filter: '' });
   else closePage(screen);
 }
 
 /** Combines a page's fields into one definition that delegates by `kind`. Other kinds go to `fallback`. */
-export function fieldByKind(
+export function combineFieldsByKind(
   fields: Readonly<Record<string, FieldDefinition>>,
-  other: FieldDefinition,
+  fallback: FieldDefinition,
 ): FieldDefinition {
-  const of = ({ kind }: PageField): FieldDefinition => fields[kind] ?? other;
+  const definitionFor = ({ kind }: PageField): FieldDefinition => fields[kind] ?? fallback;
   return {
-    label: (screen, field) => of(field).label(screen, field),
-    hint: (field) => of(field).hint(field),
-    submit: (screen, field) => of(field).submit(screen, field),
-    typed: (screen, field) => of(field).typed?.(screen, field),
-    cancelled: (screen, field) => of(field).cancelled?.(screen, field),
-    confirms: (field) => of(field).confirms(field),
-    isUndoable: (field) => of(field).isUndoable?.(field) === true,
+    label: (screen, field) => definitionFor(field).label(screen, field),
+    hint: (field) => definitionFor(field).hint(field),
+    submit: (screen, field) => definitionFor(field).submit(screen, field),
+    typed: (screen, field) => definitionFor(field).typed?.(screen, field),
+    cancelled: (screen, field) => definitionFor(field).cancelled?.(screen, field),
+    confirms: (field) => definitionFor(field).confirms(field),
+    isUndoable: (field) => definitionFor(field).isUndoable?.(field) === true,
   };
 }
 
 /** This field opens with `/` and filters the page's rows while the user types. */
-export function filterField(page: PageName): FieldDefinition {
+export function defineFilterField(page: PageName): FieldDefinition {
   return {
     label: () => ' filter rows by:',
     hint: () => 'words; Esc clears the filter',
-    typed: (screen, { state }) => changePage(screen, page, { filter: state.text }),
+    typed: (screen, { state }) => updatePageView(screen, page, { filter: state.text }),
     submit: (screen) => closePageField(screen, page),
-    cancelled: (screen) => changePage(screen, page, { filter: '' }),
+    cancelled: (screen) => updatePageView(screen, page, { filter: '' }),
     confirms: () => false,
   };
 }
 
 export function openFilterField(screen: Screen, page: PageName): void {
-  openPageField(screen, page, 'filter', pageView(screen, page).filter);
-  changePage(screen, page, { isWhole: false });
+  openPageField(screen, page, 'filter', getPageViewState(screen, page).filter);
+  updatePageView(screen, page, { isWhole: false });
 }
 
 /** The wizard binds its own keys for going back and for details. */
-const sharingKeys = pageNames.filter((name) => !isWizardPage(name));
+const nonWizardPages = pageNames.filter((name) => !isWizardPage(name));
 
-export const pageBindings: readonly Binding[] = [
+export const sharedPageBindings: readonly KeyBinding[] = [
   {
     name: 'back',
     keys: ['escape', 'q'],
-    focus: sharingKeys.filter((name) => !name.startsWith('deploy-')),
+    focus: nonWizardPages.filter((name) => !name.startsWith('deploy-')),
     footer: 'back',
     description: 'go back',
-    run: leavePage,
+    run: goBackOneStep,
   },
   {
     name: 'details',
     keys: ['d'],
-    focus: sharingKeys,
+    focus: nonWizardPages,
     footer: null,
     description: 'toggle the selected row’s details',
-    run: toggleWhole,
+    run: toggleFullDetails,
   },
 ];

@@ -1,10 +1,10 @@
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { closePageField, refuseField } from './commands.ts';
+import { clearFieldWithError, closePageField } from './commands.ts';
 import type { FieldDefinition } from './page.ts';
 
-export interface ConfirmQuestion {
+export interface ConfirmPrompt {
   /** The user must type exactly this text, or any one of them if there are several. */
   readonly word: string | readonly string[];
   /** The purpose starts with a verb and names what is lost, e.g. "wipe its disk". */
@@ -13,7 +13,7 @@ export interface ConfirmQuestion {
 
 interface ConfirmOptions extends Partial<Pick<FieldDefinition, 'cancelled' | 'hint' | 'isUndoable'>> {
   /** Returns null if there is nothing left to confirm. */
-  ask(screen: Screen, field: PageField): ConfirmQuestion | null;
+  ask(screen: Screen, field: PageField): ConfirmPrompt | null;
   /** This runs after the field has closed. If it returns a string, the field reopens with that error. */
   confirmed(screen: Screen, field: PageField): unknown;
 }
@@ -21,7 +21,7 @@ interface ConfirmOptions extends Partial<Pick<FieldDefinition, 'cancelled' | 'hi
 /** More words than this do not fit before the field. */
 const maxListedWords = 3;
 
-function whatToType({ word, purpose }: ConfirmQuestion): string {
+function describeWhatToType({ word, purpose }: ConfirmPrompt): string {
   const words = [word].flat();
   return `${words.length > maxListedWords ? 'the node’s name' : words.join(' or ')} to ${purpose}`;
 }
@@ -30,18 +30,20 @@ function whatToType({ word, purpose }: ConfirmQuestion): string {
  * Returns the line above the field, e.g. "Confirm below. To skip, press Esc first."
  * @param instead - what else the user can do; the footer names those keys once the field is closed
  */
-export function confirmHint(prompt: ConfirmQuestion, isOpen: boolean, instead: string): string {
-  return isOpen ? `Confirm below. To ${instead}, press Esc first.` : `Press Enter, then type ${whatToType(prompt)}.`;
+export function formatConfirmHint(prompt: ConfirmPrompt, isOpen: boolean, instead: string): string {
+  return isOpen
+    ? `Confirm below. To ${instead}, press Esc first.`
+    : `Press Enter, then type ${describeWhatToType(prompt)}.`;
 }
 
-const over = 'nothing to confirm any more';
+const nothingToConfirmText = 'nothing to confirm any more';
 
 /** The field accepts only the exact text. It ignores pastes, and an Enter that arrives with other keys. */
-export function confirmField(page: PageName, { ask, confirmed, ...rest }: ConfirmOptions): FieldDefinition {
+export function defineConfirmField(page: PageName, { ask, confirmed, ...rest }: ConfirmOptions): FieldDefinition {
   return {
     label(screen, field) {
       const prompt = ask(screen, field);
-      return prompt ? ` Type ${whatToType(prompt)}:` : ` ${over}`;
+      return prompt ? ` Type ${describeWhatToType(prompt)}:` : ` ${nothingToConfirmText}`;
     },
     // If a prompt opened the field, that prompt is still pending after Esc.
     hint: ({ ticket }) => (ticket === 0 ? 'Esc cancels' : 'Esc: other keys'),
@@ -49,13 +51,13 @@ export function confirmField(page: PageName, { ask, confirmed, ...rest }: Confir
       const prompt = ask(screen, field);
       const { text } = field.state;
       if (prompt && ![prompt.word].flat().includes(text)) {
-        refuseField(screen, page, field, text ? `${JSON.stringify(text)} does not match` : 'nothing typed');
+        clearFieldWithError(screen, page, field, text ? `${JSON.stringify(text)} does not match` : 'nothing typed');
         return;
       }
       // The field is closed first because confirming ends the prompt.
       closePageField(screen, page);
-      const problem = prompt ? confirmed(screen, field) : screen.showNote(over);
-      if (typeof problem === 'string') refuseField(screen, page, field, problem);
+      const problem = prompt ? confirmed(screen, field) : screen.showNote(nothingToConfirmText);
+      if (typeof problem === 'string') clearFieldWithError(screen, page, field, problem);
     },
     confirms: () => true,
     ...rest,

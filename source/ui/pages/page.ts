@@ -1,17 +1,17 @@
-import type { Field, PageField } from '../core/page-states.ts';
+import type { FieldState, PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import type { LayoutContent } from '../format/layout.ts';
+import type { ListPageContent } from '../format/layout.ts';
 import type { Line } from '../text/lines.ts';
 
 /** `keys` holds one key for each row. */
-export interface PageContent extends Omit<LayoutContent, 'cursor'> {
+export interface PageContent extends Omit<ListPageContent, 'cursor'> {
   readonly keys: readonly string[];
   /** This row is selected until the cursor moves. The default is the first row. */
   readonly initial?: string;
 }
 
 /** Defines the label and behaviour of a text field. `F` is the type of the field's state. */
-export interface FieldDefinition<F extends Field = PageField> {
+export interface FieldDefinition<F extends FieldState = PageField> {
   /** Returns the text shown before the field. */
   label(screen: Screen, field: F): string;
   /** Returns the text shown after the field while it is empty. */

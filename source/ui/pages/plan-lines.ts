@@ -4,21 +4,21 @@ import type { CheckStatus, PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan 
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { pluralize } from '../../domain/words.ts';
-import { hanging, type Line, labelled, statusGlyphs, type Tone } from '../text/lines.ts';
+import { type Line, labelledLines, statusGlyphs, type Tone, wrapHanging } from '../text/lines.ts';
 
 /** @param name - the name of the affected node, or null if the node is obvious */
 export function findingLines(finding: Finding, name: string | null, columns: number): readonly Line[] {
   const { address, reason, remedy, canOverride, isOverridden } = finding;
   const status = isOverridden ? 'warning' : finding.status;
   const label = isOverridden ? 'overridden' : status;
-  const about = name === null || finding.concerns.length === 0 || reason.startsWith(name) ? '' : `${name}: `;
-  const isOpen = canOverride && !isOverridden && address !== null;
-  const help = (isOpen && finding.fix) || remedy;
+  const namePrefix = name === null || finding.concerns.length === 0 || reason.startsWith(name) ? '' : `${name}: `;
+  const isOverridable = canOverride && !isOverridden && address !== null;
+  const help = (isOverridable && finding.fix) || remedy;
   const override = `to override it, press ${actionKeyLabel('override-blocker', '!')} on page 3 (preflight)`;
   return [
-    ...hanging(` ${statusGlyphs[status]} `, `${label}: ${about}${reason}`, columns, status),
-    ...(help === null ? [] : hanging('   → ', help, columns)),
-    ...(isOpen ? hanging('     ', override, columns, 'dim') : []),
+    ...wrapHanging(` ${statusGlyphs[status]} `, `${label}: ${namePrefix}${reason}`, columns, status),
+    ...(help === null ? [] : wrapHanging('   → ', help, columns)),
+    ...(isOverridable ? wrapHanging('     ', override, columns, 'dim') : []),
   ];
 }
 
@@ -26,7 +26,7 @@ export function findingLines(finding: Finding, name: string | null, columns: num
  * Returns the node's own findings and the blockers that it shares with other nodes, blockers first. Shared warnings are
  * left out, because they would be the same on every node.
  */
-export function findingsAtNode({ checks }: UpgradePlan, address: string): readonly Finding[] {
+export function listNodeFindings({ checks }: UpgradePlan, address: string): readonly Finding[] {
   const isAbout = (one: Finding): boolean =>
     one.address === address || (one.status === 'blocked' && one.concerns.includes(address));
   const rank = ({ status }: Finding): number => Number(status !== 'blocked');
@@ -34,38 +34,38 @@ export function findingsAtNode({ checks }: UpgradePlan, address: string): readon
 }
 
 /** Returns a label such as "✖ 1 blocked" or "▲ 2 warnings", which is empty if there are no findings. */
-export function summarizeNodeFindings(findings: readonly Finding[]): Verdict {
+export function summarizeNodeFindings(findings: readonly Finding[]): VerdictLabel {
   const blocked = findings.filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden).length;
   if (blocked > 0) return { text: `${statusGlyphs.blocked} ${blocked} blocked`, tone: 'blocked' };
   if (findings.length === 0) return { text: '', tone: 'plain' };
   return { text: `${statusGlyphs.warning} ${pluralize(findings.length, 'warning')}`, tone: 'warning' };
 }
 
-const whys: Readonly<Record<TalosUpgradeStep['why'], string>> = {
+const stepReasonLabels: Readonly<Record<TalosUpgradeStep['why'], string>> = {
   'latest patch': 'latest patch of its minor, before the next one',
   'next minor': 'next minor',
   target: 'the target',
 };
 
 /** The only step of a path needs no reason for its version. */
-function stepText(step: PathStep, isOnly = false): string {
+function pathStepText(step: PathStep, isOnlyStep = false): string {
   if (step.kind === 'kubernetes') return `Kubernetes ${step.from} → ${step.to}: ${step.why}`;
   if (step.from === step.to) return `Talos ${step.to} again, with another image`;
   const etcd = step.etcd === null ? '' : `; etcd ${step.etcd.from} → ${step.etcd.to}`;
-  const reason = isDowngrade(step) ? ': a downgrade' : isOnly ? '' : `: ${whys[step.why]}`;
+  const reason = isDowngrade(step) ? ': a downgrade' : isOnlyStep ? '' : `: ${stepReasonLabels[step.why]}`;
   return `Talos ${step.from} → ${step.to}${reason}${etcd}`;
 }
 
-export function pathLines({ steps, problems }: UpgradePath, columns: number): readonly Line[] {
+export function upgradePathLines({ steps, problems }: UpgradePath, columns: number): readonly Line[] {
   if (steps.length === 0)
-    return problems.length > 0 ? [] : hanging(' ', 'nothing to do; already at the target', columns);
+    return problems.length > 0 ? [] : wrapHanging(' ', 'nothing to do; already at the target', columns);
   const width = String(steps.length).length;
   return steps.flatMap((step, index) =>
-    hanging(` ${String(index + 1).padStart(width)}  `, stepText(step, steps.length === 1), columns),
+    wrapHanging(` ${String(index + 1).padStart(width)}  `, pathStepText(step, steps.length === 1), columns),
   );
 }
 
-function short({ kind, to }: PathStep): string {
+function shortStepText({ kind, to }: PathStep): string {
   return kind === 'kubernetes' ? `Kubernetes ${to}` : to;
 }
 
@@ -76,30 +76,34 @@ export function upgradePathText({ steps, problems }: UpgradePath, planned: Talos
   if (!first) return refused ? `none: ${refused.reason}` : 'nothing to do';
   const talos = steps.find(({ kind }) => kind === 'talos');
   const from = talos?.from ?? `Kubernetes ${first.from}`;
-  const stops = steps.map((step) => (isPlanned(step, planned) ? `[${short(step)}]` : short(step)));
+  const stops = steps.map((step) => (isPlannedStep(step, planned) ? `[${shortStepText(step)}]` : shortStepText(step)));
   return [from, ...stops].join(' → ');
 }
 
-function isPlanned(step: PathStep, planned: TalosUpgradeStep | null): boolean {
+function isPlannedStep(step: PathStep, planned: TalosUpgradeStep | null): boolean {
   return step.kind === 'talos' && planned !== null && step.to === planned.to && step.from === planned.from;
 }
 
 /** Shows the path and its planned step, or just the step if the path has no others. */
-export function stepLines(path: UpgradePath, planned: TalosUpgradeStep | null, columns: number): readonly Line[] {
+export function pathSummaryLines(
+  path: UpgradePath,
+  planned: TalosUpgradeStep | null,
+  columns: number,
+): readonly Line[] {
   const { steps } = path;
   const [first] = steps;
-  if (planned && steps.length === 1) return labelled('upgrade', stepText(planned, true), columns, 'bold');
-  const whole = labelled('path', upgradePathText(path, planned), columns);
+  if (planned && steps.length === 1) return labelledLines('upgrade', pathStepText(planned, true), columns, 'bold');
+  const whole = labelledLines('path', upgradePathText(path, planned), columns);
   if (!first) return whole;
-  if (planned === null) return [...whole, ...labelled('first', stepText(first), columns, 'warning')];
-  const number = steps.findIndex((step) => isPlanned(step, planned)) + 1;
+  if (planned === null) return [...whole, ...labelledLines('first', pathStepText(first), columns, 'warning')];
+  const number = steps.findIndex((step) => isPlannedStep(step, planned)) + 1;
   const later = steps.length - number;
   const rest = later > 0 ? `; ${pluralize(later, 'step')} after it` : '';
-  const text = `${stepText(planned)} (${number} of ${steps.length}${rest})`;
-  return [...whole, ...labelled('this step', text, columns, 'bold')];
+  const text = `${pathStepText(planned)} (${number} of ${steps.length}${rest})`;
+  return [...whole, ...labelledLines('this step', text, columns, 'bold')];
 }
 
-interface Verdict {
+interface VerdictLabel {
   readonly text: string;
   readonly tone: Tone;
 }
@@ -115,7 +119,7 @@ export function listOverriddenFindings({ checks }: AnyPlan): readonly Finding[] 
 }
 
 /** Returns e.g. "17 passed, 2 warnings, 1 blocked, 1 reading, 1 overridden", omitting counts of zero. */
-export function countsText(plan: AnyPlan): string {
+export function checkCountsText(plan: AnyPlan): string {
   const warnings = countChecks(plan, 'warning');
   const parts = [
     [countChecks(plan, 'passed'), 'passed'],
@@ -132,7 +136,7 @@ export function countsText(plan: AnyPlan): string {
 }
 
 /** Returns e.g. "step 1 of 10", or null if the path has no other steps. */
-function numberText({ path }: UpgradePlan): string | null {
+function stepNumberText({ path }: UpgradePlan): string | null {
   return path.steps.length > 1 ? `step 1 of ${path.steps.length}` : null;
 }
 
@@ -150,11 +154,11 @@ function readyText(plan: AnyPlan): string {
   if (isDowngrade(step)) {
     return `ready to downgrade ${pluralize(nodes.filter(({ part }) => part === 'upgrade').length, 'node')}`;
   }
-  const number = numberText(plan);
+  const number = stepNumberText(plan);
   return number === null ? 'ready' : `ready for ${number}`;
 }
 
-export function verdictInShort(plan: AnyPlan): Verdict {
+export function shortVerdictLabel(plan: AnyPlan): VerdictLabel {
   if (plan.verdict === 'ready') return { text: `${readyGlyph} ${readyText(plan)}`, tone: 'passed' };
   if (plan.verdict === 'nothing to do') return { text: `${readyGlyph} nothing to do`, tone: 'passed' };
   if (plan.verdict === 'reading') return { text: `${statusGlyphs.reading} reading`, tone: 'reading' };
@@ -165,13 +169,13 @@ export function verdictInShort(plan: AnyPlan): Verdict {
   };
 }
 
-export function planVerdict(plan: AnyPlan): Verdict {
-  const { text, tone } = verdictInShort(plan);
+export function longVerdictLabel(plan: AnyPlan): VerdictLabel {
+  const { text, tone } = shortVerdictLabel(plan);
   if (plan.verdict === 'nothing to do') return { text: `${text}: everything is at the target`, tone };
   if (plan.verdict !== 'blocked') {
     const left = 'path' in plan ? plan.path.steps.length - 1 : 0;
     const again = plan.verdict === 'ready' && left > 0 ? `; then plan the next ${pluralize(left, 'step')}` : '';
-    return { text: `${text}: ${countsText(plan)}${again}`, tone };
+    return { text: `${text}: ${checkCountsText(plan)}${again}`, tone };
   }
   const blocked = plan.checks.filter(({ status }) => status === 'blocked').map(({ title }) => title);
   // If no check blocks, the command line names a node that does not exist (plan-reader.ts).

@@ -1,16 +1,16 @@
 import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunPlanNode, RunState, RunUserChoice } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import type { RunLogName, RunPageView } from '../core/page-states.ts';
+import type { RunLogName, RunPageState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import type { ConfirmQuestion } from './confirm-field.ts';
+import type { ConfirmPrompt } from './confirm-field.ts';
 
 /** These choices need a typed confirmation. */
-export type TypedChoice = Extract<RunUserChoice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
+export type ConfirmedChoice = Extract<RunUserChoice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
 
-type ChoiceQuestion = ConfirmQuestion & { readonly word: string };
+type ChoicePrompt = ConfirmPrompt & { readonly word: string };
 
-const choiceQuestions: Readonly<Record<TypedChoice, (name: string, state: RunState) => ChoiceQuestion>> = {
+const promptsByChoice: Readonly<Record<ConfirmedChoice, (name: string, state: RunState) => ChoicePrompt>> = {
   skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
   abort: () => ({ word: 'abort', purpose: 'end the run' }),
   uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
@@ -22,10 +22,10 @@ const choiceQuestions: Readonly<Record<TypedChoice, (name: string, state: RunSta
   }),
 };
 
-export const choiceQuestion = (choice: TypedChoice, state: RunState): ChoiceQuestion =>
-  choiceQuestions[choice](getCurrentStep(state)?.node.name ?? choice, state);
+export const getChoicePrompt = (choice: ConfirmedChoice, state: RunState): ChoicePrompt =>
+  promptsByChoice[choice](getCurrentStep(state)?.node.name ?? choice, state);
 
-export const choiceKeys: Readonly<Record<RunUserChoice, string>> = {
+export const defaultKeysByChoice: Readonly<Record<RunUserChoice, string>> = {
   retry: 'r',
   watch: 'w',
   'stop waiting': 'W',
@@ -41,15 +41,15 @@ export const choiceKeys: Readonly<Record<RunUserChoice, string>> = {
 };
 
 /** A choice needs a typed confirmation if it ends, skips or changes something at once. */
-export const isTyped = (choice: string): choice is TypedChoice => Object.hasOwn(choiceQuestions, choice);
+export const isConfirmedChoice = (choice: string): choice is ConfirmedChoice => Object.hasOwn(promptsByChoice, choice);
 
 /** Users refer to the choice by this name when they assign custom keys. */
-export const choiceName = (choice: RunUserChoice): string => `run-${choice.replace(' ', '-')}`;
+export const getChoiceBindingName = (choice: RunUserChoice): string => `run-${choice.replace(' ', '-')}`;
 
 export const minWidthForBothLogs = 160;
 
 /** Until the user chooses a log, talosctl's output appears only after a failure. */
-export const shownRunLog = ({ log }: RunPageView, view: RunView): RunLogName =>
+export const getVisibleRunLog = ({ log }: RunPageState, view: RunView): RunLogName =>
   log ?? (getRunProgress(view)?.state.phase === 'failed' ? 'talosctl' : 'none');
 
 /** Returns the run to show, whether this or another talos-tui owns it, or null if there is none. */
@@ -58,15 +58,15 @@ export function getRunProgress(view: RunView): RunProgress | null {
 }
 
 /** Returns true if there is a run or another talos-tui is using the cluster. The wizard then opens on the run page. */
-export const isRunThere = ({ kind }: RunView): boolean => kind === 'ours' || kind === 'theirs';
+export const hasRun = ({ kind }: RunView): boolean => kind === 'ours' || kind === 'theirs';
 
 /** Returns undefined once all nodes are done. */
-export function nodeAtTurn(view: RunView): RunPlanNode | undefined {
+export function getActiveRunNode(view: RunView): RunPlanNode | undefined {
   const run = getRunProgress(view);
   return run?.state.phase === 'ended' ? undefined : run?.state.plan.nodes[run.state.at];
 }
 
-export const pageOfRun = (view: RunView): 'run' | 'report' =>
+export const getRunPageName = (view: RunView): 'run' | 'report' =>
   getRunProgress(view)?.state.phase === 'ended' ? 'report' : 'run';
 
 export function isOwnRunInProgress(view: RunView): boolean {

@@ -1,16 +1,16 @@
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { closePageField, keepField, pageView } from './commands.ts';
+import { closePageField, getPageViewState, showFieldError } from './commands.ts';
 import type { FieldDefinition } from './page.ts';
 
 /**
  * Creates a field that asks for a path and writes the lines to that file.
  * @param contentName - e.g. "the report"
  */
-export function saveField(
+export function defineSaveField(
   page: PageName,
-  what: string,
+  contentName: string,
   getLines: (screen: Screen) => readonly string[],
 ): FieldDefinition {
   async function* lines(screen: Screen): AsyncGenerator<string> {
@@ -21,13 +21,13 @@ export function saveField(
     const result = await screen.exporter.save(field.state.text, lines(screen));
     if ('sentence' in result) screen.showNote(result.sentence);
     // The user may have left or edited the field while the file was being written.
-    if (pageView(screen, page).field?.state !== field.state) return;
-    if ('problem' in result) keepField(screen, page, field, result.problem);
+    if (getPageViewState(screen, page).field?.state !== field.state) return;
+    if ('problem' in result) showFieldError(screen, page, field, result.problem);
     else closePageField(screen, page);
   }
 
   return {
-    label: () => ` write ${what} to:`,
+    label: () => ` write ${contentName} to:`,
     hint: () => 'Esc cancels',
     submit: (screen, field) => void save(screen, field),
     confirms: () => false,

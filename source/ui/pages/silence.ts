@@ -1,19 +1,19 @@
-import type { SilenceQuestion } from '../core/page-states.ts';
+import type { PromptHoldState } from '../core/page-states.ts';
 
 /** A prompt accepts keys only after this long without any key press. */
-const silenceMs = 400;
+const keyHoldDelayMs = 400;
 
 /** Gives the key hold access to a page that shows prompts. */
-export interface AskingPage {
+export interface PromptPageAdapter {
   /** Returns the ticket of the visible prompt, or null if there is none or another page covers it. */
   question(): number | null;
   /** Returns the prompt state that is stored in the view. */
-  asked(): SilenceQuestion;
+  asked(): PromptHoldState;
   /** Returns true if the open field no longer has a purpose, given the ticket of the visible prompt. */
   isFieldObsolete(question: number | null): boolean;
   /** Returns true if this page has the focus. */
   isHere(): boolean;
-  change(asked: SilenceQuestion): void;
+  change(asked: PromptHoldState): void;
   /** Discards the typed text and tells the user why. */
   dropField(): void;
   /** Opens the field as soon as the prompt accepts keys, so that typed letters do not act as shortcuts. */
@@ -21,19 +21,22 @@ export interface AskingPage {
 }
 
 /** Protects the prompts of one page from keys that were typed before the prompt appeared. */
-interface Silence {
+interface KeyHold {
   /** Call this after every change to the view or the prompt. */
   settle(): void;
   /** Returns true if the current key must be dropped. Each dropped key restarts the waiting time. */
   drops(): boolean;
 }
 
-export function createSilence(page: AskingPage, later: (ms: number, callback: () => void) => () => void): Silence {
+export function createKeyHold(
+  page: PromptPageAdapter,
+  later: (ms: number, callback: () => void) => () => void,
+): KeyHold {
   let cancel = (): void => {};
 
   function hold(): void {
     cancel();
-    cancel = later(silenceMs, () => {
+    cancel = later(keyHoldDelayMs, () => {
       page.change({ ...page.asked(), isHeld: false });
       if (page.asked().question !== null) page.openField();
     });
@@ -43,12 +46,12 @@ export function createSilence(page: AskingPage, later: (ms: number, callback: ()
   function update(): void {
     const question = page.question();
     const before = page.asked();
-    const isOver = page.isFieldObsolete(question);
+    const isFieldObsolete = page.isFieldObsolete(question);
     const isNew = question !== null && question !== before.question;
-    if (isNew || isOver) hold();
+    if (isNew || isFieldObsolete) hold();
     else if (question === null && before.question !== null) cancel();
-    const isHeld = isNew || isOver || (before.isHeld && question === before.question);
-    if (isOver) page.dropField();
+    const isHeld = isNew || isFieldObsolete || (before.isHeld && question === before.question);
+    if (isFieldObsolete) page.dropField();
     if (question !== before.question || isHeld !== before.isHeld) page.change({ question, isHeld });
   }
 

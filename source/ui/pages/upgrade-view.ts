@@ -3,48 +3,48 @@ import type { UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { isWizardPage, type PageName, type WizardPage } from '../core/page-names.ts';
-import { initialPageView, type UpgradeView } from '../core/page-states.ts';
+import { initialPageViewState, type UpgradeViewState } from '../core/page-states.ts';
 import type { Screen, UpgradeSource } from '../core/screen.ts';
 import type { ClusterSource } from '../core/stores.tsx';
 import type { ViewState } from '../core/view-state.ts';
 import { findVerdictBlocker } from './plan-lines.ts';
-import { findManifestsRunBlocker, isOwnRunInProgress, isRunThere, pageOfRun } from './run-view.ts';
+import { findManifestsRunBlocker, getRunPageName, hasRun, isOwnRunInProgress } from './run-view.ts';
 
 export const isWizardOpen = ({ pages }: Pick<ViewState, 'pages'>): boolean => pages.some(isWizardPage);
 
-export const getUpgradeView = (screen: Screen): UpgradeView => screen.view.getState().upgrade;
+export const getUpgradeView = (screen: Screen): UpgradeViewState => screen.view.getState().upgrade;
 
-export function changeUpgrade(screen: Screen, change: Partial<UpgradeView>): void {
+export function updateUpgradeView(screen: Screen, change: Partial<UpgradeViewState>): void {
   screen.view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, ...change } }));
 }
 
-export function changeChoices(screen: Screen, change: Partial<UpgradeChoices>): void {
-  changeUpgrade(screen, { choices: { ...getUpgradeView(screen).choices, ...change } });
+export function updateUpgradeChoices(screen: Screen, change: Partial<UpgradeChoices>): void {
+  updateUpgradeView(screen, { choices: { ...getUpgradeView(screen).choices, ...change } });
 }
 
-export function pageOfStep(screen: Screen, step: WizardPage): PageName {
-  if (step === 'run') return pageOfRun(screen.upgrade.run.getState());
+export function getWizardStepPage(screen: Screen, step: WizardPage): PageName {
+  if (step === 'run') return getRunPageName(screen.upgrade.run.getState());
   return step === 'nodes' ? 'plan' : step;
 }
 
 /** Switches the wizard to this page, retaining that page's cursor. A closed wizard will open on it. */
-export function goToPage(screen: Screen, page: WizardPage): void {
-  const name = pageOfStep(screen, page);
+export function goToWizardPage(screen: Screen, page: WizardPage): void {
+  const name = getWizardStepPage(screen, page);
   screen.view.setState(({ upgrade, pages, pageViews }) => ({
     upgrade: { ...upgrade, page, planPage: upgrade.page === 'run' ? upgrade.planPage : upgrade.page },
     pages: [...new Set(pages.map((one) => (isWizardPage(one) ? name : one)))],
-    pageViews: { ...pageViews, [name]: { ...initialPageView, ...pageViews[name], top: 0 } },
+    pageViews: { ...pageViews, [name]: { ...initialPageViewState, ...pageViews[name], top: 0 } },
   }));
 }
 
-export const readOnly = (screen: Screen): string | null =>
+export const findReadOnlyBlocker = (screen: Screen): string | null =>
   screen.cluster().readOnly ? 'this context is read-only' : null;
 
-interface Made {
+interface CachedPlan {
   readonly cluster: ClusterState;
   readonly survey: PlanSurvey;
   readonly choices: UpgradeChoices;
-  readonly unknownNodes: UpgradeView['unknownNodes'];
+  readonly unknownNodes: UpgradeViewState['unknownNodes'];
   readonly plan: UpgradePlan;
 }
 
@@ -55,27 +55,27 @@ interface Made {
 export function createPlanReader(
   cluster: ClusterSource,
   upgrade: UpgradeSource,
-): (view: Pick<UpgradeView, 'choices' | 'unknownNodes'>) => UpgradePlan {
-  let last: Made | null = null;
+): (view: Pick<UpgradeViewState, 'choices' | 'unknownNodes'>) => UpgradePlan {
+  let cached: CachedPlan | null = null;
   return ({ choices, unknownNodes }) => {
-    const now = { cluster: cluster.getState(), survey: upgrade.survey.getState(), choices, unknownNodes };
+    const inputs = { cluster: cluster.getState(), survey: upgrade.survey.getState(), choices, unknownNodes };
     const isSame =
-      last !== null &&
-      last.cluster === now.cluster &&
-      last.survey === now.survey &&
-      last.choices === now.choices &&
-      last.unknownNodes === unknownNodes;
-    if (last === null || !isSame) {
+      cached !== null &&
+      cached.cluster === inputs.cluster &&
+      cached.survey === inputs.survey &&
+      cached.choices === inputs.choices &&
+      cached.unknownNodes === unknownNodes;
+    if (cached === null || !isSame) {
       const plan = upgrade.plan(choices);
       const verdict = plan.verdict === 'ready' ? (unknownNodes?.verdict ?? 'ready') : plan.verdict;
-      last = { ...now, plan: { ...plan, verdict } };
+      cached = { ...inputs, plan: { ...plan, verdict } };
     }
-    return last.plan;
+    return cached.plan;
   };
 }
 
 export function findRunStartBlocker(screen: Screen): string | null {
-  const reason = readOnly(screen) ?? findManifestsRunBlocker(screen);
+  const reason = findReadOnlyBlocker(screen) ?? findManifestsRunBlocker(screen);
   if (reason !== null) return reason;
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
@@ -95,19 +95,19 @@ export function findRunStartBlocker(screen: Screen): string | null {
 export function openWizard(screen: Screen): void {
   const { run } = screen.upgrade;
   const { page, planPage } = getUpgradeView(screen);
-  if (isRunThere(run.getState())) goToPage(screen, 'run');
-  else if (page === 'run') goToPage(screen, planPage);
+  if (hasRun(run.getState())) goToWizardPage(screen, 'run');
+  else if (page === 'run') goToWizardPage(screen, planPage);
   const { pages } = screen.view.getState();
-  screen.view.setState({ pages: [pageOfStep(screen, getUpgradeView(screen).page)] });
+  screen.view.setState({ pages: [getWizardStepPage(screen, getUpgradeView(screen).page)] });
   for (const closed of pages) screen.onPageClosed(closed);
   screen.upgrade.start();
   run.open();
-  void screen.upgrade.releaseList?.refresh().then((outcome) => showReleases(screen, outcome));
+  void screen.upgrade.releaseList?.refresh().then((outcome) => reportReleaseUpdate(screen, outcome));
 }
 
-export function showReleases(screen: Screen, outcome: string | null): void {
+export function reportReleaseUpdate(screen: Screen, outcome: string | null): void {
   if (outcome === null) return;
   // The plan does not subscribe to the release table. A new object with the same choices makes it update.
-  changeChoices(screen, {});
+  updateUpgradeChoices(screen, {});
   screen.showNote(outcome);
 }

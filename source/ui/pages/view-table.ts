@@ -1,12 +1,12 @@
-import { filterSheet, type Section } from '../../views/sheet.ts';
+import { filterSheet, type SheetSection } from '../../views/sheet.ts';
 import type { ViewInput } from '../../views/view.ts';
 import { getViewDefinition, type ViewName } from '../../views/views.ts';
-import { type PageName, pageOfTab } from '../core/page-names.ts';
+import { type PageName, toTabPageName } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
-import { pageView, topPage } from './commands.ts';
+import { getPageViewState, getTopPage } from './commands.ts';
 
 /** Only one view needs these readings. The live view's readings are refreshed for all views. */
-interface OwnReadings {
+interface ViewReadings {
   getState(): unknown;
   /** Starts the readings when the page opens. */
   open?(): void;
@@ -15,7 +15,7 @@ interface OwnReadings {
 }
 
 /** Only views with readings of their own have an entry here. */
-const readings: Readonly<Partial<Record<ViewName, (screen: Screen) => OwnReadings>>> = {
+const readingsByView: Readonly<Partial<Record<ViewName, (screen: Screen) => ViewReadings>>> = {
   drift: ({ sources: { drift, conversion } }) => ({
     getState: drift.getState,
     open: conversion.open,
@@ -47,9 +47,9 @@ const readings: Readonly<Partial<Record<ViewName, (screen: Screen) => OwnReading
   }),
 };
 
-export function getViewReadings(screen: Screen, name: ViewName): OwnReadings {
+export function getViewReadings(screen: Screen, name: ViewName): ViewReadings {
   const { refresh } = screen;
-  return readings[name]?.(screen) ?? { getState: () => null, open: refresh, refresh };
+  return readingsByView[name]?.(screen) ?? { getState: () => null, open: refresh, refresh };
 }
 
 export function getViewInput(screen: Screen, name: ViewName): ViewInput<unknown> {
@@ -63,54 +63,54 @@ export function getViewInput(screen: Screen, name: ViewName): ViewInput<unknown>
   };
 }
 
-interface Made {
+interface CachedViewData {
   readonly of: readonly unknown[];
   readonly rows: readonly unknown[];
-  readonly table: Section;
+  readonly table: SheetSection;
 }
 
 /** The data is cached until one of its inputs changes, because every key and footer line needs it. */
-const made = new WeakMap<Screen, Map<ViewName, Made>>();
+const viewDataCache = new WeakMap<Screen, Map<ViewName, CachedViewData>>();
 
-function makeShown(screen: Screen, name: ViewName): Made {
+function getViewData(screen: Screen, name: ViewName): CachedViewData {
   const input = getViewInput(screen, name);
-  const { filter } = pageView(screen, name);
+  const { filter } = getPageViewState(screen, name);
   const of = [input.cluster, input.own, input.nodes, filter];
-  const kept = made.get(screen) ?? new Map<ViewName, Made>();
-  const before = kept.get(name);
-  if (before?.of.every((one, at) => one === of[at])) return before;
+  const cache = viewDataCache.get(screen) ?? new Map<ViewName, CachedViewData>();
+  const cached = cache.get(name);
+  if (cached?.of.every((one, at) => one === of[at])) return cached;
   const view = getViewDefinition(name);
   const whole = view.table(input);
   const [table = whole] = filterSheet({ summary: '', sections: [whole], notes: [] }, filter).sections;
   const keys = new Set(table.rows.map(({ key }) => key));
-  const shown = { of, rows: view.rows(input).filter((row) => keys.has(view.getKey(row))), table };
-  made.set(screen, kept.set(name, shown));
-  return shown;
+  const data = { of, rows: view.rows(input).filter((row) => keys.has(view.getKey(row))), table };
+  viewDataCache.set(screen, cache.set(name, data));
+  return data;
 }
 
-export const getFilteredViewTable = (screen: Screen, name: ViewName): Section => makeShown(screen, name).table;
+export const getFilteredViewTable = (screen: Screen, name: ViewName): SheetSection => getViewData(screen, name).table;
 
 /** Returns the node tab that shows the view's rows if it is on top, and otherwise the view's own page. */
-export function pageOfView(screen: Screen, name: ViewName): PageName {
+export function getPageShowingView(screen: Screen, name: ViewName): PageName {
   const { tab } = getViewDefinition(name);
-  const page = tab && pageOfTab(tab);
-  return page !== undefined && topPage(screen) === page ? page : name;
+  const page = tab && toTabPageName(tab);
+  return page !== undefined && getTopPage(screen) === page ? page : name;
 }
 
-export function viewRowAtCursor(screen: Screen, name: ViewName): unknown {
+export function getViewRowAtCursor(screen: Screen, name: ViewName): unknown {
   const view = getViewDefinition(name);
-  const { rows } = makeShown(screen, name);
-  const place = pageOfView(screen, name);
-  const { cursor } = pageView(screen, place);
+  const { rows } = getViewData(screen, name);
+  const pageName = getPageShowingView(screen, name);
+  const { cursor } = getPageViewState(screen, pageName);
   const { address } = screen.view.getState().node;
-  const isOwn = (row: unknown): boolean =>
-    place === name ? (view.isInitial?.(row) ?? false) : view.getNodes(row).includes(address ?? '');
-  return rows.find((row) => view.getKey(row) === cursor) ?? rows.find(isOwn) ?? rows[0];
+  const isDefaultRow = (row: unknown): boolean =>
+    pageName === name ? (view.isInitial?.(row) ?? false) : view.getNodes(row).includes(address ?? '');
+  return rows.find((row) => view.getKey(row) === cursor) ?? rows.find(isDefaultRow) ?? rows[0];
 }
 
 /** If the row is about several nodes, this prefers the selected node and falls back to the first. */
-export function nodeAtCursor(screen: Screen, name: ViewName): string | null {
-  const row = viewRowAtCursor(screen, name);
+export function getViewNodeAtCursor(screen: Screen, name: ViewName): string | null {
+  const row = getViewRowAtCursor(screen, name);
   const addresses = row === undefined ? [] : getViewDefinition(name).getNodes(row);
   const selected = screen.selectedId();
   return addresses.find((address) => address === selected) ?? addresses[0] ?? null;

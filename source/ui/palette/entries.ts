@@ -1,28 +1,28 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
-import { catalogue } from '../actions/actions-page.ts';
+import { actionCatalogue } from '../actions/actions-page.ts';
 import { focusPane } from '../core/commands.ts';
-import { type PageName, tabOfPage, tabPages } from '../core/page-names.ts';
-import type { Binding, Screen } from '../core/screen.ts';
-import { type Focus, getFocus } from '../core/view-state.ts';
-import { keysByUse } from '../help/key-order.ts';
-import { groupOfFocus } from '../help/key-words.ts';
-import { closeAllPages, closePage, pageView } from '../pages/commands.ts';
-import { leaveLog, openNode, showTab } from '../tabs/commands.ts';
-import { keyOfTab } from '../tabs/tab-bar.ts';
-import { type EntryNames, namesOfBinding, namesOfTab } from './names.ts';
-import { bestFirst, type Findable } from './search.ts';
-import { shellCommands } from './shell-commands.ts';
-import { ways } from './ways.ts';
+import { getTabForPage, type PageName, tabPages } from '../core/page-names.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
+import { listBindingsByUsage } from '../help/key-order.ts';
+import { keyGroupByFocus } from '../help/key-words.ts';
+import { closeAllPages, closePage, getPageViewState } from '../pages/commands.ts';
+import { closeFullScreenLog, openNodeScreen, showTab } from '../tabs/commands.ts';
+import { getTabKey } from '../tabs/tab-bar.ts';
+import { getBindingSearchNames, getTabSearchNames, type PaletteEntryNames } from './names.ts';
+import { type SearchableEntry, searchEntries } from './search.ts';
+import { shellOnlyCommands } from './shell-commands.ts';
+import { routesByFocus } from './ways.ts';
 
 /** An entry runs a key binding of the current view, the node table, the services pane or another page. */
-export interface PaletteEntry extends Findable {
+export interface PaletteEntry extends SearchableEntry {
   readonly id: string;
   /** This is missing if the entry has no key. */
-  readonly binding?: Binding;
+  readonly binding?: KeyBinding;
   /** This is the pane or page on which the key works. */
-  readonly place: Focus;
+  readonly place: KeyboardFocus;
   /** This is the reason why the entry is unavailable, or null if it is available. */
   readonly blocker: string | null;
   /** This is set if the entry only opens a page, and names the page and the key to press there. */
@@ -34,59 +34,59 @@ export interface PaletteEntry extends Findable {
 }
 
 /** Returns the pane or page that gets the focus once the palette is closed. */
-export function placeBelow({ view }: Screen): Focus {
+export function getFocusBelowPalette({ view }: Screen): KeyboardFocus {
   const state = view.getState();
   return getFocus({ ...state, pages: state.pages.filter((name) => name !== 'palette') });
 }
 
 /** Closes the palette. All other pages close too, unless the target is directly below the palette. */
-function goTo(screen: Screen, place: Focus): void {
-  if (place === placeBelow(screen)) {
+function closePaletteAndFocus(screen: Screen, target: KeyboardFocus): void {
+  if (target === getFocusBelowPalette(screen)) {
     closePage(screen);
     return;
   }
   closeAllPages(screen);
-  leaveLog(screen);
-  focusPane(screen, place === 'services' ? 'services' : 'table');
+  closeFullScreenLog(screen);
+  focusPane(screen, target === 'services' ? 'services' : 'table');
 }
 
 /** Lists the node tabs that no single key opens from the current view. */
-function tabEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
+function listTabEntries(screen: Screen, below: KeyboardFocus): readonly PaletteEntry[] {
   const isNode = tabPages.some((page) => page === below);
   // The filter may hide the open node from the table, which then has another node selected.
   const address = isNode ? screen.view.getState().node.address : screen.selectedId();
-  const tabs = isNode ? tabNames.filter((tab) => keyOfTab(tab) === null) : tabNames;
+  const tabs = isNode ? tabNames.filter((tab) => getTabKey(tab) === null) : tabNames;
   return tabs.map((tab) => ({
     id: `tab ${tab}`,
-    keys: isNode ? '⇥' : `↵ then ${keyOfTab(tab) ?? '⇥'}`,
+    keys: isNode ? '⇥' : `↵ then ${getTabKey(tab) ?? '⇥'}`,
     description: `open the ${tabTitles[tab]} tab of the selected node`,
-    names: namesOfTab(tab),
+    names: getTabSearchNames(tab),
     context: '',
     isHere: true,
     place: isNode ? below : 'table',
     blocker: address === null ? 'no nodes to show' : null,
     run() {
-      goTo(screen, isNode ? below : 'table');
-      if (address !== null) openNode(screen, address, tab);
+      closePaletteAndFocus(screen, isNode ? below : 'table');
+      if (address !== null) openNodeScreen(screen, address, tab);
     },
   }));
 }
 
 /** These actions have no key because few people need them often. */
-function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
+function listKeylessEntries(screen: Screen, below: KeyboardFocus): readonly PaletteEntry[] {
   const { view, showNote, nextTheme } = screen;
   const { hasMouse } = view.getState();
-  const entry = (names: EntryNames, description: string, run: () => void, place = below): PaletteEntry => ({
+  const entry = (names: PaletteEntryNames, description: string, run: () => void, target = below): PaletteEntry => ({
     id: names[0],
     keys: '',
     description,
     names,
     context: '',
     isHere: true,
-    place,
+    place: target,
     blocker: null,
     run() {
-      goTo(screen, place);
+      closePaletteAndFocus(screen, target);
       run();
     },
   });
@@ -102,7 +102,7 @@ function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
       showNote('settings are in config.json; `talos-tui docs configuration` lists them'),
     ),
     ...(screen.deploy ? [] : [entry(['nodes', 'node', 'no'], 'go to the list of nodes', () => {}, 'table')]),
-    ...shellCommands.map(({ names, description, words, isOfCluster }) => {
+    ...shellOnlyCommands.map(({ names, description, words, isOfCluster }) => {
       const all = [names[0], ...words];
       const line = isOfCluster ? talosTuiLine(...all) : ['talos-tui', ...all].join(' ');
       return { ...entry(names, description, async () => showNote(await screen.exporter.copy(line, line))), line };
@@ -111,56 +111,66 @@ function keylessEntries(screen: Screen, below: Focus): readonly PaletteEntry[] {
 }
 
 /** Keys for moving and leaving are left out, because pressing them is quicker than using the palette. */
-export const isAction = ({ focus, footer, keys }: Binding): boolean =>
+export const isPaletteAction = ({ focus, footer, keys }: KeyBinding): boolean =>
   (footer !== null || !focus.includes('dialog')) && !keys.includes('escape');
 
 /** If the user has reassigned the key, returns the key of the action list, which also offers the action. */
-const keyFor = ({ keys: [key] }: Binding): string => (key ? formatKey(key) : actionKeyLabel('actions', 'a'));
+const getBindingKeyLabel = ({ keys: [key] }: KeyBinding): string =>
+  key ? formatKey(key) : actionKeyLabel('actions', 'a');
 
-const getKeyLocation = (binding: Binding, place: Focus) => ({ page: groupOfFocus[place], key: keyFor(binding) });
+const getKeyLocation = (binding: KeyBinding, target: KeyboardFocus) => ({
+  page: keyGroupByFocus[target],
+  key: getBindingKeyLabel(binding),
+});
 
 /** Returns e.g. "press f to defragment this member", preceded by any step that must come first. */
-function formatKeyHint(screen: Screen, binding: Binding, place: Focus): string {
+function formatKeyHint(screen: Screen, binding: KeyBinding, target: KeyboardFocus): string {
   const [short = ''] = binding.description.split(/[;:,]/);
-  const isThere = binding.focus.includes(placeBelow(screen));
-  const first = ways[place]?.first ?? 'open its page';
-  return isThere ? `press ${keyFor(binding)} to ${short}` : `first ${first}, then press ${keyFor(binding)}`;
+  const isOnPage = binding.focus.includes(getFocusBelowPalette(screen));
+  const first = routesByFocus[target]?.first ?? 'open its page';
+  return isOnPage
+    ? `press ${getBindingKeyLabel(binding)} to ${short}`
+    : `first ${first}, then press ${getBindingKeyLabel(binding)}`;
 }
 
 /** Maps each binding to the talosctl and kubectl commands that it stands for. */
-const mapBindingsToCommands = (screen: Screen): ReadonlyMap<Binding | undefined, string> =>
-  new Map(catalogue.map((entry) => [screen.bindingOf(entry.key, entry.focus), entry.commands(screen).join(' ')]));
+const mapBindingsToCommands = (screen: Screen): ReadonlyMap<KeyBinding | undefined, string> =>
+  new Map(actionCatalogue.map((entry) => [screen.bindingOf(entry.key, entry.focus), entry.commands(screen).join(' ')]));
 
 /** In these views, the table's keys also act on the table's nodes, or on the node that is open. */
-const ofNodes: readonly Focus[] = ['services', 'actions', ...tabPages];
+const nodeScopedFocuses: readonly KeyboardFocus[] = ['services', 'actions', ...tabPages];
 
 /** Returns true if a key of `target` would act on the same rows as the view below the palette. */
-const hasItsRows = (below: Focus, place: Focus): boolean =>
-  place === below || (place === 'table' && ofNodes.includes(below));
+const actsOnSameRows = (below: KeyboardFocus, target: KeyboardFocus): boolean =>
+  target === below || (target === 'table' && nodeScopedFocuses.includes(below));
 
 /** Builds the entries for the keys of the view below the palette, the node table and the services pane. */
-function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]): ReadonlyMap<Binding, PaletteEntry> {
+function buildDirectEntries(
+  screen: Screen,
+  below: KeyboardFocus,
+  actions: readonly KeyBinding[],
+): ReadonlyMap<KeyBinding, PaletteEntry> {
   const commands = mapBindingsToCommands(screen);
-  const entries = new Map<Binding, PaletteEntry>();
-  for (const place of new Set<Focus>([below, 'table', 'services'])) {
-    const isSame = hasItsRows(below, place);
-    for (const binding of keysByUse(actions, place)) {
+  const entries = new Map<KeyBinding, PaletteEntry>();
+  for (const target of new Set<KeyboardFocus>([below, 'table', 'services'])) {
+    const isSame = actsOnSameRows(below, target);
+    for (const binding of listBindingsByUsage(actions, target)) {
       if (entries.has(binding)) continue;
-      const leads = binding.isRowAction === true && !isSame;
+      const onlyNavigates = binding.isRowAction === true && !isSame;
       entries.set(binding, {
         binding,
-        id: `${place} ${binding.keys[0] ?? binding.name}`,
+        id: `${target} ${binding.keys[0] ?? binding.name}`,
         keys: binding.keys.slice(0, 1).map(formatKey).join(''),
         description: binding.description,
-        names: namesOfBinding(binding),
+        names: getBindingSearchNames(binding),
         context: commands.get(binding) ?? '',
         isHere: true,
-        place,
+        place: target,
         blocker: binding.unavailable?.(screen) ?? null,
-        ...(leads ? { there: getKeyLocation(binding, place) } : {}),
+        ...(onlyNavigates ? { there: getKeyLocation(binding, target) } : {}),
         run() {
-          goTo(screen, binding.isRowAction && isSame ? below : place);
-          if (leads) screen.showNote(formatKeyHint(screen, binding, place));
+          closePaletteAndFocus(screen, binding.isRowAction && isSame ? below : target);
+          if (onlyNavigates) screen.showNote(formatKeyHint(screen, binding, target));
           else binding.run(screen);
         },
       });
@@ -170,28 +180,28 @@ function nearEntries(screen: Screen, below: Focus, actions: readonly Binding[]):
 }
 
 /** The entry opens the binding's page, or the view in which the user chooses that page's subject. */
-function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry | null {
-  const place = binding.focus.find((one) => ways[one] !== null);
-  const route = place && ways[place];
+function buildOtherPageEntry(screen: Screen, below: KeyboardFocus, binding: KeyBinding): PaletteEntry | null {
+  const target = binding.focus.find((one) => routesByFocus[one] !== null);
+  const route = target && routesByFocus[target];
   const opener = route && screen.bindingOf(route.key, 'table');
-  if (!place || !route || !opener) return null;
-  const isSameNode = [place, below].every((one) => tabPages.some((page) => page === one));
-  const tab = isSameNode ? tabOfPage(place as PageName) : null;
+  if (!target || !route || !opener) return null;
+  const isSameNode = [target, below].every((one) => tabPages.some((page) => page === one));
+  const tab = isSameNode ? getTabForPage(target as PageName) : null;
   const keys = [...opener.keys.slice(0, 1).map(formatKey), route.label].filter(Boolean).join(' then ');
   return {
     binding,
-    id: `${place} ${binding.keys[0] ?? binding.name}`,
+    id: `${target} ${binding.keys[0] ?? binding.name}`,
     keys: isSameNode ? (route.label ?? '⇥') : keys,
     description: binding.description,
-    ...(binding.isPage ? {} : { there: getKeyLocation(binding, place) }),
-    names: namesOfBinding(binding),
-    context: place,
+    ...(binding.isPage ? {} : { there: getKeyLocation(binding, target) }),
+    names: getBindingSearchNames(binding),
+    context: target,
     isHere: binding.isPage === true,
-    place,
+    place: target,
     blocker: tab === null ? (opener.unavailable?.(screen) ?? null) : null,
     run() {
       if (tab === null) {
-        goTo(screen, 'table');
+        closePaletteAndFocus(screen, 'table');
         opener.run(screen);
         route.goOn?.(screen);
       } else {
@@ -199,42 +209,42 @@ function farEntry(screen: Screen, below: Focus, binding: Binding): PaletteEntry 
         showTab(screen, tab);
       }
       if (binding.isPage) binding.run(screen);
-      else screen.showNote(formatKeyHint(screen, binding, place));
+      else screen.showNote(formatKeyHint(screen, binding, target));
     },
   };
 }
 
 /** Lists every action, including unavailable ones. Those of the current view come first, the most used on top. */
-export function paletteEntries(screen: Screen): readonly PaletteEntry[] {
-  const below = placeBelow(screen);
+export function listPaletteEntries(screen: Screen): readonly PaletteEntry[] {
+  const below = getFocusBelowPalette(screen);
   const actions = screen.bindings.filter(
-    (binding) => isAction(binding) && (!binding.practice || screen.faults !== null),
+    (binding) => isPaletteAction(binding) && (!binding.practice || screen.faults !== null),
   );
-  const near = nearEntries(screen, below, actions);
+  const direct = buildDirectEntries(screen, below, actions);
   // `listTabEntries` already lists the node's pages, and the services pane has the keys of the services tab.
-  const isListed = ({ isPage, focus, name = '' }: Binding): boolean =>
+  const isListed = ({ isPage, focus, name = '' }: KeyBinding): boolean =>
     (isPage === true && focus.includes('node-overview')) || (focus[0] === 'node-services' && name.endsWith('-service'));
-  const others = actions.filter((binding) => !near.has(binding) && !isListed(binding));
-  const { filter } = pageView(screen, 'palette');
-  return bestFirst(
+  const others = actions.filter((binding) => !direct.has(binding) && !isListed(binding));
+  const { filter } = getPageViewState(screen, 'palette');
+  return searchEntries(
     [
-      ...near.values(),
-      ...(screen.deploy ? [] : tabEntries(screen, below)),
-      ...keylessEntries(screen, below),
-      ...(screen.deploy ? [] : others.flatMap((binding) => farEntry(screen, below, binding) ?? [])),
+      ...direct.values(),
+      ...(screen.deploy ? [] : listTabEntries(screen, below)),
+      ...listKeylessEntries(screen, below),
+      ...(screen.deploy ? [] : others.flatMap((binding) => buildOtherPageEntry(screen, below, binding) ?? [])),
     ],
     filter,
   );
 }
 
 /** Other pages have hundreds of keys, so they are listed only once something is typed. */
-export function listedEntries(screen: Screen): readonly PaletteEntry[] {
-  const isSearching = pageView(screen, 'palette').filter.trim() !== '';
-  return paletteEntries(screen).filter(({ isHere }) => isHere || isSearching);
+export function listVisibleEntries(screen: Screen): readonly PaletteEntry[] {
+  const isSearching = getPageViewState(screen, 'palette').filter.trim() !== '';
+  return listPaletteEntries(screen).filter(({ isHere }) => isHere || isSearching);
 }
 
 /** Falls back to the first entry if the selected one is no longer listed. */
-export function entryAtCursor(screen: Screen, entries: readonly PaletteEntry[]): PaletteEntry | undefined {
-  const { cursor } = pageView(screen, 'palette');
+export function getSelectedEntry(screen: Screen, entries: readonly PaletteEntry[]): PaletteEntry | undefined {
+  const { cursor } = getPageViewState(screen, 'palette');
   return entries.find(({ id }) => id === cursor) ?? entries[0];
 }

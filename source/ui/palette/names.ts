@@ -1,12 +1,12 @@
 import type { TabName } from '../../views/sheet.ts';
-import type { Binding } from '../core/screen.ts';
+import type { KeyBinding } from '../core/screen.ts';
 import { getBindingId } from '../help/key-order.ts';
 
 /** The displayed name comes first, then the synonyms that users of talosctl, kubectl, k9s and Linux type. */
-export type EntryNames = readonly [name: string, ...synonyms: string[]];
+export type PaletteEntryNames = readonly [name: string, ...synonyms: string[]];
 
 /** Each key is a binding's first focus and its `getBindingId` value. An unlisted binding uses its own name. */
-const ofBindings: Readonly<Record<string, EntryNames>> = {
+const searchNamesByBinding: Readonly<Record<string, PaletteEntryNames>> = {
   'table enter': ['open node', 'describe'],
   'table logs': ['logs', 'log', 'dmesg', 'kernel', 'tail'],
   'table health': ['doctor', 'health', 'problems', 'diagnose', 'popeye', 'pulse', 'pulses'],
@@ -57,7 +57,7 @@ const ofBindings: Readonly<Record<string, EntryNames>> = {
   'target 5': ['run'],
 };
 
-const ofTabs: Readonly<Partial<Record<TabName, EntryNames>>> = {
+const searchNamesByTab: Readonly<Partial<Record<TabName, PaletteEntryNames>>> = {
   overview: ['overview', 'dashboard', 'time', 'version', 'hardware'],
   services: ['services', 'svc', 'service'],
   disks: ['disks', 'mounts', 'volumes', 'df'],
@@ -71,14 +71,14 @@ const ofTabs: Readonly<Partial<Record<TabName, EntryNames>>> = {
   resources: ['resources', 'get', 'yaml'],
 };
 
-export const namesOfTab = (tab: TabName): EntryNames => ofTabs[tab] ?? [tab];
+export const getTabSearchNames = (tab: TabName): PaletteEntryNames => searchNamesByTab[tab] ?? [tab];
 
 /** A binding that is not in the table above is also found by its footer label and its name in config.json. */
-export function namesOfBinding(binding: Binding): EntryNames {
+export function getBindingSearchNames(binding: KeyBinding): PaletteEntryNames {
   const { name, footer, focus, description } = binding;
   const [brief = description] = description.split(/[;:,]/);
   const own = name?.replace(/^run-/, '').replaceAll('-', ' ') ?? footer ?? brief;
-  const listed = ofBindings[`${focus[0]} ${getBindingId(binding)}`];
+  const listed = searchNamesByBinding[`${focus[0]} ${getBindingId(binding)}`];
   if (listed) return listed;
   return [own, ...[name, footer].flatMap((word) => word ?? [])];
 }

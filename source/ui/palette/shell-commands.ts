@@ -1,8 +1,8 @@
-import type { EntryNames } from './names.ts';
+import type { PaletteEntryNames } from './names.ts';
 
 interface ShellCommand {
   /** The first name is the command itself. */
-  readonly names: EntryNames;
+  readonly names: PaletteEntryNames;
   readonly description: string;
   /** These arguments follow the name in the copied command line. */
   readonly words: readonly string[];
@@ -11,7 +11,7 @@ interface ShellCommand {
 }
 
 /** These commands have no page in the UI, so the palette shows and copies their command lines. */
-export const shellCommands: readonly ShellCommand[] = [
+export const shellOnlyCommands: readonly ShellCommand[] = [
   {
     names: ['deploy', 'bootstrap', 'join', 'create', 'add node'],
     description: 'create a cluster, or add machines to one',

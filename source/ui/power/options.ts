@@ -3,12 +3,12 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { type ApplyTask, isEphemeralWiped, type PowerTask, type ResetTask } from '../../domain/power/types.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { buildChoiceRow, type ChoiceRow } from '../pages/choice-rows.ts';
-import type { Abilities } from './plan.ts';
+import type { PowerCapabilities } from './plan.ts';
 
 export type PowerOption = ChoiceRow<PowerTask>;
-type Task<K extends PowerTask['kind']> = Extract<PowerTask, { readonly kind: K }>;
+type PowerTaskOfKind<K extends PowerTask['kind']> = Extract<PowerTask, { readonly kind: K }>;
 
-const rebootOptions = (task: Task<'reboot'>, { forceBlocker, drainBlocker }: Abilities) => [
+const listRebootOptions = (task: PowerTaskOfKind<'reboot'>, { forceBlocker, drainBlocker }: PowerCapabilities) => [
   buildChoiceRow(task, { key: 'mode', label: 'mode' }, [
     {
       value: 'default',
@@ -47,10 +47,10 @@ const rebootOptions = (task: Task<'reboot'>, { forceBlocker, drainBlocker }: Abi
   ]),
 ];
 
-const cannotStart = 'It cannot be started from here. Use its power button or management board (BMC).';
+const manualPowerOnHint = 'It cannot be started from here. Use its power button or management board (BMC).';
 
-const shutdownOption = (task: Task<'shutdown'>) =>
-  buildChoiceRow(task, { key: 'force', label: 'force', help: cannotStart }, [
+const buildShutdownOption = (task: PowerTaskOfKind<'shutdown'>) =>
+  buildChoiceRow(task, { key: 'force', label: 'force', help: manualPowerOnHint }, [
     {
       value: 'no',
       short: 'cordoned and drained first',
@@ -65,10 +65,10 @@ const shutdownOption = (task: Task<'shutdown'>) =>
     },
   ]);
 
-const deadMember = (): string =>
+const formatDeadMemberWarning = (): string =>
   `Its dead etcd member stays in the list and counts for quorum until you remove it from another control plane (${actionKeyLabel('etcd', 'e')}).`;
 
-function gracefulOption(task: ResetTask, { hasControlPlane }: Abilities) {
+function buildGracefulOption(task: ResetTask, { hasControlPlane }: PowerCapabilities) {
   const help = hasControlPlane
     ? 'If you reset one of three control planes, two are left, and etcd stops if either fails.'
     : '';
@@ -85,7 +85,7 @@ function gracefulOption(task: ResetTask, { hasControlPlane }: Abilities) {
       value: 'no',
       short: hasControlPlane ? 'stays in the etcd member list' : 'not drained',
       means: `It is neither cordoned nor drained. Its pods stop with it.${
-        hasControlPlane && isEphemeralWiped(task) ? `\n${deadMember()}` : ''
+        hasControlPlane && isEphemeralWiped(task) ? `\n${formatDeadMemberWarning()}` : ''
       }`,
       change: { graceful: false },
     },
@@ -96,7 +96,7 @@ function gracefulOption(task: ResetTask, { hasControlPlane }: Abilities) {
  * Talos rejects the user-disks mode together with partitions. See `ResetTask` in
  * internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go.
  */
-const modeOption = (task: ResetTask) =>
+const buildWipeModeOption = (task: ResetTask) =>
   buildChoiceRow(task, { key: 'wipeMode', label: 'wipes' }, [
     {
       value: 'all',
@@ -120,12 +120,12 @@ const modeOption = (task: ResetTask) =>
     },
   ]);
 
-function partitionsOption(task: ResetTask) {
-  const isOut = task.wipeMode === 'user-disks';
-  const blocker = isOut ? 'only user disks are wiped' : null;
+function buildPartitionsOption(task: ResetTask) {
+  const isDisabled = task.wipeMode === 'user-disks';
+  const blocker = isDisabled ? 'only user disks are wiped' : null;
   return buildChoiceRow(task, { key: 'labels', label: 'system disk' }, [
     {
-      ...(isOut
+      ...(isDisabled
         ? { value: 'nothing' }
         : {
             value: 'everything on it',
@@ -154,11 +154,11 @@ function partitionsOption(task: ResetTask) {
 }
 
 /** Matches a device path as Talos lists it, without characters that are special to a shell or talosctl. */
-const device = /^\/dev\/[A-Za-z0-9._:@+-]+(?:\/[A-Za-z0-9._:@+-]+)*$/;
-const disksIn = (text: string): readonly string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))];
+const devicePathPattern = /^\/dev\/[A-Za-z0-9._:@+-]+(?:\/[A-Za-z0-9._:@+-]+)*$/;
+const parseDiskList = (text: string): readonly string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))];
 
-function disksOption(task: ResetTask): PowerOption {
-  const isOut = task.wipeMode === 'system-disk';
+function buildUserDisksOption(task: ResetTask): PowerOption {
+  const isDisabled = task.wipeMode === 'system-disk';
   return {
     key: 'userDisks',
     label: 'user disks',
@@ -167,33 +167,35 @@ function disksOption(task: ResetTask): PowerOption {
       'Type device paths separated by commas, e.g. /dev/sdb, /dev/nvme1n1.',
       'They are wiped on every node. The same path can be a different disk on another node.',
       'Talos refuses a disk that is missing, read-only or the system disk.',
-      ...(isOut ? ['Only the system disk is wiped, so you cannot list any.'] : []),
+      ...(isDisabled ? ['Only the system disk is wiped, so you cannot list any.'] : []),
     ].join('\n'),
-    blocker: isOut ? 'only the system disk is wiped, so user disks cannot be chosen' : null,
+    blocker: isDisabled ? 'only the system disk is wiped, so user disks cannot be chosen' : null,
     typed: {
       text: task.userDisks.join(', '),
       refuses(text) {
-        const wrong = disksIn(text).find((disk) => !device.test(disk) || disk.split('/').includes('..'));
-        return wrong === undefined ? null : `${JSON.stringify(wrong)} is not a device path, e.g. /dev/sdb`;
+        const invalidPath = parseDiskList(text).find(
+          (disk) => !devicePathPattern.test(disk) || disk.split('/').includes('..'),
+        );
+        return invalidPath === undefined ? null : `${JSON.stringify(invalidPath)} is not a device path, e.g. /dev/sdb`;
       },
-      take: (text) => ({ ...task, userDisks: disksIn(text) }),
+      take: (text) => ({ ...task, userDisks: parseDiskList(text) }),
     },
   };
 }
 
-const resetOptions = (task: ResetTask, abilities: Abilities): readonly PowerOption[] => [
-  gracefulOption(task, abilities),
+const listResetOptions = (task: ResetTask, abilities: PowerCapabilities): readonly PowerOption[] => [
+  buildGracefulOption(task, abilities),
   buildChoiceRow(task, { key: 'reboot', label: 'afterwards', help: 'talosctl powers off by default.' }, [
     {
       value: 'reboot',
       means: 'The machine boots from what is left on its disks, or from the network.',
       change: { reboot: true },
     },
-    { value: 'power off', means: cannotStart, change: { reboot: false } },
+    { value: 'power off', means: manualPowerOnHint, change: { reboot: false } },
   ]),
-  modeOption(task),
-  partitionsOption(task),
-  disksOption(task),
+  buildWipeModeOption(task),
+  buildPartitionsOption(task),
+  buildUserDisksOption(task),
   ...(abilities.hasControlPlane
     ? [
         buildChoiceRow(task, { key: 'snapshot', label: 'snapshot' }, [
@@ -213,7 +215,7 @@ const resetOptions = (task: ResetTask, abilities: Abilities): readonly PowerOpti
     : []),
 ];
 
-function upgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): readonly PowerOption[] {
+function listK8sUpgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): readonly PowerOption[] {
   const drain = buildChoiceRow(upgrade, { key: 'evict', label: 'drain first' }, [
     { value: 'no', short: 'pods keep running while the kubelet restarts', change: { drain: false } },
     {
@@ -241,9 +243,9 @@ function upgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): readonly P
 }
 
 /** A configuration that the user has edited is applied in full, including its Kubernetes versions. */
-function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOption[] {
+function listApplyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOption[] {
   // A Kubernetes upgrade has its own trial and does not use the config folder.
-  if (rest.upgrade) return upgradeOptions({ ...rest, removes }, rest.upgrade);
+  if (rest.upgrade) return listK8sUpgradeOptions({ ...rest, removes }, rest.upgrade);
   const task = { ...rest, removes };
   const help = 'Changes that take effect immediately revert after this time, unless you keep them.';
   const trial = buildChoiceRow(
@@ -289,17 +291,17 @@ function applyOptions({ removes = false, ...rest }: ApplyTask): readonly PowerOp
 }
 
 /** The options are in display order. */
-export function listPowerOptions(task: PowerTask, abilities: Abilities): readonly PowerOption[] {
+export function listPowerOptions(task: PowerTask, abilities: PowerCapabilities): readonly PowerOption[] {
   switch (task.kind) {
     case 'reboot':
-      return rebootOptions(task, abilities);
+      return listRebootOptions(task, abilities);
     case 'shutdown':
-      return [shutdownOption(task)];
+      return [buildShutdownOption(task)];
     case 'rollback':
       return [];
     case 'reset':
-      return resetOptions(task, abilities);
+      return listResetOptions(task, abilities);
     case 'apply':
-      return applyOptions(task);
+      return listApplyOptions(task);
   }
 }

@@ -8,11 +8,11 @@ import type { Finding, PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';
-import type { PowerView } from '../core/page-states.ts';
+import type { PowerViewState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 
 /** Describes what the target nodes and their talosctl support, as far as is known. */
-export interface Abilities {
+export interface PowerCapabilities {
   /** This is the reason why the nodes cannot be drained before a reboot, or null if none is known. */
   readonly drainBlocker: string | null;
   /** This is the reason why the nodes cannot reboot without a clean shutdown, or null if none is known. */
@@ -22,24 +22,24 @@ export interface Abilities {
 }
 
 /** These versions added `reboot --drain` and `reboot --mode force` (docs/dev/talos.md, "Reboot, shutdown, reset"). */
-const firstMinor = { drain: '1.13', force: '1.12' } as const;
+const minVersionsByFeature = { drain: '1.13', force: '1.12' } as const;
 
-function isBefore(version: string | null, minor: string): boolean {
+function isOlderThanMinor(version: string | null, minor: string): boolean {
   const own = version === null ? null : getMinorVersion(version);
   return own !== null && compareMinors(own, minor) < 0;
 }
 
 /** Returns the version of the talosctl that is used for this node, or null if it is unknown. */
-function talosctlFor(screen: Screen, node: NodeRecord): string | null {
+function getTalosctlVersion(screen: Screen, node: NodeRecord): string | null {
   const { programs } = screen.upgrade.survey.getState().cluster;
   const version = getLastValue(node.facts.version)?.talosVersion ?? null;
   return getLastValue(chooseTalosctl(version, programs).version);
 }
 
 function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
-  const versions = nodes.map((node) => talosctlFor(screen, node));
-  const old = versions.find((version) => isBefore(version, firstMinor.drain));
-  if (old != null) return `talosctl ${old} cannot drain before a reboot, ${firstMinor.drain} can`;
+  const versions = nodes.map((node) => getTalosctlVersion(screen, node));
+  const old = versions.find((version) => isOlderThanMinor(version, minVersionsByFeature.drain));
+  if (old != null) return `talosctl ${old} cannot drain before a reboot, ${minVersionsByFeature.drain} can`;
   const isUnknown = nodes.every(({ facts: { kubernetes } }) => {
     const isRead = kubernetes.status === 'ok' || kubernetes.status === 'stale';
     return isRead && kubernetes.value === null;
@@ -51,16 +51,16 @@ function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string 
 }
 
 function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
-  const { force } = firstMinor;
-  const program = nodes.map((node) => talosctlFor(screen, node)).find((one) => isBefore(one, force));
+  const { force } = minVersionsByFeature;
+  const program = nodes.map((node) => getTalosctlVersion(screen, node)).find((one) => isOlderThanMinor(one, force));
   if (program != null) return `talosctl ${program} does not support it, ${force} does`;
   const system = nodes
     .map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null)
-    .find((one) => isBefore(one, force));
+    .find((one) => isOlderThanMinor(one, force));
   return system == null ? null : `Talos ${system} does not support it, ${force} does`;
 }
 
-function getPowerCapabilities(screen: Screen, addresses: readonly string[]): Abilities {
+function getPowerCapabilities(screen: Screen, addresses: readonly string[]): PowerCapabilities {
   const { byId } = screen.cluster().nodes;
   const nodes = addresses.flatMap((address) => byId[address] ?? []);
   return {
@@ -70,47 +70,50 @@ function getPowerCapabilities(screen: Screen, addresses: readonly string[]): Abi
   };
 }
 
-export interface PowerNow {
+export interface PowerPageData {
   readonly request: PowerRequest;
-  readonly capabilities: Abilities;
+  readonly capabilities: PowerCapabilities;
   readonly plan: PowerPlan;
 }
 
-interface Made {
-  readonly from: readonly [ClusterState, PlanSurvey, RunView, PowerView];
-  readonly now: PowerNow;
+interface CachedPageData {
+  readonly from: readonly [ClusterState, PlanSurvey, RunView, PowerViewState];
+  readonly now: PowerPageData;
 }
 
-const made = new WeakMap<Screen, Made>();
+const pageDataCache = new WeakMap<Screen, CachedPageData>();
 
 /** Unless the user chose otherwise, a reboot drains if possible. */
-function applyDrainDefault({ request, isDrainChosen }: PowerView, { drainBlocker }: Abilities): PowerRequest {
+function applyDrainDefault(
+  { request, isDrainChosen }: PowerViewState,
+  { drainBlocker }: PowerCapabilities,
+): PowerRequest {
   const { task } = request;
   if (task.kind !== 'reboot' || isDrainChosen) return request;
   return { ...request, task: { ...task, drain: drainBlocker === null } };
 }
 
 /** Returns the request with its plan, or null if there is no request. The result is cached until an input changes. */
-export function powerNow(screen: Screen): PowerNow | null {
+export function getPowerPageData(screen: Screen): PowerPageData | null {
   const { power } = screen.view.getState();
   if (power === null) return null;
   const { survey, run } = screen.upgrade;
-  const from: Made['from'] = [screen.cluster(), survey.getState(), run.getState(), power];
-  const last = made.get(screen);
+  const from: CachedPageData['from'] = [screen.cluster(), survey.getState(), run.getState(), power];
+  const last = pageDataCache.get(screen);
   if (last?.from.every((part, index) => part === from[index])) return last.now;
-  const abilities = getPowerCapabilities(screen, power.request.addresses);
-  const request = applyDrainDefault(power, abilities);
-  const now = { request, capabilities: abilities, plan: screen.sources.power.plan(request) };
-  made.set(screen, { from, now });
+  const capabilities = getPowerCapabilities(screen, power.request.addresses);
+  const request = applyDrainDefault(power, capabilities);
+  const now = { request, capabilities, plan: screen.sources.power.plan(request) };
+  pageDataCache.set(screen, { from, now });
   return now;
 }
 
-export function overridden({ checks }: PowerPlan): readonly Finding[] {
+export function listOverriddenPowerFindings({ checks }: PowerPlan): readonly Finding[] {
   return checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
 }
 
 /** Returns the node's own findings and the blockers that it shares with other nodes. */
-export function findingsAbout({ checks }: PowerPlan, address: string): readonly Finding[] {
+export function listFindingsForNode({ checks }: PowerPlan, address: string): readonly Finding[] {
   return checks.flatMap(({ findings }) =>
     findings.filter((one) => one.address === address || (one.status === 'blocked' && one.concerns.includes(address))),
   );

@@ -3,58 +3,59 @@ import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/ty
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { pluralize } from '../../domain/words.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
-import { choiceDetails } from '../pages/choice-rows.ts';
-import { fieldByKind, pageView } from '../pages/commands.ts';
-import { confirmField } from '../pages/confirm-field.ts';
+import { choiceDetailLines } from '../pages/choice-rows.ts';
+import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
+import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
-import { foldedText, formatChecks } from '../text/check-lines.ts';
-import { exactCommandLines, quieted } from '../text/commands.ts';
-import { hanging, type Line, labelled, paragraphs, span, statusGlyphs } from '../text/lines.ts';
-import { closePower, findPowerStartBlocker, submitOption, targetOfUpgrade } from './commands.ts';
-import { getPowerOverridePrompt, listPowerOverrideWords, overrideHint, overrideTyped } from './override.ts';
-import { findingsAbout, overridden, type PowerNow, powerNow } from './plan.ts';
-import { type PowerRow, powerRowAtCursor, powerRows } from './rows.ts';
-import { explainPowerTask, powerTitle } from './tasks.ts';
+import { foldedRowText, formatChecks } from '../text/check-lines.ts';
+import { dimFlagsAndHashes, fullCommandLines } from '../text/commands.ts';
+import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
+import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
+import {
+  applyTypedOverride,
+  formatPowerOverrideHint,
+  getPowerOverridePrompt,
+  listPowerOverrideWords,
+} from './override.ts';
+import { getPowerPageData, listFindingsForNode, listOverriddenPowerFindings, type PowerPageData } from './plan.ts';
+import { getPowerRows, getSelectedPowerRow, type PowerRow } from './rows.ts';
+import { explainPowerTask, getPowerTaskTitle } from './tasks.ts';
 
-function storyLines(
+function taskExplanationLines(
   screen: Screen,
-  { request, capabilities: abilities, plan }: PowerNow,
+  { request, capabilities, plan }: PowerPageData,
   columns: number,
 ): readonly Line[] {
-  const { sentences, isIrreversible: isForGood } = explainPowerTask(
-    request.task,
-    abilities,
-    request.addresses.length > 1,
-  );
+  const { sentences, isIrreversible } = explainPowerTask(request.task, capabilities, request.addresses.length > 1);
   const command = plan.nodes.length === 1 ? plan.nodes[0]?.command : null;
-  return paragraphs([
+  return joinParagraphs([
     sentences.flatMap((sentence, index) =>
-      hanging(' ', sentence, columns, isForGood && index === 0 ? 'warning' : 'plain'),
+      wrapHanging(' ', sentence, columns, isIrreversible && index === 0 ? 'warning' : 'plain'),
     ),
-    command ? exactCommandLines(screen.upgrade.shown(command), columns) : [],
+    command ? fullCommandLines(screen.upgrade.shown(command), columns) : [],
   ]);
 }
 
 /** Adds a hint on how to override the finding, if that is possible. */
-function findingWithHint(screen: Screen, check: PowerCheck, one: Finding, name: string | null, columns: number) {
-  const hint = overrideHint(screen, check, one);
+function findingLinesWithHint(screen: Screen, check: PowerCheck, one: Finding, name: string | null, columns: number) {
+  const hint = formatPowerOverrideHint(screen, check, one);
   return [
     // The built-in hint is suppressed because it names a key of another page.
     ...findingLines({ ...one, canOverride: false }, name, columns),
-    ...(hint === null ? [] : hanging('   ! ', hint, columns, 'dim')),
+    ...(hint === null ? [] : wrapHanging('   ! ', hint, columns, 'dim')),
   ];
 }
 
-function checkLines(screen: Screen, check: PowerCheck, columns: number): readonly Line[] {
+function checkDetailLines(screen: Screen, check: PowerCheck, columns: number): readonly Line[] {
   const { status, summary, findings } = check;
   const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
-  const own = isSummaryRepeated ? [] : hanging(` ${statusGlyphs[status]} `, summary, columns, status);
+  const own = isSummaryRepeated ? [] : wrapHanging(` ${statusGlyphs[status]} `, summary, columns, status);
   return [
     ...own,
     ...findings.flatMap((one) => {
       const name = one.address === null ? null : screen.nodeName(one.address);
-      return findingWithHint(screen, check, one, name, columns);
+      return findingLinesWithHint(screen, check, one, name, columns);
     }),
   ];
 }
@@ -70,42 +71,52 @@ const explainMissingCommand = ({ does }: PowerNodePlan): string =>
   does.length === 0 ? 'unknown until the new configuration is ready' : 'unknown, because no endpoint reaches this node';
 
 /** Only the first sentence gets the label. */
-function listedBelow(label: string, sentences: readonly string[], columns: number): readonly Line[] {
-  return sentences.flatMap((sentence, index) => labelled(index === 0 ? label : '', sentence, columns));
+function labelledListLines(label: string, sentences: readonly string[], columns: number): readonly Line[] {
+  return sentences.flatMap((sentence, index) => labelledLines(index === 0 ? label : '', sentence, columns));
 }
 
-function nodeLines(screen: Screen, plan: PowerPlan, node: PowerNodePlan, columns: number): readonly Line[] {
+function nodeDetailLines(screen: Screen, plan: PowerPlan, node: PowerNodePlan, columns: number): readonly Line[] {
   const { address, command, does, meanwhile, place, confirmation } = node;
   return [
-    ...findingsAbout(plan, address).flatMap((one) => findingLines({ ...one, canOverride: false }, null, columns)),
-    ...listedBelow('does', does, columns),
+    ...listFindingsForNode(plan, address).flatMap((one) => findingLines({ ...one, canOverride: false }, null, columns)),
+    ...labelledListLines('does', does, columns),
     ...(command
-      ? labelled('command', screen.upgrade.shown(command), columns).map(quieted)
-      : labelled('command', explainMissingCommand(node), columns, 'dim')),
-    ...listedBelow('while down', meanwhile, columns),
-    ...(place === null ? [] : labelled('place', place, columns)),
-    ...labelled('to confirm', confirmationHints[confirmation], columns, confirmation === 'cluster' ? 'warning' : 'dim'),
+      ? labelledLines('command', screen.upgrade.shown(command), columns).map(dimFlagsAndHashes)
+      : labelledLines('command', explainMissingCommand(node), columns, 'dim')),
+    ...labelledListLines('while down', meanwhile, columns),
+    ...(place === null ? [] : labelledLines('place', place, columns)),
+    ...labelledLines(
+      'to confirm',
+      confirmationHints[confirmation],
+      columns,
+      confirmation === 'cluster' ? 'warning' : 'dim',
+    ),
   ];
 }
 
-export function rowDetails(screen: Screen, now: PowerNow, row: PowerRow, columns: number): readonly Line[] {
+export function powerRowDetailLines(
+  screen: Screen,
+  data: PowerPageData,
+  row: PowerRow,
+  columns: number,
+): readonly Line[] {
   switch (row.kind) {
     case 'story':
-      return storyLines(screen, now, columns);
+      return taskExplanationLines(screen, data, columns);
     case 'option':
-      return choiceDetails(row.option, columns);
+      return choiceDetailLines(row.option, columns);
     case 'node':
-      return nodeLines(screen, now.plan, row.node, columns);
+      return nodeDetailLines(screen, data.plan, row.node, columns);
     case 'check':
-      return checkLines(screen, row.check, columns);
+      return checkDetailLines(screen, row.check, columns);
     case 'folded':
       return formatChecks(row.checks, columns);
     case 'afterwards':
-      return hanging(' ', row.sentence, columns);
+      return wrapHanging(' ', row.sentence, columns);
   }
 }
 
-function rowTitle({ request: { task } }: PowerNow, row: PowerRow): string {
+function getRowTitle({ request: { task } }: PowerPageData, row: PowerRow): string {
   switch (row.kind) {
     case 'story':
       return `what ${task.kind === 'apply' ? 'applying' : `a ${task.kind}`} does`;
@@ -116,20 +127,20 @@ function rowTitle({ request: { task } }: PowerNow, row: PowerRow): string {
     case 'check':
       return row.check.title;
     case 'folded':
-      return foldedText(row.checks);
+      return foldedRowText(row.checks);
     case 'afterwards':
       return 'to do afterwards';
   }
 }
 
 /** The verdict includes the number of warnings, because their rows may be off screen. */
-function verdictLine({ plan }: PowerNow): Line {
-  const passed = overridden(plan).length;
-  const note = passed === 0 ? '' : `, ${passed} overridden`;
+function verdictLine({ plan }: PowerPageData): Line {
+  const overrides = listOverriddenPowerFindings(plan).length;
+  const note = overrides === 0 ? '' : `, ${overrides} overridden`;
   switch (plan.verdict) {
     case 'ready': {
       const ready = span(`${statusGlyphs.passed} ready${note}`, 'passed');
-      const warnings = plan.checks.flatMap(({ findings }) => findings).length - passed;
+      const warnings = plan.checks.flatMap(({ findings }) => findings).length - overrides;
       if (warnings === 0) return [ready];
       return [ready, span(`  ${statusGlyphs.warning} ${pluralize(warnings, 'warning')}`, 'warning')];
     }
@@ -144,16 +155,16 @@ function verdictLine({ plan }: PowerNow): Line {
   }
 }
 
-function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
+function describeNextStep(screen: Screen, { plan, request }: PowerPageData): string | null {
   // While a field is open, keys would only type into it.
-  if (pageView(screen, 'power').field) return 'answer below, or press Esc';
+  if (getPageViewState(screen, 'power').field) return 'answer below, or press Esc';
   const startBlocker = findPowerStartBlocker(screen);
   const isApply = request.task.kind === 'apply';
   if (startBlocker === null) {
     const which = plan.nodes.length === 1 ? 'the' : 'each';
     return `${actionKeyLabel('start-run', 'R')} starts the run; you confirm ${which} node before it ${isApply ? 'changes' : 'goes down'}`;
   }
-  const target = targetOfUpgrade(screen);
+  const target = findFolderUpgradeTarget(screen);
   if (plan.nodes.length === 0 && target) {
     return `${actionKeyLabel('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
   }
@@ -169,51 +180,51 @@ function nextText(screen: Screen, { plan, request }: PowerNow): string | null {
 /** Explains why no node gets a new configuration. */
 const nothingToApplyLines = ({ checks }: PowerPlan, columns: number): readonly Line[] =>
   (checks.find(({ id }) => id === 'configuration')?.findings ?? []).flatMap(({ reason, remedy }) => [
-    ...hanging(' ', reason, columns),
-    ...(remedy === null ? [] : hanging('   → ', remedy, columns)),
+    ...wrapHanging(' ', reason, columns),
+    ...(remedy === null ? [] : wrapHanging('   → ', remedy, columns)),
   ]);
 
-function headerLines(screen: Screen, now: PowerNow, columns: number): readonly Line[] {
-  const { task, addresses } = now.request;
+function headerLines(screen: Screen, data: PowerPageData, columns: number): readonly Line[] {
+  const { task, addresses } = data.request;
   const [only] = addresses.length === 1 ? addresses : [];
   const heading = only
-    ? `${powerTitle(task)} ${task.kind === 'apply' ? 'to ' : ''}${screen.nodeName(only)} · ${clusterTitle(screen)}`
-    : [powerTitle(task), clusterTitle(screen), pluralize(addresses.length, 'node')].join(' · ');
-  const next = nextText(screen, now);
+    ? `${getPowerTaskTitle(task)} ${task.kind === 'apply' ? 'to ' : ''}${screen.nodeName(only)} · ${clusterTitle(screen)}`
+    : [getPowerTaskTitle(task), clusterTitle(screen), pluralize(addresses.length, 'node')].join(' · ');
+  const next = describeNextStep(screen, data);
   return [
-    [span(` ${heading} · `, 'bold'), ...verdictLine(now)],
+    [span(` ${heading} · `, 'bold'), ...verdictLine(data)],
     ...(next === null ? [] : [[span(` ${next}`)]]),
-    ...(now.plan.verdict === 'nothing to do' ? nothingToApplyLines(now.plan, columns) : []),
+    ...(data.plan.verdict === 'nothing to do' ? nothingToApplyLines(data.plan, columns) : []),
   ];
 }
 
-function content(screen: Screen, columns: number): PageContent {
-  const now = powerNow(screen);
-  if (!now) return { head: [], rows: [], keys: [], title: '', details: [] };
-  const rows = powerRows(now, columns);
-  const row = powerRowAtCursor(screen, rows);
-  const head = headerLines(screen, now, columns);
+function buildPowerContent(screen: Screen, columns: number): PageContent {
+  const data = getPowerPageData(screen);
+  if (!data) return { head: [], rows: [], keys: [], title: '', details: [] };
+  const rows = getPowerRows(data, columns);
+  const row = getSelectedPowerRow(screen, rows);
+  const head = headerLines(screen, data, columns);
   return {
     head,
     gapAfter: head.length,
     rows: rows.map(({ line }) => line),
     keys: rows.map(({ key }) => key),
-    title: row ? rowTitle(now, row) : '',
-    details: row ? rowDetails(screen, now, row, columns) : [],
+    title: row ? getRowTitle(data, row) : '',
+    details: row ? powerRowDetailLines(screen, data, row, columns) : [],
   };
 }
 
 /** This page plans a reboot, shutdown, rollback, reset or configuration apply. */
 export const powerPage: PageDefinition = {
-  content,
-  field: fieldByKind(
-    { override: confirmField('power', { ask: getPowerOverridePrompt, confirmed: overrideTyped }) },
+  content: buildPowerContent,
+  field: combineFieldsByKind(
+    { override: defineConfirmField('power', { ask: getPowerOverridePrompt, confirmed: applyTypedOverride }) },
     {
       label: () => ' user disks to wipe:',
       hint: () => '/dev/sdb, /dev/nvme1n1; leave empty for none',
-      submit: submitOption,
+      submit: submitPowerOption,
       confirms: () => false,
     },
   ),
-  onClose: closePower,
+  onClose: handlePowerPageClose,
 };

@@ -2,13 +2,13 @@ import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/ty
 import { memoize } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
-import { fitNames, roleText } from '../format/cells.ts';
-import { pageView } from '../pages/commands.ts';
+import { fitNodeNames, roleText } from '../format/cells.ts';
+import { getPageViewState } from '../pages/commands.ts';
 import { summarizeNodeFindings } from '../pages/plan-lines.ts';
 import { formatCheckRows, formatFoldedRow, isFolded, listUnfolded } from '../text/check-lines.ts';
 import { type Line, span, statusGlyphs } from '../text/lines.ts';
 import { listPowerOptions, type PowerOption } from './options.ts';
-import { findingsAbout, type PowerNow } from './plan.ts';
+import { listFindingsForNode, type PowerPageData } from './plan.ts';
 import { explainPowerTask } from './tasks.ts';
 
 export type PowerRow = { readonly key: string; readonly line: Line } & (
@@ -20,63 +20,63 @@ export type PowerRow = { readonly key: string; readonly line: Line } & (
   | { readonly kind: 'afterwards'; readonly sentence: string }
 );
 
-const gap = '  ';
+const columnSeparator = '  ';
 const maxNameWidth = 20;
 /** On narrower screens, a node's role is hidden to leave space for what happens to the node. */
-const roleFrom = 80;
+const minWidthForRole = 80;
 /** More nodes would push the checks off the screen, so the checks then come first. */
 const maxNodesBeforeChecks = 5;
 
 const measureColumn = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
 
-function storyRow({ request, capabilities: abilities }: PowerNow): PowerRow {
-  const { short, isIrreversible: isForGood } = explainPowerTask(request.task, abilities);
-  return { key: 'story', kind: 'story', line: [span(short, isForGood ? 'warning' : 'plain')] };
+function taskSummaryRow({ request, capabilities }: PowerPageData): PowerRow {
+  const { short, isIrreversible } = explainPowerTask(request.task, capabilities);
+  return { key: 'story', kind: 'story', line: [span(short, isIrreversible ? 'warning' : 'plain')] };
 }
 
-function optionRows({ request, capabilities: abilities }: PowerNow): readonly PowerRow[] {
-  const options = listPowerOptions(request.task, abilities);
+function optionRows({ request, capabilities }: PowerPageData): readonly PowerRow[] {
+  const options = listPowerOptions(request.task, capabilities);
   const width = measureColumn(options.map(({ label }) => label));
   return options.map((option) => ({
     key: `option ${option.key}`,
     kind: 'option',
     option,
-    line: [span(`${fitToWidth(option.label, width)}${gap}${option.value}`)],
+    line: [span(`${fitToWidth(option.label, width)}${columnSeparator}${option.value}`)],
   }));
 }
 
 function findingCountLine(plan: PowerPlan, address: string): Line {
-  const { text, tone } = summarizeNodeFindings(findingsAbout(plan, address));
-  return text === '' ? [] : [span(`${text}${gap}`, tone)];
+  const { text, tone } = summarizeNodeFindings(listFindingsForNode(plan, address));
+  return text === '' ? [] : [span(`${text}${columnSeparator}`, tone)];
 }
 
 /** Configuration changes have no full stop, so they are separated by semicolons. */
-const inOneLine = (does: readonly string[]): string =>
+const joinChanges = (does: readonly string[]): string =>
   does.map((one, at) => (at === does.length - 1 || one.endsWith('.') ? one : `${one};`)).join(' ');
 
 function describeNodeChanges(plan: PowerPlan, { address, does }: PowerNodePlan): string {
-  if (does.length > 0) return inOneLine(does);
-  const isBlocked = findingsAbout(plan, address).some(({ status }) => status === 'blocked');
+  if (does.length > 0) return joinChanges(does);
+  const isBlocked = listFindingsForNode(plan, address).some(({ status }) => status === 'blocked');
   return isBlocked ? '' : `${statusGlyphs.reading} reading`;
 }
 
-function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerRow[] {
+function nodeRows({ plan, request }: PowerPageData, columns: number): readonly PowerRow[] {
   // Other tasks do much the same to every node, which the first row describes.
   const isApply = request.task.kind === 'apply';
   const { nodes } = plan;
-  const names = fitNames(nodes, maxNameWidth);
+  const names = fitNodeNames(nodes, maxNameWidth);
   const width = measureColumn(names);
-  const roleWidth = columns < roleFrom ? 0 : measureColumn(nodes.map(({ role }) => roleText(role)));
+  const roleWidth = columns < minWidthForRole ? 0 : measureColumn(nodes.map(({ role }) => roleText(role)));
   const digits = String(nodes.length).length;
   return nodes.map((node, index) => {
-    const role = roleWidth === 0 ? '' : `${fitToWidth(roleText(node.role), roleWidth)}${gap}`;
+    const role = roleWidth === 0 ? '' : `${fitToWidth(roleText(node.role), roleWidth)}${columnSeparator}`;
     const order = fitToWidth(String(index + 1), digits, 'right');
     return {
       key: `node ${node.address}`,
       kind: 'node',
       node,
       line: [
-        span(`${order}${gap}${fitToWidth(names[index] ?? '', width)}${gap}${role}`),
+        span(`${order}${columnSeparator}${fitToWidth(names[index] ?? '', width)}${columnSeparator}${role}`),
         // With a single node, the checks below give the same information.
         ...(nodes.length === 1 ? [] : findingCountLine(plan, node.address)),
         span(isApply ? describeNodeChanges(plan, node) : (node.place ?? ''), 'dim'),
@@ -86,12 +86,12 @@ function nodeRows({ plan, request }: PowerNow, columns: number): readonly PowerR
 }
 
 /** The row has space for only one finding, so the title shows how many there are. */
-const countedTitle = ({ title, findings: { length } }: PowerCheck): string =>
+const formatCheckTitle = ({ title, findings: { length } }: PowerCheck): string =>
   length > 1 ? `${title} (${length})` : title;
 
-function checkRows({ plan: { checks } }: PowerNow, columns: number): readonly PowerRow[] {
+function checkRows({ plan: { checks } }: PowerPageData, columns: number): readonly PowerRow[] {
   const [own, folded] = [listUnfolded(checks), checks.filter(isFolded)];
-  const titled = own.map((check) => ({ ...check, title: countedTitle(check) }));
+  const titled = own.map((check) => ({ ...check, title: formatCheckTitle(check) }));
   const lines = formatCheckRows(titled, columns);
   const passed: PowerRow = { key: 'passed', kind: 'folded', checks: folded, line: formatFoldedRow(folded) };
   return [
@@ -100,7 +100,7 @@ function checkRows({ plan: { checks } }: PowerNow, columns: number): readonly Po
   ];
 }
 
-function afterwardsRows({ plan: { afterwards } }: PowerNow): readonly PowerRow[] {
+function followUpRows({ plan: { afterwards } }: PowerPageData): readonly PowerRow[] {
   return afterwards.map(({ words: sentence }, index) => ({
     key: `afterwards ${index}`,
     kind: 'afterwards',
@@ -117,42 +117,42 @@ const groupLabelsByKind: Readonly<Record<PowerRow['kind'], string>> = {
   folded: 'checks',
   afterwards: 'after',
 };
-const groupWidth = Math.max(...Object.values(groupLabelsByKind).map(displayWidth));
+const groupLabelWidth = Math.max(...Object.values(groupLabelsByKind).map(displayWidth));
 
 /** Puts each group's label at the start of its first row. */
-function inGroups(rows: readonly PowerRow[]): readonly PowerRow[] {
+function withGroupLabels(rows: readonly PowerRow[]): readonly PowerRow[] {
   return rows.map((row, index) => {
     const before = rows[index - 1];
     const groupLabel =
       before && groupLabelsByKind[before.kind] === groupLabelsByKind[row.kind] ? '' : groupLabelsByKind[row.kind];
-    return { ...row, line: [span(`${fitToWidth(groupLabel, groupWidth)}${gap}`, 'dim'), ...row.line] };
+    return { ...row, line: [span(`${fitToWidth(groupLabel, groupLabelWidth)}${columnSeparator}`, 'dim'), ...row.line] };
   });
 }
 
-function makeRows(now: PowerNow, columns: number): readonly PowerRow[] {
+function buildRows(data: PowerPageData, columns: number): readonly PowerRow[] {
   // The options stay visible because changing one may still produce a change.
-  if (now.plan.verdict === 'nothing to do') return inGroups(optionRows(now));
-  const [nodes, checks] = [nodeRows(now, columns), checkRows(now, columns)];
-  return inGroups([
-    storyRow(now),
-    ...optionRows(now),
-    ...(now.request.addresses.length > maxNodesBeforeChecks ? [...checks, ...nodes] : [...nodes, ...checks]),
-    ...afterwardsRows(now),
+  if (data.plan.verdict === 'nothing to do') return withGroupLabels(optionRows(data));
+  const [nodes, checks] = [nodeRows(data, columns), checkRows(data, columns)];
+  return withGroupLabels([
+    taskSummaryRow(data),
+    ...optionRows(data),
+    ...(data.request.addresses.length > maxNodesBeforeChecks ? [...checks, ...nodes] : [...nodes, ...checks]),
+    ...followUpRows(data),
   ]);
 }
 
 /** The rows are cached because every footer key needs them and a plan may have 500 nodes. */
-const rowsByWidth = memoize((_: PowerNow) => new Map<number, readonly PowerRow[]>());
+const getRowCache = memoize((_: PowerPageData) => new Map<number, readonly PowerRow[]>());
 
-export function powerRows(now: PowerNow, columns: number): readonly PowerRow[] {
-  const made = rowsByWidth(now);
-  const rows = made.get(columns) ?? makeRows(now, columns);
-  made.set(columns, rows);
+export function getPowerRows(data: PowerPageData, columns: number): readonly PowerRow[] {
+  const cache = getRowCache(data);
+  const rows = cache.get(columns) ?? buildRows(data, columns);
+  cache.set(columns, rows);
   return rows;
 }
 
 /** Falls back to the first row if the selected one no longer exists. */
-export function powerRowAtCursor(screen: Screen, rows: readonly PowerRow[]): PowerRow | undefined {
-  const { cursor } = pageView(screen, 'power');
+export function getSelectedPowerRow(screen: Screen, rows: readonly PowerRow[]): PowerRow | undefined {
+  const { cursor } = getPageViewState(screen, 'power');
   return rows.find(({ key }) => key === cursor) ?? rows[0];
 }

@@ -9,11 +9,11 @@ import {
   type ResetTask,
 } from '../../domain/power/types.ts';
 import { describeWipeTargets } from '../../domain/power/wiped.ts';
-import type { Abilities } from './plan.ts';
+import type { PowerCapabilities } from './plan.ts';
 
 export type PowerKind = PowerTask['kind'];
 
-const kindTitles: Readonly<Record<PowerKind, string>> = {
+const titlesByKind: Readonly<Record<PowerKind, string>> = {
   reboot: 'Reboot',
   shutdown: 'Shut down',
   rollback: 'Roll back',
@@ -21,11 +21,11 @@ const kindTitles: Readonly<Record<PowerKind, string>> = {
   apply: 'Apply',
 };
 
-export const powerTitle = (task: PowerTask): string => kindTitles[task.kind];
+export const getPowerTaskTitle = (task: PowerTask): string => titlesByKind[task.kind];
 
-export const applyTask: ApplyTask = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false };
+export const defaultApplyTask: ApplyTask = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false };
 
-export const defaultTasks: Readonly<Record<PowerKind, PowerTask>> = {
+export const defaultTasksByKind: Readonly<Record<PowerKind, PowerTask>> = {
   reboot: { kind: 'reboot', mode: 'default', drain: true },
   shutdown: { kind: 'shutdown', force: false },
   rollback: { kind: 'rollback' },
@@ -39,11 +39,11 @@ export const defaultTasks: Readonly<Record<PowerKind, PowerTask>> = {
     userDisks: [],
     snapshot: true,
   },
-  apply: applyTask,
+  apply: defaultApplyTask,
 };
 
 /** Describes the consequences of a task. It is shown before any confirmation. */
-interface Story {
+interface TaskExplanation {
   /** This is the one-line summary. */
   readonly short: string;
   readonly sentences: readonly string[];
@@ -51,7 +51,7 @@ interface Story {
   readonly isIrreversible: boolean;
 }
 
-function leftover(task: ResetTask, { hasControlPlane }: Abilities): string {
+function describeWhatResetKeeps(task: ResetTask, { hasControlPlane }: PowerCapabilities): string {
   if (task.wipeMode === 'user-disks') return 'The system disk is not wiped.';
   const copy = hasControlPlane ? ['its copy of etcd'] : [];
   if (isSystemDiskWiped(task)) {
@@ -64,7 +64,7 @@ function leftover(task: ResetTask, { hasControlPlane }: Abilities): string {
     : `Talos and its configuration stay. Wiped: ${data}.`;
 }
 
-function end(task: ResetTask): string {
+function describeAfterReset(task: ResetTask): string {
   if (!task.reboot) return 'Then it powers off. It cannot be started from here.';
   if (isRejoiningAfterReset(task)) return 'Then it reboots and rejoins the cluster.';
   return isSystemDiskWiped(task)
@@ -73,7 +73,7 @@ function end(task: ResetTask): string {
 }
 
 /** If a node's etcd data is kept, its member returns with the machine. */
-function etcdSentences(task: ResetTask): readonly string[] {
+function describeEtcdAfterReset(task: ResetTask): readonly string[] {
   if (task.graceful) {
     return ['A control plane leaves etcd first. Select a node to see what remains of etcd.'];
   }
@@ -81,23 +81,23 @@ function etcdSentences(task: ResetTask): readonly string[] {
   return ['A control plane’s etcd member stays in the list, dead. Remove it from another control plane.'];
 }
 
-function resetStory(task: ResetTask, abilities: Abilities): Story {
+function explainReset(task: ResetTask, abilities: PowerCapabilities): TaskExplanation {
   const what = describeWipeTargets(task);
   return {
     short: `wipes ${what}; cannot be undone`,
     isIrreversible: true,
     sentences: [
       `Wipes ${what}. This cannot be undone.`,
-      leftover(task, abilities),
-      end(task),
-      ...(abilities.hasControlPlane ? etcdSentences(task) : []),
+      describeWhatResetKeeps(task, abilities),
+      describeAfterReset(task),
+      ...(abilities.hasControlPlane ? describeEtcdAfterReset(task) : []),
       ...(isStateWiped(task) ? ['The Node object stays in Kubernetes until it is deleted.'] : []),
       'talosctl does not ask, and powers off unless you add --reboot. Here you confirm each node by typing its name.',
     ],
   };
 }
 
-function reboot({ mode }: Extract<PowerTask, { readonly kind: 'reboot' }>, isSeveral: boolean): Story {
+function explainReboot({ mode }: Extract<PowerTask, { readonly kind: 'reboot' }>, isSeveral: boolean): TaskExplanation {
   const isForced = mode === 'force';
   return {
     short: isForced ? 'reboots without a clean stop' : 'stops cleanly, then reboots',
@@ -111,7 +111,7 @@ function reboot({ mode }: Extract<PowerTask, { readonly kind: 'reboot' }>, isSev
   };
 }
 
-function applyStory({ trial, source }: ApplyTask): Story {
+function explainApply({ trial, source }: ApplyTask): TaskExplanation {
   const what = source === 'folder' ? 'the folder’s configuration' : 'your edited configuration';
   return {
     short: `applies ${what}, on trial if possible`,
@@ -124,10 +124,10 @@ function applyStory({ trial, source }: ApplyTask): Story {
   };
 }
 
-export function explainPowerTask(task: PowerTask, abilities: Abilities, isSeveral = false): Story {
+export function explainPowerTask(task: PowerTask, abilities: PowerCapabilities, isSeveral = false): TaskExplanation {
   switch (task.kind) {
     case 'reboot':
-      return reboot(task, isSeveral);
+      return explainReboot(task, isSeveral);
     case 'shutdown':
       return {
         short: 'stops cleanly, then powers off',
@@ -153,8 +153,8 @@ export function explainPowerTask(task: PowerTask, abilities: Abilities, isSevera
         ],
       };
     case 'reset':
-      return resetStory(task, abilities);
+      return explainReset(task, abilities);
     case 'apply':
-      return applyStory(task);
+      return explainApply(task);
   }
 }

@@ -12,22 +12,22 @@ import { noPromptState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getFocus } from '../core/view-state.ts';
 import {
-  changePage,
   closePage,
   closePageField,
+  getPageViewState,
+  getTopPage,
   openPage,
   openPageField,
-  pageView,
-  topPage,
+  updatePageView,
 } from '../pages/commands.ts';
-import { createSilence } from '../pages/silence.ts';
+import { createKeyHold } from '../pages/silence.ts';
 
 export type RecoveryDraft = NonNullable<RecoveryManagerState['draft']>;
 
 export const getRecoverySession = ({ sources }: Screen): RecoverySession | null => sources.recovery.getState().session;
 
 /** Returns the session, or null if there is none or it has ended. */
-export function openSession(screen: Screen): RecoverySession | null {
+export function getActiveRecovery(screen: Screen): RecoverySession | null {
   const session = getRecoverySession(screen);
   return session?.result === null ? session : null;
 }
@@ -39,39 +39,39 @@ export function getRestoreNotice(session: RecoverySession | null): string | null
   return isRestoring ? 'etcd is being restored: Kubernetes is down until etcd runs again' : null;
 }
 
-export function beginRecovery(screen: Screen, request: RecoveryRequest): void {
+export function startRecovery(screen: Screen, request: RecoveryRequest): void {
   const problem = screen.sources.recovery.begin(request);
   if (problem !== null) {
     screen.showNote(problem);
     return;
   }
-  if (topPage(screen) === 'recovery-plan') closePage(screen);
+  if (getTopPage(screen) === 'recovery-plan') closePage(screen);
   openPage(screen, 'recovery');
 }
 
 /** A task's key returns to the task's session if there is one, and otherwise does what `start` plans. */
-export function planTask(
+export function planRecoveryKey(
   screen: Screen,
   task: RecoveryTask,
   start: () => string | (() => void),
 ): string | (() => void) {
   if (getRecoverySession(screen)?.request.task === task) return () => openPage(screen, 'recovery');
-  const other = openSession(screen)?.request.task;
+  const other = getActiveRecovery(screen)?.request.task;
   if (other) return `the ${recoveryNounByTask[other]} is in progress; press ${getRecoveryKeyLabel(other)} to see it`;
   return findPermissionBlocker(screen.cluster(), guardedCommandByTask[task]) ?? start();
 }
 
-function firstDraft({ sources: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {
+function createDefaultDraft({ sources: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {
   if (task === 'backup') return { task, path: files.snapshotPath().replace(/[^/]*$/, ''), keep: null, recipients: [] };
   const newest = files.newestSnapshot()?.path ?? '';
   // The snapshot that an interrupted restore saved before wiping is not the one that it was restoring.
-  const isOfRestore = parseSnapshotName(newest.replace(/.*\//, ''))?.before === 'wipe';
-  return { task, path: isOfRestore ? '' : newest, ageIdentity: null };
+  const isPreWipeSnapshot = parseSnapshotName(newest.replace(/.*\//, ''))?.before === 'wipe';
+  return { task, path: isPreWipeSnapshot ? '' : newest, ageIdentity: null };
 }
 
-export function openDraft(screen: Screen, task: RecoveryDraft['task']): void {
+export function openRecoveryPlan(screen: Screen, task: RecoveryDraft['task']): void {
   const { recovery } = screen.sources;
-  if (recovery.getState().draft?.task !== task) recovery.setDraft(firstDraft(screen, task));
+  if (recovery.getState().draft?.task !== task) recovery.setDraft(createDefaultDraft(screen, task));
   openPage(screen, 'recovery-plan');
 }
 
@@ -81,8 +81,8 @@ export function stopRecovery(screen: Screen): void {
 }
 
 /** Cancels a session that has changed nothing. Any other session continues up to its next prompt. */
-export function leaveRecovery(screen: Screen): void {
-  const session = openSession(screen);
+export function handleRecoveryPageClose(screen: Screen): void {
+  const session = getActiveRecovery(screen);
   if (session) {
     const { task } = session.request;
     if (session.isHalfDone || (task === 'backup' && session.question === null)) {
@@ -97,29 +97,29 @@ export function leaveRecovery(screen: Screen): void {
   screen.sources.recovery.dismiss();
 }
 
-export function openRecoveryField(screen: Screen): void {
+export function openRecoveryConfirmField(screen: Screen): void {
   const question = getRecoverySession(screen)?.question;
   if (question) openPageField(screen, 'recovery', 'confirm', '', question.ticket);
 }
 
 /** Redraws the session after each change, and protects its prompts from keys typed before they appeared. */
-export function followRecovery(screen: Screen): ReturnType<typeof createSilence> {
+export function subscribeToRecovery(screen: Screen): ReturnType<typeof createKeyHold> {
   const { view, sources } = screen;
   const isHere = (): boolean => getFocus(view.getState()) === 'recovery';
   let asked = noPromptState;
-  const silence = createSilence(
+  const silence = createKeyHold(
     {
       question: () => (isHere() ? (getRecoverySession(screen)?.question?.ticket ?? null) : null),
       asked: () => asked,
-      isFieldObsolete: (question) => (pageView(screen, 'recovery').field?.ticket ?? question) !== question,
+      isFieldObsolete: (question) => (getPageViewState(screen, 'recovery').field?.ticket ?? question) !== question,
       isHere,
       change(next) {
         const isNew = next.question !== asked.question;
         asked = next;
-        if (isNew) changePage(screen, 'recovery', { top: 0, isWhole: false });
+        if (isNew) updatePageView(screen, 'recovery', { top: 0, isWhole: false });
       },
       dropField: () => closePageField(screen, 'recovery'),
-      openField: () => openRecoveryField(screen),
+      openField: () => openRecoveryConfirmField(screen),
     },
     screen.later,
   );

@@ -4,22 +4,22 @@ import { formatRecoveryCommand } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
-import { type ChoiceRow, choiceDetails, choiceLines, submitChoice } from '../pages/choice-rows.ts';
-import { pageView } from '../pages/commands.ts';
+import { type ChoiceRow, choiceDetailLines, choiceLines, submitChoiceField } from '../pages/choice-rows.ts';
+import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { plannedStepLines } from '../text/commands.ts';
-import { blank, hanging, toLine } from '../text/lines.ts';
+import { blankLine, toLine, wrapHanging } from '../text/lines.ts';
 import type { RecoveryDraft } from './commands.ts';
 
-type Row = ChoiceRow<RecoveryDraft>;
+type DraftRow = ChoiceRow<RecoveryDraft>;
 type DraftForTask<Task> = Extract<RecoveryDraft, { readonly task: Task }>;
 
 /** A secret key is rejected here because later messages would print it as a path. */
 const getPathError = (text: string): string | null => (hasSecretKey(text) ? 'this is a secret key, not a path' : null);
 
-const keysIn = (text: string): readonly string[] => text.split(/[\s,]+/).filter(Boolean);
+const parseAgeKeys = (text: string): readonly string[] => text.split(/[\s,]+/).filter(Boolean);
 
-const backupRows = (draft: DraftForTask<'backup'>): readonly Row[] => [
+const backupSettingRows = (draft: DraftForTask<'backup'>): readonly DraftRow[] => [
   {
     key: 'path',
     label: 'save to',
@@ -50,13 +50,14 @@ const backupRows = (draft: DraftForTask<'backup'>): readonly Row[] => [
     help: 'Public age keys, separated by spaces. Encrypt a snapshot that leaves this machine: it contains all of the cluster’s data.',
     typed: {
       text: draft.recipients.join(' '),
-      refuses: (text) => (keysIn(text).every((key) => /^age1\w+$/.test(key)) ? null : 'a public key starts with age1'),
-      take: (text) => ({ ...draft, recipients: keysIn(text) }),
+      refuses: (text) =>
+        parseAgeKeys(text).every((key) => /^age1\w+$/.test(key)) ? null : 'a public key starts with age1',
+      take: (text) => ({ ...draft, recipients: parseAgeKeys(text) }),
     },
   },
 ];
 
-const restoreRows = (draft: DraftForTask<'restore'>): readonly Row[] => [
+const restoreSettingRows = (draft: DraftForTask<'restore'>): readonly DraftRow[] => [
   {
     key: 'path',
     label: 'snapshot',
@@ -79,18 +80,18 @@ const restoreRows = (draft: DraftForTask<'restore'>): readonly Row[] => [
 
 export const getRecoveryDraft = ({ sources }: Screen): RecoveryDraft | null => sources.recovery.getState().draft;
 
-function listDraftRows(screen: Screen): readonly Row[] {
+function listDraftRows(screen: Screen): readonly DraftRow[] {
   const draft = getRecoveryDraft(screen);
   if (draft === null) return [];
-  return draft.task === 'backup' ? backupRows(draft) : restoreRows(draft);
+  return draft.task === 'backup' ? backupSettingRows(draft) : restoreSettingRows(draft);
 }
 
-export function draftRowAt(screen: Screen): Row | undefined {
+export function getSelectedDraftRow(screen: Screen): DraftRow | undefined {
   const rows = listDraftRows(screen);
-  return rows.find(({ key }) => key === pageView(screen, 'recovery-plan').cursor) ?? rows[0];
+  return rows.find(({ key }) => key === getPageViewState(screen, 'recovery-plan').cursor) ?? rows[0];
 }
 
-const plans = {
+const planTextsByTask = {
   backup: {
     title: 'Back up etcd',
     start: 'The cluster is not changed.',
@@ -112,36 +113,39 @@ const plans = {
 } as const;
 
 /** This is the width of the cursor plus the longest label, in columns. */
-const beforeValue = 18;
+const valueColumnOffset = 18;
 
-function content(screen: Screen, columns: number): PageContent {
-  const [draft, rows, row] = [getRecoveryDraft(screen), listDraftRows(screen), draftRowAt(screen)];
+function buildPlanContent(screen: Screen, columns: number): PageContent {
+  const [draft, rows, row] = [getRecoveryDraft(screen), listDraftRows(screen), getSelectedDraftRow(screen)];
   if (!draft || !row) return { head: [], rows: [], keys: [], title: '', details: [] };
-  const { title, start, notes } = plans[draft.task];
+  const { title, start, notes } = planTextsByTask[draft.task];
   const idle = draft.path ? `${actionKeyLabel('continue', 'c')} to start` : '↵ to choose a snapshot';
-  const next = pageView(screen, 'recovery-plan').field ? '↵ to accept, or Esc to cancel' : idle;
+  const next = getPageViewState(screen, 'recovery-plan').field ? '↵ to accept, or Esc to cancel' : idle;
   const steps = [
     { title: 'The plan', notes, commands: [] },
     { title: 'Equivalent command', commands: [sanitizeLine(formatRecoveryCommand(draft))] },
   ];
   return {
-    head: [toLine(` ${title} · ${clusterTitle(screen)}`, 'bold'), ...hanging(' ', `Press ${next}. ${start}`, columns)],
+    head: [
+      toLine(` ${title} · ${clusterTitle(screen)}`, 'bold'),
+      ...wrapHanging(' ', `Press ${next}. ${start}`, columns),
+    ],
     // Paths are clipped in the middle so that the file name stays visible.
-    rows: choiceLines(rows.map((one) => ({ ...one, value: truncateMiddle(one.value, columns - beforeValue) }))),
+    rows: choiceLines(rows.map((one) => ({ ...one, value: truncateMiddle(one.value, columns - valueColumnOffset) }))),
     keys: rows.map(({ key }) => key),
     title: row.label,
-    details: [...choiceDetails(row, columns), blank, ...plannedStepLines(steps, columns).slice(0, -1)],
+    details: [...choiceDetailLines(row, columns), blankLine, ...plannedStepLines(steps, columns).slice(0, -1)],
   };
 }
 
 /** This page shows the settings and the plan of a backup or a restore. */
 export const recoveryPlanPage: PageDefinition = {
-  content,
+  content: buildPlanContent,
   field: {
-    label: (screen) => ` ${draftRowAt(screen)?.label}:`,
+    label: (screen) => ` ${getSelectedDraftRow(screen)?.label}:`,
     hint: () => 'Esc cancels',
     submit: (screen, field) =>
-      submitChoice(screen, 'recovery-plan', listDraftRows(screen), field, screen.sources.recovery.setDraft),
+      submitChoiceField(screen, 'recovery-plan', listDraftRows(screen), field, screen.sources.recovery.setDraft),
     confirms: () => false,
   },
 };

@@ -3,12 +3,21 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { RecoveryChange, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
 import { type RecoveryNote, type RecoverySession, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { capital } from '../actions/action-view.ts';
-import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, lineToText, paragraphs, span, statusGlyphs, type Tone } from '../text/lines.ts';
-import { nextKeyLines, resultLines } from '../text/summary.ts';
+import { capitalize } from '../actions/action-view.ts';
+import { fullCommandLines } from '../text/commands.ts';
+import {
+  blankLine,
+  joinParagraphs,
+  type Line,
+  lineToText,
+  span,
+  statusGlyphs,
+  type Tone,
+  wrapHanging,
+} from '../text/lines.ts';
+import { nextKeyLines, resultSummaryLines } from '../text/summary.ts';
 
-const statuses = {
+const statusByNoteKind = {
   info: null,
   loss: 'warning',
   warning: 'warning',
@@ -20,17 +29,19 @@ const statuses = {
 
 const messageLines = (line: MessageLine, columns: number, before = ' ', tone: Tone = 'plain'): readonly Line[] =>
   typeof line === 'string'
-    ? hanging(before, sanitizeLine(line), columns, tone)
-    : exactCommandLines(sanitizeLine(line.command), columns);
+    ? wrapHanging(before, sanitizeLine(line), columns, tone)
+    : fullCommandLines(sanitizeLine(line.command), columns);
 
 function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Line[] {
-  const status = statuses[kind];
+  const status = statusByNoteKind[kind];
   if (status === null) return lines.flatMap((line) => messageLines(line, columns));
   // Only the glyph is coloured, because whole paragraphs in yellow are hard to read.
   if (kind === 'loss') {
-    const sign = span(` ${statusGlyphs.warning} `, status);
+    const glyph = span(` ${statusGlyphs.warning} `, status);
     return lines.flatMap((line) =>
-      messageLines(line, columns, '   ').map((row, at) => (at === 0 ? [sign, span(lineToText(row).trimStart())] : row)),
+      messageLines(line, columns, '   ').map((row, at) =>
+        at === 0 ? [glyph, span(lineToText(row).trimStart())] : row,
+      ),
     );
   }
   return lines.flatMap((line, at) =>
@@ -40,13 +51,13 @@ function noteLines({ kind, lines }: RecoveryNote, columns: number): readonly Lin
 
 /** The command comes last, right above the field that confirms it. */
 const changeLines = ({ title, does, warnings, command }: RecoveryChange, columns: number): readonly Line[] => [
-  ...messageLines(capital(title), columns, ' ', 'bold'),
+  ...messageLines(capitalize(title), columns, ' ', 'bold'),
   ...does.flatMap((text) => messageLines(text, columns)),
   ...warnings.flatMap((text) => noteLines({ kind: 'warning', lines: [text] }, columns)),
-  ...(command === null ? [] : [blank, ...messageLines({ command }, columns)]),
+  ...(command === null ? [] : [blankLine, ...messageLines({ command }, columns)]),
 ];
 
-function endedLines(
+function sessionResultLines(
   session: RecoverySession,
   { kind, lines, facts = [] }: RecoveryResult,
   columns: number,
@@ -71,10 +82,10 @@ function endedLines(
   // After a stop, the last notes give the reasons. Otherwise, only the warnings are repeated.
   const shown = notes.slice(answered).filter((note) => kind === 'stopped' || note.kind === 'warning');
   const clean = facts.map(([label, text]) => [label, sanitizeLine(text)] as const);
-  const verdict = resultLines({ isComplete, headline, left: [], facts: clean, next: [] }, columns);
+  const verdict = resultSummaryLines({ isComplete, headline, left: [], facts: clean, next: [] }, columns);
   // The keys come after the text, which says whether they are needed.
   const keys = nextKeyLines(next, columns);
-  return paragraphs([
+  return joinParagraphs([
     verdict,
     shown.flatMap((note) => noteLines(note, columns)),
     ...(hasVerdict ? rest : lines).map((line) => messageLines(line, columns)),
@@ -83,20 +94,20 @@ function endedLines(
 }
 
 /** The details of successful steps appear only in the history. */
-const inShort = (note: RecoveryNote): RecoveryNote =>
+const shortenDoneNote = (note: RecoveryNote): RecoveryNote =>
   note.kind === 'done' ? { ...note, lines: note.lines.slice(0, 1) } : note;
 
 /** Shows the result or, until then, the notes since the last answer and the pending or running change. */
-export function sessionLines(session: RecoverySession, columns: number): readonly Line[] {
+export function recoverySessionLines(session: RecoverySession, columns: number): readonly Line[] {
   const { notes, answered, question, running, result } = session;
-  if (result) return endedLines(session, result, columns);
+  if (result) return sessionResultLines(session, result, columns);
   const change = question?.change ?? running;
-  return paragraphs([
-    ...notes.slice(answered).map((note) => noteLines(inShort(note), columns)),
+  return joinParagraphs([
+    ...notes.slice(answered).map((note) => noteLines(shortenDoneNote(note), columns)),
     change ? changeLines(change, columns) : [],
   ]);
 }
 
 /** Shows all notes, including the paths of all saved snapshots. */
-export const historyLines = ({ notes }: RecoverySession, columns: number): readonly Line[] =>
-  paragraphs(notes.map((note) => noteLines(note, columns)));
+export const recoveryHistoryLines = ({ notes }: RecoverySession, columns: number): readonly Line[] =>
+  joinParagraphs(notes.map((note) => noteLines(note, columns)));

@@ -1,55 +1,55 @@
 import type { PageName } from '../core/page-names.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { type LayoutContent, layoutListPage } from '../format/layout.ts';
-import { changePage, pageView, topPage } from '../pages/commands.ts';
+import { type ListPageContent, layoutListPage } from '../format/layout.ts';
+import { getPageViewState, getTopPage, updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition, PageContent } from '../pages/page.ts';
-import { pages } from './registry.ts';
+import { pageDefinitionsByName } from './registry.ts';
 
 /** If the selected row no longer exists, the cursor falls back to the initial or first row. */
 export function buildPageContent(
   screen: Screen,
   name: PageName,
   columns: number,
-): LayoutContent & Pick<PageContent, 'keys'> {
-  const { keys, initial, ...content } = pages[name].content(screen, columns);
-  const { cursor, isWhole } = pageView(screen, name);
+): ListPageContent & Pick<PageContent, 'keys'> {
+  const { keys, initial, ...content } = pageDefinitionsByName[name].content(screen, columns);
+  const { cursor, isWhole } = getPageViewState(screen, name);
   const shown = isWhole ? { ...content, head: [], gapAfter: 0, rows: [] } : content;
   const at = [cursor, initial].map((key) => keys.indexOf(key ?? '')).find((index) => index >= 0);
   return { ...shown, keys, cursor: at ?? 0 };
 }
 
 /** Returns how many lines the page has for its rows or, if it has no rows, for its text. */
-function countVisibleLines(screen: Screen, name: PageName, content: LayoutContent): number {
+function countVisibleLines(screen: Screen, name: PageName, content: ListPageContent): number {
   const { page, needs } = screen.layout();
-  const { first, detailRows } = pages[name];
+  const { first, detailRows } = pageDefinitionsByName[name];
   if (detailRows) return detailRows(screen, needs.columns, page);
   const { rows, details } = layoutListPage(content, first ? page - 1 : page);
   return content.rows.length === 0 ? details : rows;
 }
 
-const within = (value: number, max: number): number => Math.min(max, Math.max(0, value));
+const clampIndex = (value: number, max: number): number => Math.min(max, Math.max(0, value));
 
 /** Moves the cursor of the top page, or scrolls its text if it has no rows. */
-export function movePage(screen: Screen, steps: number): void {
-  const name = topPage(screen);
+export function movePageCursor(screen: Screen, steps: number): void {
+  const name = getTopPage(screen);
   if (name === null) return;
   const { columns } = screen.layout().needs;
   const content = buildPageContent(screen, name, columns);
   const { cursor, rows, keys, details } = content;
   if (rows.length === 0) {
     const overflow = Math.max(0, details.length - countVisibleLines(screen, name, content));
-    changePage(screen, name, { top: within(pageView(screen, name).top + steps, overflow) });
+    updatePageView(screen, name, { top: clampIndex(getPageViewState(screen, name).top + steps, overflow) });
     return;
   }
   // A blank line only separates rows, so the cursor passes over it.
   const to = cursor + steps + (rows[cursor + steps]?.length === 0 ? Math.sign(steps) : 0);
-  changePage(screen, name, { cursor: keys[within(to, keys.length - 1)] ?? null });
+  updatePageView(screen, name, { cursor: keys[clampIndex(to, keys.length - 1)] ?? null });
 }
 
 /** Returns the number of lines that Page Up and Page Down move on the top page. */
-export function pageLines(screen: Screen): number {
-  const name = topPage(screen);
+export function getTopPageStepSize(screen: Screen): number {
+  const name = getTopPage(screen);
   if (name === null) return 1;
   return Math.max(
     1,
@@ -57,17 +57,17 @@ export function pageLines(screen: Screen): number {
   );
 }
 
-interface OpenField {
+interface ActivePageField {
   readonly name: PageName;
   readonly field: PageField;
   readonly definition: FieldDefinition;
 }
 
 /** Returns the top page's text field, or null if none is open. */
-export function getActivePageField(screen: Screen): OpenField | null {
-  const name = topPage(screen);
+export function getActivePageField(screen: Screen): ActivePageField | null {
+  const name = getTopPage(screen);
   if (name === null || screen.view.getState().dialog !== 'none') return null;
-  const { field } = pageView(screen, name);
-  const definition = pages[name].field;
+  const { field } = getPageViewState(screen, name);
+  const definition = pageDefinitionsByName[name].field;
   return field && definition ? { name, field, definition } : null;
 }

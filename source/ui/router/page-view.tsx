@@ -2,13 +2,13 @@ import { type ReactElement, useSyncExternalStore } from 'react';
 import { ListPage } from '../components/list-page.tsx';
 import type { PageSources } from '../core/data-sources.ts';
 import type { PageName } from '../core/page-names.ts';
-import { initialPageView } from '../core/page-states.ts';
+import { initialPageViewState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { RunPage } from '../run/run-page.tsx';
 import { useNow, useRun } from '../run/use-run.ts';
 import { buildPageContent } from './content.ts';
-import { pages } from './registry.ts';
+import { pageDefinitionsByName } from './registry.ts';
 
 /** Re-renders the component whenever one of these sources changes. */
 export function usePageSources({
@@ -47,15 +47,15 @@ export function Page({ name, screen, columns, rows }: PageProps): ReactElement {
   useSurvey(screen);
   useRun(screen.upgrade.run);
   usePageSources(screen.sources);
-  useNow(screen, pages[name].isTicking?.(screen) === true);
+  useNow(screen, pageDefinitionsByName[name].isTicking?.(screen) === true);
   useView((view) => view);
-  const { top } = useView((view) => view.pageViews[name] ?? initialPageView);
+  const { top } = useView((view) => view.pageViews[name] ?? initialPageViewState);
   // These pages are not in the registry, because scripts load it without a JSX compiler.
   if (name === 'run' || name === 'report') return <RunPage screen={screen} columns={columns} rows={rows} />;
   return (
     <ListPage
       content={buildPageContent(screen, name, columns)}
-      first={pages[name].first?.(screen, columns) ?? null}
+      first={pageDefinitionsByName[name].first?.(screen, columns) ?? null}
       scrolled={top}
       columns={columns}
       rows={rows}

@@ -1,13 +1,13 @@
 import { type ViewName, viewNames } from '../../views/views.ts';
 import { actionPage } from '../actions/action-page.ts';
-import { actionsPage } from '../actions/actions-page.ts';
+import { actionListPage } from '../actions/actions-page.ts';
 import { certificatePage } from '../certificate/certificate-page.ts';
 import { contextsPage } from '../contexts/contexts-page.ts';
 import type { PageName } from '../core/page-names.ts';
-import { choicesPage } from '../deploy/choices-page.ts';
-import { filesPage } from '../deploy/files-page.ts';
-import { machinesPage } from '../deploy/machines-page.ts';
-import { runPage } from '../deploy/run-page.ts';
+import { deployChoicesPage } from '../deploy/choices-page.ts';
+import { deployFilesPage } from '../deploy/files-page.ts';
+import { deployMachinesPage } from '../deploy/machines-page.ts';
+import { deployRunPage } from '../deploy/run-page.ts';
 import { evidenceLogLines } from '../doctor/evidence-log.ts';
 import { driftPage } from '../drift/drift-page.ts';
 import { extensionsPage } from '../extensions/extensions-page.ts';
@@ -19,21 +19,25 @@ import { recoveryPlanPage } from '../recovery/plan-page.ts';
 import { recoveryPage } from '../recovery/session-page.ts';
 import { runPageDefinitions } from '../run/pages.ts';
 import { supportPage } from '../support/support-page.ts';
-import { newestLines, snapshotField, snapshotLines } from '../tabs/etcd-snapshot.ts';
+import { latestSnapshotLines, snapshotPathField, snapshotProgressLines } from '../tabs/etcd-snapshot.ts';
 import { tabPageDefinitions } from '../tabs/tab-page.ts';
-import { timelineStrips } from '../timeline/strips.ts';
+import { timelineStripLines } from '../timeline/strips.ts';
 import { manifestsPage } from '../upgrade/kubernetes/manifests-page.ts';
 import { wizardPageDefinitions } from '../upgrade/pages.ts';
-import { viewPage } from '../views/view-page.ts';
+import { createViewPage } from '../views/view-page.ts';
 
-export const pages: Readonly<Record<PageName, PageDefinition>> = {
-  actions: actionsPage,
+export const pageDefinitionsByName: Readonly<Record<PageName, PageDefinition>> = {
+  actions: actionListPage,
   action: actionPage,
   power: powerPage,
-  ...(Object.fromEntries(viewNames.map((name) => [name, viewPage(name)])) as Record<ViewName, PageDefinition>),
-  doctor: viewPage('doctor', { filler: evidenceLogLines }),
-  timeline: viewPage('timeline', { head: timelineStrips }),
-  etcd: viewPage('etcd', { head: newestLines, progress: snapshotLines, field: snapshotField }),
+  ...(Object.fromEntries(viewNames.map((name) => [name, createViewPage(name)])) as Record<ViewName, PageDefinition>),
+  doctor: createViewPage('doctor', { filler: evidenceLogLines }),
+  timeline: createViewPage('timeline', { head: timelineStripLines }),
+  etcd: createViewPage('etcd', {
+    head: latestSnapshotLines,
+    progress: snapshotProgressLines,
+    field: snapshotPathField,
+  }),
   'recovery-plan': recoveryPlanPage,
   recovery: recoveryPage,
   kubeconfig: kubeconfigPage,
@@ -47,8 +51,8 @@ export const pages: Readonly<Record<PageName, PageDefinition>> = {
   ...wizardPageDefinitions,
   ...runPageDefinitions,
   ...tabPageDefinitions,
-  'deploy-machines': machinesPage,
-  'deploy-choices': choicesPage,
-  'deploy-files': filesPage,
-  'deploy-run': runPage,
+  'deploy-machines': deployMachinesPage,
+  'deploy-choices': deployChoicesPage,
+  'deploy-files': deployFilesPage,
+  'deploy-run': deployRunPage,
 };

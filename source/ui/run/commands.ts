@@ -5,17 +5,23 @@ import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
 import { getRunConfirmationText } from '../../domain/run/words.ts';
-import { beginAction, findRunningActionBlocker } from '../actions/commands.ts';
-import type { RunPageView } from '../core/page-states.ts';
+import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
+import type { RunPageState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { fileName } from '../format/file-name.ts';
-import { changePage, openPageField, pageView } from '../pages/commands.ts';
-import type { ConfirmQuestion } from '../pages/confirm-field.ts';
-import { getRunProgress, minWidthForBothLogs, nodeAtTurn, shownRunLog, type TypedChoice } from '../pages/run-view.ts';
-import { changeUpgrade, getUpgradeView, goToPage, readOnly } from '../pages/upgrade-view.ts';
+import { buildTimestampedFileName } from '../format/file-name.ts';
+import { getPageViewState, openPageField, updatePageView } from '../pages/commands.ts';
+import type { ConfirmPrompt } from '../pages/confirm-field.ts';
+import {
+  type ConfirmedChoice,
+  getActiveRunNode,
+  getRunProgress,
+  getVisibleRunLog,
+  minWidthForBothLogs,
+} from '../pages/run-view.ts';
+import { findReadOnlyBlocker, getUpgradeView, goToWizardPage, updateUpgradeView } from '../pages/upgrade-view.ts';
 
-export function changeRun(screen: Screen, change: Partial<RunPageView>): void {
-  changeUpgrade(screen, { run: { ...getUpgradeView(screen).run, ...change } });
+export function updateRunPageView(screen: Screen, change: Partial<RunPageState>): void {
+  updateUpgradeView(screen, { run: { ...getUpgradeView(screen).run, ...change } });
 }
 
 const getRunState = (screen: Screen) => getRunProgress(screen.upgrade.run.getState())?.state ?? null;
@@ -23,7 +29,7 @@ const getRunState = (screen: Screen) => getRunProgress(screen.upgrade.run.getSta
 /** Starts the run. This only takes an etcd snapshot and pulls images; the nodes stay up. */
 export function startPlannedRun(screen: Screen): void {
   const problem = screen.upgrade.run.begin(getUpgradeView(screen).choices);
-  if (problem === null) goToPage(screen, 'run');
+  if (problem === null) goToWizardPage(screen, 'run');
   else screen.showNote(`${actionKeyLabel('start-run', 'R')}: ${problem}`);
 }
 
@@ -33,12 +39,12 @@ export function findRunControlBlocker(screen: Screen): string | null {
   if (view.kind === 'none') return `no run yet; press ${actionKeyLabel('start-run', 'R')} on page 4 to start one`;
   if (view.kind !== 'ours') return view.words;
   if (view.run.state.phase === 'ended') return 'the run has ended';
-  const isReadOnly = readOnly(screen);
-  if (isReadOnly !== null) return isReadOnly;
+  const readOnlyReason = findReadOnlyBlocker(screen);
+  if (readOnlyReason !== null) return readOnlyReason;
   return view.run.trouble === null ? null : `the run cannot be recorded: ${view.run.trouble}`;
 }
 
-const noQuestion: Readonly<Record<RunPhase, string>> = {
+const confirmBlockersByPhase: Readonly<Record<RunPhase, string>> = {
   preparing: 'nothing to confirm yet; snapshot and images come first',
   checking: 'nothing to confirm yet; still checking',
   confirming: 'the question is not shown yet',
@@ -54,32 +60,33 @@ export function findRunConfirmBlocker(screen: Screen): string | null {
   const blocker = findRunControlBlocker(screen);
   if (blocker !== null || !state) return blocker;
   const { question, isHeld } = getUpgradeView(screen).run;
-  return question !== null && !isHeld ? null : noQuestion[state.phase];
+  return question !== null && !isHeld ? null : confirmBlockersByPhase[state.phase];
 }
 
-function openField(screen: Screen, kind: string, ticket = 0): void {
-  changePage(screen, 'run', { top: 0 });
+function openRunField(screen: Screen, kind: string, ticket = 0): void {
+  updatePageView(screen, 'run', { top: 0 });
   openPageField(screen, 'run', kind, '', ticket);
 }
 
-export function openConfirm(screen: Screen): void {
+export function openNodeConfirmField(screen: Screen): void {
   const { question } = getUpgradeView(screen).run;
   if (question === null) return;
-  openField(screen, 'confirm', question);
+  openRunField(screen, 'confirm', question);
 }
 
 /** Opens the field once the prompt accepts keys, unless the user is typing something else. */
 export function openNodeConfirmIfReady(screen: Screen): void {
-  if (findRunConfirmBlocker(screen) === null && pageView(screen, 'run').field === null) openConfirm(screen);
+  if (findRunConfirmBlocker(screen) === null && getPageViewState(screen, 'run').field === null)
+    openNodeConfirmField(screen);
 }
 
 /** Returns what the user must type to confirm the current node, or null if there is no prompt. */
-export function getNodeConfirmPrompt(screen: Screen): ConfirmQuestion | null {
+export function getNodeConfirmPrompt(screen: Screen): ConfirmPrompt | null {
   const state = getRunState(screen);
   return state && getRunConfirmationText(state);
 }
 
-const notOffered: Readonly<Record<RunUserChoice, string>> = {
+const blockersByChoice: Readonly<Record<RunUserChoice, string>> = {
   retry: 'no failed node can be retried',
   watch: 'no failed node to check',
   'stop waiting': 'not waiting for a node whose talosctl has exited',
@@ -98,25 +105,25 @@ export function findRunChoiceBlocker(screen: Screen, choice: RunUserChoice): str
   const blocker = findRunControlBlocker(screen);
   const state = getRunState(screen);
   if (blocker !== null || !state) return blocker;
-  return listAvailableChoices(state).includes(choice) ? null : notOffered[choice];
+  return listAvailableChoices(state).includes(choice) ? null : blockersByChoice[choice];
 }
 
-export function choose(screen: Screen, choice: RunUserChoice): void {
-  changeRun(screen, { isNewsRead: true });
+export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
+  updateRunPageView(screen, { isNewsRead: true });
   screen.upgrade.run.choose(choice);
 }
 
 /** Opens the sheet that explains the choice and asks for its confirmation. */
-export function openChoice(screen: Screen, choice: TypedChoice): void {
-  openField(screen, choice);
+export function openChoiceConfirmField(screen: Screen, choice: ConfirmedChoice): void {
+  openRunField(screen, choice);
 }
 
-export function openSaveReport(screen: Screen): void {
+export function openSaveReportField(screen: Screen): void {
   const state = getRunState(screen);
   if (!state) return;
   const { clusterName, step, task } = state.plan;
   const title = `talos-${task.kind} ${clusterName} ${step?.to ?? ''}`.trim();
-  openPageField(screen, 'report', 'save', fileName(title, 'md', new Date(screen.now())));
+  openPageField(screen, 'report', 'save', buildTimestampedFileName(title, 'md', new Date(screen.now())));
 }
 
 export function findReportBlocker(screen: Screen): string | null {
@@ -129,7 +136,7 @@ export async function copyReport(screen: Screen): Promise<void> {
 }
 
 /** Returns true if the run is paused, or will pause after the node in progress. */
-export function isPaused(screen: Screen): boolean {
+export function isRunPaused(screen: Screen): boolean {
   const state = getRunState(screen);
   return state?.phase === 'paused' || (state?.phase === 'working' && state.pauseWanted !== null);
 }
@@ -142,37 +149,37 @@ export function findPauseBlocker(screen: Screen): string | null {
   return state?.phase === 'failed' ? 'a node failed; the run is already waiting for you' : null;
 }
 
-export function togglePause(screen: Screen): void {
-  if (isPaused(screen)) screen.upgrade.run.resume();
+export function toggleRunPause(screen: Screen): void {
+  if (isRunPaused(screen)) screen.upgrade.run.resume();
   else screen.upgrade.run.pause();
 }
 
 export function findRunSupportBlocker(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind !== 'ours') return 'this talos-tui has no run';
-  return nodeAtTurn(view) ? null : 'every node has had its turn';
+  return getActiveRunNode(view) ? null : 'every node has had its turn';
 }
 
-export async function collectSupport(screen: Screen): Promise<void> {
-  const node = nodeAtTurn(screen.upgrade.run.getState());
+export async function collectRunSupportBundle(screen: Screen): Promise<void> {
+  const node = getActiveRunNode(screen.upgrade.run.getState());
   screen.showNote(`collecting a support bundle of ${node?.name ?? 'the node'}: this takes a while`);
   screen.showNote(await screen.upgrade.run.collectSupport());
 }
 
 /** Shows the next log, or hides the log after the last one. */
-export function switchLog(screen: Screen): void {
+export function cycleRunLog(screen: Screen): void {
   const view = screen.upgrade.run.getState();
-  const shown = shownRunLog(getUpgradeView(screen).run, view);
+  const shown = getVisibleRunLog(getUpgradeView(screen).run, view);
   const isLast = shown === 'kernel' || screen.layout().needs.columns >= minWidthForBothLogs;
   const isStarted = ['working', 'failed'].includes(getRunState(screen)?.phase ?? '');
-  if (shown === 'none') changeRun(screen, { log: isStarted ? 'talosctl' : 'kernel' });
-  else changeRun(screen, { log: isLast ? 'none' : 'kernel' });
+  if (shown === 'none') updateRunPageView(screen, { log: isStarted ? 'talosctl' : 'kernel' });
+  else updateRunPageView(screen, { log: isLast ? 'none' : 'kernel' });
 }
 
 /** Closes a finished run, so that a new plan is possible. */
 export function dismissRun(screen: Screen): void {
   screen.upgrade.run.dismiss();
-  goToPage(screen, 'target');
+  goToWizardPage(screen, 'target');
 }
 
 export function findDismissBlocker(screen: Screen): string | null {
@@ -180,7 +187,7 @@ export function findDismissBlocker(screen: Screen): string | null {
 }
 
 /** Returns the addresses of nodes that this program's runs left cordoned and that still are. */
-function stillCordoned(screen: Screen): readonly string[] {
+function listStillCordonedNodes(screen: Screen): readonly string[] {
   const { byId } = screen.cluster().nodes;
   return screen.upgrade.survey.getState().ownCordons.filter((address) => {
     const node = byId[address];
@@ -189,11 +196,11 @@ function stillCordoned(screen: Screen): readonly string[] {
 }
 
 export function findRunUncordonBlocker(screen: Screen): string | null {
-  if (stillCordoned(screen).length === 0) return 'no node was left cordoned by a talos-tui run';
+  if (listStillCordonedNodes(screen).length === 0) return 'no node was left cordoned by a talos-tui run';
   return findPermissionBlocker(screen.cluster(), 'uncordon') ?? findRunningActionBlocker(screen);
 }
 
 /** Uncordons the nodes one at a time. The user confirms each by its name. */
-export function beginUncordon(screen: Screen): void {
-  beginAction(screen, { kind: 'uncordon', addresses: stillCordoned(screen) });
+export function startUncordonAction(screen: Screen): void {
+  startAction(screen, { kind: 'uncordon', addresses: listStillCordonedNodes(screen) });
 }

@@ -7,24 +7,24 @@ import { formatShortList, pluralize } from '../../domain/words.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Screen } from '../core/screen.ts';
-import { pageView } from '../pages/commands.ts';
+import { getPageViewState } from '../pages/commands.ts';
 import { getRunProgress } from '../pages/run-view.ts';
-import { cellText, columnGap, placeColumns } from '../text/columns.ts';
-import { quieted } from '../text/commands.ts';
-import { blank, hanging, type Line, toLine } from '../text/lines.ts';
-import { resultLines, type Summary } from '../text/summary.ts';
+import { columnGap, formatCell, layoutColumns } from '../text/columns.ts';
+import { dimFlagsAndHashes } from '../text/commands.ts';
+import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
+import { type ResultSummary, resultSummaryLines } from '../text/summary.ts';
 import { findDismissBlocker, findRunUncordonBlocker } from './commands.ts';
 
 /** Returns the config folder if its files may still name the versions from before the run, or null. */
-export function outdatedFolder(screen: Screen): string | null {
+export function findOutdatedFolder(screen: Screen): string | null {
   const state = getRunProgress(screen.upgrade.run.getState())?.state;
   const { folder } = screen.sources.drift.getState();
   if (!state || !isRunComplete(state) || folder.kind !== 'read') return null;
   return state.plan.step !== null || getKubeUpgrade(state.plan.task) !== null ? sanitizeLine(folder.path) : null;
 }
 
-function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['next'] {
-  const folder = outdatedFolder(screen);
+function listNextSteps(screen: Screen, { state, report }: RunProgress): ResultSummary['next'] {
+  const folder = findOutdatedFolder(screen);
   const isOnPath = isRunComplete(state) && describeNextUpgradeStep(state) !== null;
   const isKubernetes = getKubeUpgrade(state.plan.task) !== null;
   const isUnfinished = !isRunComplete(state) && (state.plan.task.kind === 'upgrade' || isKubernetes);
@@ -52,7 +52,7 @@ function nextSteps(screen: Screen, { state, report }: RunProgress): Summary['nex
   return steps.flatMap(([isOffered, key, does]) => (isOffered ? { key, does } : []));
 }
 
-function listReportFacts(ended: RunReport, path: string): Summary['facts'] {
+function listReportFacts(ended: RunReport, path: string): ResultSummary['facts'] {
   const { seconds, snapshot, overrides, installImages } = ended;
   const stale = installImages.stale.map(({ name }) => name);
   const facts = [
@@ -75,20 +75,20 @@ function listFailedNodeErrors({ state, step }: RunProgress): readonly string[] {
   return hasFailed ? (step?.told.problems.map(({ message }) => message) ?? []) : [];
 }
 
-const unmarked = (line: string): string => line.replace(/\\(.)|`([^`]*)`/g, '$1$2');
+const stripInlineMarkdown = (line: string): string => line.replace(/\\(.)|`([^`]*)`/g, '$1$2');
 
-const parseTableCells = (line: string): readonly string[] => line.slice(2, -2).split(' | ').map(unmarked);
+const parseTableCells = (line: string): readonly string[] => line.slice(2, -2).split(' | ').map(stripInlineMarkdown);
 
 /** Renders a heading, a list item or a paragraph. */
-function proseLines(line: string, columns: number): readonly Line[] {
-  const text = unmarked(line);
+function markdownTextLines(line: string, columns: number): readonly Line[] {
+  const text = stripInlineMarkdown(line);
   if (line.startsWith('#'))
-    return hanging(' ', text.replace(/^#+ /, ''), columns, line.startsWith('## ') ? 'accent' : 'bold');
-  return line.startsWith('- ') ? hanging(' · ', text.slice(2), columns) : hanging(' ', text, columns);
+    return wrapHanging(' ', text.replace(/^#+ /, ''), columns, line.startsWith('## ') ? 'accent' : 'bold');
+  return line.startsWith('- ') ? wrapHanging(' · ', text.slice(2), columns) : wrapHanging(' ', text, columns);
 }
 
 /** Renders the Markdown of this program's own report without its markup. */
-function reportLines(report: string, columns: number): readonly Line[] {
+function markdownReportLines(report: string, columns: number): readonly Line[] {
   let isCode = false;
   // The title is dropped because the page has one, and the blank line after each heading is removed.
   const lines = report
@@ -96,38 +96,38 @@ function reportLines(report: string, columns: number): readonly Line[] {
     .replace(/^(##+ .*\n)\n(?!#)/gm, '$1')
     .split('\n');
   const table = lines.filter((line) => line.startsWith('| ')).map(parseTableCells);
-  const placed = placeColumns(table[0]?.map(() => ({})) ?? [], table, columns - 2);
+  const placed = layoutColumns(table[0]?.map(() => ({})) ?? [], table, columns - 2);
   const tableRowLine = (line: string, next = ''): Line =>
     toLine(
-      ` ${placed.map((column) => cellText(parseTableCells(line), column)).join(' '.repeat(columnGap))}`,
+      ` ${placed.map((column) => formatCell(parseTableCells(line), column)).join(' '.repeat(columnGap))}`,
       next.startsWith('| ---') ? 'dim' : 'plain',
     );
   return lines
     .flatMap((line, index) => {
       if (line.startsWith('```')) isCode = !isCode;
       if (line.startsWith('```') || line.startsWith('| ---')) return [];
-      if (line === '') return [blank];
-      if (isCode) return hanging(`   ${/^ */.exec(line)?.[0]}`, line.trimStart(), columns);
-      return line.startsWith('| ') ? [tableRowLine(line, lines[index + 1])] : proseLines(line, columns);
+      if (line === '') return [blankLine];
+      if (isCode) return wrapHanging(`   ${/^ */.exec(line)?.[0]}`, line.trimStart(), columns);
+      return line.startsWith('| ') ? [tableRowLine(line, lines[index + 1])] : markdownTextLines(line, columns);
     })
-    .map(quieted);
+    .map(dimFlagsAndHashes);
 }
 
-interface EndInput {
+interface EndedRunInput {
   readonly screen: Screen;
   readonly run: RunProgress;
   readonly columns: number;
 }
 
 /** Shows the summary of an ended run, or its full report if the user has opened it. */
-export function endedRunLines({ screen, run, columns }: EndInput): readonly Line[] {
+export function endedRunLines({ screen, run, columns }: EndedRunInput): readonly Line[] {
   const { state, report, ended, alsoLeft, journal } = run;
-  if (report !== null && pageView(screen, 'report').isWhole) return reportLines(report, columns);
+  if (report !== null && getPageViewState(screen, 'report').isWhole) return markdownReportLines(report, columns);
   // The report lists the undo hints with the remaining work, but they need no attention.
-  const waysBack = describeDowngradeOption(state);
+  const undoHints = describeDowngradeOption(state);
   // The follow-ups for the manifests and the config folder have their own keys on this page.
-  const onKeys = getKubeUpgrade(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
-  const unlisted = [...waysBack, ...onKeys];
+  const coveredByKeys = getKubeUpgrade(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
+  const unlisted = [...undoHints, ...coveredByKeys];
   const summary = {
     isComplete: hasRunSucceeded(state),
     headline: describeRunPhase(state),
@@ -137,9 +137,12 @@ export function endedRunLines({ screen, run, columns }: EndInput): readonly Line
     facts: [
       ...listFailedNodeErrors(run).map((text) => ['error', text] as const),
       ...(ended ? listReportFacts(ended, journal.replace(/jsonl$/, 'md')) : []),
-      ...waysBack.map((text) => ['to undo', text] as const),
+      ...undoHints.map((text) => ['to undo', text] as const),
     ],
-    next: nextSteps(screen, run),
+    next: listNextSteps(screen, run),
   };
-  return [...resultLines(summary, columns), ...(report === null ? [toLine(' … writing the report', 'dim')] : [])];
+  return [
+    ...resultSummaryLines(summary, columns),
+    ...(report === null ? [toLine(' … writing the report', 'dim')] : []),
+  ];
 }

@@ -1,32 +1,34 @@
 import { listAvailableChoices } from '../../domain/run/choices.ts';
-import { fieldByKind } from '../pages/commands.ts';
-import { confirmField } from '../pages/confirm-field.ts';
-import { choiceQuestion, getRunProgress, isTyped } from '../pages/run-view.ts';
-import { saveField } from '../pages/save-field.ts';
-import { changeRun, choose, getNodeConfirmPrompt, openNodeConfirmIfReady } from './commands.ts';
+import { combineFieldsByKind } from '../pages/commands.ts';
+import { defineConfirmField } from '../pages/confirm-field.ts';
+import { getChoicePrompt, getRunProgress, isConfirmedChoice } from '../pages/run-view.ts';
+import { defineSaveField } from '../pages/save-field.ts';
+import { getNodeConfirmPrompt, openNodeConfirmIfReady, submitRunChoice, updateRunPageView } from './commands.ts';
 
 /** The run checks the ticket and the text again, because only the run decides whether a node goes down. */
-const nodeField = confirmField('run', {
+const nodeConfirmField = defineConfirmField('run', {
   ask: getNodeConfirmPrompt,
   confirmed(screen, { ticket, state }) {
-    changeRun(screen, { isNewsRead: true });
+    updateRunPageView(screen, { isNewsRead: true });
     return screen.upgrade.run.confirm(ticket, state.text) ? null : 'something has changed; not confirmed';
   },
 });
 
 /** The field's `kind` is the choice being confirmed. */
-const choiceField = confirmField('run', {
+const choiceConfirmField = defineConfirmField('run', {
   ask(screen, { kind }) {
     const state = getRunProgress(screen.upgrade.run.getState())?.state;
-    return state && isTyped(kind) && listAvailableChoices(state).includes(kind) ? choiceQuestion(kind, state) : null;
+    return state && isConfirmedChoice(kind) && listAvailableChoices(state).includes(kind)
+      ? getChoicePrompt(kind, state)
+      : null;
   },
-  confirmed: (screen, { kind }) => isTyped(kind) && choose(screen, kind),
+  confirmed: (screen, { kind }) => isConfirmedChoice(kind) && submitRunChoice(screen, kind),
   // The node still needs its confirmation.
   cancelled: openNodeConfirmIfReady,
 });
 
-export const runField = fieldByKind({ confirm: nodeField }, choiceField);
+export const runPageField = combineFieldsByKind({ confirm: nodeConfirmField }, choiceConfirmField);
 
-export const saveReportField = saveField('report', 'the report', ({ upgrade }) =>
+export const saveReportField = defineSaveField('report', 'the report', ({ upgrade }) =>
   (getRunProgress(upgrade.run.getState())?.report ?? '').split('\n'),
 );

@@ -1,15 +1,15 @@
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import type { RunView } from '../../state/run/run-view.ts';
-import { actionSilencePage } from '../actions/action-view.ts';
+import { createActionAskingPage } from '../actions/action-view.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
 import { isWizardPage } from '../core/page-names.ts';
-import { initialPageView, type PageField, type RunPageView } from '../core/page-states.ts';
+import { initialPageViewState, type PageField, type RunPageState } from '../core/page-states.ts';
 import type { RunSource } from '../core/screen.ts';
 import { getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
-import { isRunThere, isTyped, pageOfRun } from '../pages/run-view.ts';
-import { type AskingPage, createSilence } from '../pages/silence.ts';
+import { getRunPageName, hasRun, isConfirmedChoice } from '../pages/run-view.ts';
+import { createKeyHold, type PromptPageAdapter } from '../pages/silence.ts';
 
-export interface GuardOptions {
+export interface PromptGuardOptions {
   readonly view: ViewStore;
   readonly run: Pick<RunSource, 'getState'>;
   readonly actions: Pick<ActionsSource, 'getState'>;
@@ -22,7 +22,7 @@ export interface GuardOptions {
 }
 
 /** Protects prompts from keys that were typed before the prompt appeared. */
-export interface Guard {
+export interface PromptGuard {
   /** Call this after every change to the view, the run or an action. */
   sync(): void;
   /** Returns true if the current key must be dropped. Each dropped key restarts the waiting time. */
@@ -35,9 +35,9 @@ function getVisiblePromptTicket(state: ViewState, view: RunView): number | null 
   return phase === 'confirming' && asked !== null ? ticket : null;
 }
 
-function isAbout({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
+function isFieldStillRelevant({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
   if (view.kind !== 'ours') return false;
-  return isTyped(kind) ? listAvailableChoices(view.run.state).includes(kind) : ticket === question;
+  return isConfirmedChoice(kind) ? listAvailableChoices(view.run.state).includes(kind) : ticket === question;
 }
 
 /** Returns true if the wizard is open and the user is neither typing nor reading a sheet there. */
@@ -46,55 +46,59 @@ function isWizardIdle({ pages, pageViews }: ViewState): boolean {
   return open.length === 1 && open.every((page) => !pageViews[page]?.field);
 }
 
-/** Adapts the run page to the interface that `createSilence` needs. */
-function runSilencePage(view: ViewStore, run: Pick<RunSource, 'getState'>, openField: () => void): AskingPage {
-  const getRunView = (): RunPageView => view.getState().upgrade.run;
+/** Adapts the run page to the interface that `createKeyHold` needs. */
+function createRunPromptAdapter(
+  view: ViewStore,
+  run: Pick<RunSource, 'getState'>,
+  openField: () => void,
+): PromptPageAdapter {
+  const getRunView = (): RunPageState => view.getState().upgrade.run;
 
   return {
     question: () => getVisiblePromptTicket(view.getState(), run.getState()),
     asked: () => ({ question: getRunView().question, isHeld: getRunView().isHeld }),
     isFieldObsolete: (question) => {
       const field = view.getState().pageViews.run?.field ?? null;
-      return field !== null && !isAbout(field, run.getState(), question);
+      return field !== null && !isFieldStillRelevant(field, run.getState(), question);
     },
     isHere: () => ['run', 'report'].includes(getFocus(view.getState())),
     change: (asked) => view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, run: { ...upgrade.run, ...asked } } })),
     dropField: () =>
       view.setState(({ pageViews }) => ({
         note: 'the run has moved on; the question is no longer open',
-        pageViews: { ...pageViews, run: initialPageView },
+        pageViews: { ...pageViews, run: initialPageViewState },
       })),
     openField,
   };
 }
 
-export function createGuard({ view, run, actions, later, onFound, openField }: GuardOptions): Guard {
+export function createPromptGuard({ view, run, actions, later, onFound, openField }: PromptGuardOptions): PromptGuard {
   const silences = [
-    createSilence(runSilencePage(view, run, openField.run), later),
-    createSilence(actionSilencePage(view, actions, openField.action), later),
+    createKeyHold(createRunPromptAdapter(view, run, openField.run), later),
+    createKeyHold(createActionAskingPage(view, actions, openField.action), later),
   ];
-  let wasThere = isRunThere(run.getState());
+  let hadRun = hasRun(run.getState());
 
   /** Swaps the run page for the report page once the run has ended, or back for a new run. */
-  function settleReport(now: RunView): void {
-    const wanted = pageOfRun(now);
-    const other = wanted === 'run' ? 'report' : 'run';
+  function settleReport(runView: RunView): void {
+    const expectedPage = getRunPageName(runView);
+    const other = expectedPage === 'run' ? 'report' : 'run';
     const { pages, pageViews } = view.getState();
     if (!pages.includes(other)) return;
     view.setState({
-      pages: pages.map((page) => (page === other ? wanted : page)),
-      pageViews: { ...pageViews, report: initialPageView },
+      pages: pages.map((page) => (page === other ? expectedPage : page)),
+      pageViews: { ...pageViews, report: initialPageViewState },
     });
   }
 
-  function settle(now: RunView): void {
+  function settle(runView: RunView): void {
     for (const silence of silences) silence.settle();
-    settleReport(now);
-    const hasRunAppeared = isRunThere(now) && !wasThere;
-    wasThere = isRunThere(now);
+    settleReport(runView);
+    const hasRunAppeared = hasRun(runView) && !hadRun;
+    hadRun = hasRun(runView);
     if (!hasRunAppeared || !isWizardIdle(view.getState())) return;
     onFound();
-    settle(now);
+    settle(runView);
   }
 
   let isSettling = false;

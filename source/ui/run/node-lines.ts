@@ -11,9 +11,9 @@ import type { RunNodeState, RunPlanNode } from '../../domain/run/types.ts';
 import { describeRunNode } from '../../domain/run/words.ts';
 import type { NodeTurnTimes, RunProgress } from '../../state/run/run-view.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
-import { fitNames } from '../format/cells.ts';
-import { type ColumnLayout, cellText, type PlacedColumn, placeColumns } from '../text/columns.ts';
-import { hanging, type Line, span, type Tone, toLine } from '../text/lines.ts';
+import { fitNodeNames } from '../format/cells.ts';
+import { type ColumnLayout, formatCell, layoutColumns, type PlacedColumn } from '../text/columns.ts';
+import { type Line, span, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 import { type ProgressPhase, progressLines } from '../text/progress.ts';
 
 export interface NodeLinesInput {
@@ -23,10 +23,10 @@ export interface NodeLinesInput {
   readonly columns: number;
 }
 
-const indent = 3;
+const rowIndentWidth = 3;
 
 /** These are rough times for a small machine with few pods. They only scale the bars and are not timeouts. */
-const usualSeconds: Readonly<Record<StepRow['name'], number>> = {
+const typicalSecondsByStep: Readonly<Record<StepRow['name'], number>> = {
   pull: 10,
   install: 30,
   drain: 60,
@@ -42,7 +42,7 @@ const usualSeconds: Readonly<Record<StepRow['name'], number>> = {
 };
 
 /** A real API server is down for about 50 s, and must then serve for 30 s. */
-const usualImageMs = 90_000;
+const typicalImageSwapMs = 90_000;
 
 /** Drops talosctl's own text, which is in its log. The typical durations are those of a node that reboots. */
 function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
@@ -59,29 +59,29 @@ function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressP
       words: null,
       state: 'running',
       startedAt,
-      usualMs: getStepDurationKind(state) === 'image' ? usualImageMs : null,
+      usualMs: getStepDurationKind(state) === 'image' ? typicalImageSwapMs : null,
     };
   }
-  const isForGood = row.name === 'down' && isDownAfterTask(getTaskAt(state.plan, state.at));
-  const isTimed = infoByAction[state.action].takesDown && !isForGood;
-  return { ...row, words: null, usualMs: isTimed ? usualSeconds[row.name] * 1000 : null };
+  const staysDown = row.name === 'down' && isDownAfterTask(getTaskAt(state.plan, state.at));
+  const isTimed = infoByAction[state.action].takesDown && !staysDown;
+  return { ...row, words: null, usualMs: isTimed ? typicalSecondsByStep[row.name] * 1000 : null };
 }
 
 const getTurnDurationMs = ({ startedAt, endedAt }: NodeTurnTimes): number | null =>
   startedAt === null || endedAt === null ? null : endedAt - startedAt;
 
 /** Returns e.g. "last seen 20 s ago · the last node took 2 min 41 s". */
-function describeWaitTime({ state, milestones: sightings, turns }: RunProgress, now: number): string {
+function describeWaitTime({ state, milestones, turns }: RunProgress, now: number): string {
   const observation = state.nodes[state.at]?.seen ?? null;
-  const isAway = observation !== null && !observation.answers;
+  const isDown = observation !== null && !observation.answers;
   const isBackSoon = !isDownAfterTask(getTaskAt(state.plan, state.at));
   const done = turns
     .filter((_, index) => state.nodes[index]?.state === 'done')
     .flatMap((one) => getTurnDurationMs(one) ?? []);
   return [
-    ...(isAway && sightings ? [describeLastSeen(sightings.answeredAt, now, isBackSoon && done.length === 0)] : []),
+    ...(isDown && milestones ? [describeLastSeen(milestones.answeredAt, now, isBackSoon && done.length === 0)] : []),
     // The preceding text, or the progress bar of a new image, already shows the typical duration.
-    ...(done.length === 0 && ((isAway && sightings) || !isBackSoon || getStepDurationKind(state) === 'image')
+    ...(done.length === 0 && ((isDown && milestones) || !isBackSoon || getStepDurationKind(state) === 'image')
       ? []
       : [
           `${done.length === 0 && getStepDurationKind(state) === 'reboot' ? 'in all, ' : ''}${describeTypicalDuration(done, getStepDurationKind(state))}`,
@@ -93,10 +93,10 @@ function describeWaitTime({ state, milestones: sightings, turns }: RunProgress, 
  * Returns the details shown below the row of the node in progress.
  * @param space - the number of lines that they should fit in
  */
-export function workLines({ run, now, columns }: NodeLinesInput, room: number): readonly Line[] {
-  const { state, step, milestones: sightings } = run;
+export function nodeProgressLines({ run, now, columns }: NodeLinesInput, space: number): readonly Line[] {
+  const { state, step, milestones } = run;
   if (state.phase !== 'working' && state.phase !== 'failed') return [];
-  const rows = buildNodeStepRows({ state, step, milestones: sightings });
+  const rows = buildNodeStepRows({ state, step, milestones });
   const phases = rows.map((row) => toProgressPhase(row, run));
   // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
@@ -104,13 +104,13 @@ export function workLines({ run, now, columns }: NodeLinesInput, room: number): 
   const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.words ?? null;
   const away = describeWaitTime(run, now);
   const notes = [
-    ...(missing === null ? [] : hanging('   ', `not yet: ${missing}`, columns, 'warning')),
-    ...(away === '' ? [] : hanging('   ', away, columns, 'dim')),
+    ...(missing === null ? [] : wrapHanging('   ', `not yet: ${missing}`, columns, 'warning')),
+    ...(away === '' ? [] : wrapHanging('   ', away, columns, 'dim')),
   ];
-  return [...progressLines(phases, now, columns, room - notes.length), ...notes];
+  return [...progressLines(phases, now, columns, space - notes.length), ...notes];
 }
 
-const glyphs: Readonly<Record<RunNodeState['state'], string>> = {
+const glyphsByNodeState: Readonly<Record<RunNodeState['state'], string>> = {
   waiting: ' ',
   working: '▸',
   done: '✔',
@@ -118,7 +118,7 @@ const glyphs: Readonly<Record<RunNodeState['state'], string>> = {
   skipped: '–',
 };
 
-const tones: Readonly<Record<RunNodeState['state'], Tone>> = {
+const tonesByNodeState: Readonly<Record<RunNodeState['state'], Tone>> = {
   waiting: 'dim',
   working: 'bold',
   done: 'passed',
@@ -131,9 +131,9 @@ const maxNameWidth = 24;
 const minTimeWidth = 6;
 /** On narrower screens, the address would appear and disappear as the status text changes length. */
 const minWidthForAddress = 100;
-const gap = 3;
+const nodeColumnGap = 3;
 /** The columns are the name, the address, the versions, the duration and the status. */
-const columns: readonly ColumnLayout[] = [
+const nodeColumnLayouts: readonly ColumnLayout[] = [
   {},
   { dropOrder: 3, hidesEmpty: true },
   { dropOrder: 1, hidesEmpty: true },
@@ -141,7 +141,7 @@ const columns: readonly ColumnLayout[] = [
   { grows: true, min: 30 },
 ];
 
-function timeText(own: RunNodeState, times: NodeTurnTimes | undefined, now: number): string {
+function formatNodeDuration(own: RunNodeState, times: NodeTurnTimes | undefined, now: number): string {
   if (!times || times.startedAt === null || own.state === 'failed') return '';
   if (times.endedAt !== null) return formatDuration(times.endedAt - times.startedAt);
   return own.state === 'working' ? formatCoarseDuration(now - times.startedAt) : '';
@@ -160,35 +160,39 @@ function formatVersionChange({ fromVersion, toVersion }: RunPlanNode, own: RunNo
 }
 
 /** Cuts a comma-separated list that is too wide after its last whole item. */
-function wholeItems(text: string, width: number): string {
+function clipAtListItem(text: string, width: number): string {
   const end = text.lastIndexOf(', ', width - ', …'.length);
   return displayWidth(text) <= width || end < 0 ? text : `${text.slice(0, end)}, …`;
 }
 
 /** Returns one line per node, in run order, with the current node highlighted. */
-export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly Line[] {
+export function runNodeLines({ run, now, columns: space }: NodeLinesInput): readonly Line[] {
   const { state, turns } = run;
   // A node with several steps has several rows with the same name.
   const machines = [...new Map(state.plan.nodes.map((node) => [node.address, node])).values()];
-  const fitted = fitNames(machines, maxNameWidth);
+  const fitted = fitNodeNames(machines, maxNameWidth);
   const rows = state.plan.nodes.flatMap((node, index) => {
     const own = state.nodes[index];
     if (!own) return [];
-    const isTurn = index === state.at && state.phase !== 'ended' && own.state === 'waiting';
+    const isCurrent = index === state.at && state.phase !== 'ended' && own.state === 'waiting';
     const cells = [
       fitted[machines.findIndex(({ address }) => address === node.address)] ?? node.name,
-      node.name === node.address || room < minWidthForAddress ? '' : node.address,
+      node.name === node.address || space < minWidthForAddress ? '' : node.address,
       // These are Talos versions, so a Kubernetes upgrade does not show them.
       getKubeUpgrade(state.plan.task) === null ? formatVersionChange(node, own) : '',
-      padEnd(timeText(own, turns[index], now), minTimeWidth),
+      padEnd(formatNodeDuration(own, turns[index], now), minTimeWidth),
       describeRunNode(state, index, true),
     ];
-    return { cells, glyph: isTurn ? '▸' : glyphs[own.state], tone: isTurn ? 'bold' : tones[own.state] };
+    return {
+      cells,
+      glyph: isCurrent ? '▸' : glyphsByNodeState[own.state],
+      tone: isCurrent ? 'bold' : tonesByNodeState[own.state],
+    };
   });
   const all = rows.map(({ cells }) => cells);
-  const [name, ...placed] = placeColumns(columns, all, room - indent, gap);
+  const [name, ...placed] = layoutColumns(nodeColumnLayouts, all, space - rowIndentWidth, nodeColumnGap);
   const textOf = (cells: readonly string[], column: PlacedColumn | undefined): string =>
-    column ? cellText(cells, column) + ' '.repeat(gap) : '';
+    column ? formatCell(cells, column) + ' '.repeat(nodeColumnGap) : '';
   return rows.map(({ cells, glyph, tone }) => [
     span(` ${glyph} `, tone),
     span(textOf(cells, name), tone === 'dim' ? 'plain' : tone),
@@ -200,20 +204,20 @@ export function nodeRows({ run, now, columns: room }: NodeLinesInput): readonly 
       tone === 'bold' ? 'plain' : 'dim',
     ),
     tone === 'passed'
-      ? span(wholeItems(cells.at(-1) ?? '', placed.at(-1)?.width ?? room))
+      ? span(clipAtListItem(cells.at(-1) ?? '', placed.at(-1)?.width ?? space))
       : span(cells.at(-1) ?? '', tone),
   ]);
 }
 
 /** Returns the rows that fit around the current node, plus counts of the hidden rows above and below. */
-export function windowOfNodes(rows: readonly Line[], at: number, room: number): readonly Line[] {
-  if (rows.length <= room) return rows;
-  if (room <= 2) return rows.slice(Math.min(at, rows.length - 1), at + 1);
-  const from = Math.min(Math.max(0, at - Math.floor(room / 2)), rows.length - room);
-  const below = rows.length - from - room;
+export function sliceAroundCurrentNode(rows: readonly Line[], at: number, space: number): readonly Line[] {
+  if (rows.length <= space) return rows;
+  if (space <= 2) return rows.slice(Math.min(at, rows.length - 1), at + 1);
+  const from = Math.min(Math.max(0, at - Math.floor(space / 2)), rows.length - space);
+  const below = rows.length - from - space;
   // A count replaces the first or last row, so that row counts as hidden too.
   const hiddenCountLines = (hidden: number, where: string): readonly Line[] =>
     hidden === 0 ? [] : [toLine(`   … ${hidden + 1} more ${where}`, 'dim')];
   const [first, last] = [hiddenCountLines(from, 'above'), hiddenCountLines(below, 'below')];
-  return [...first, ...rows.slice(from + first.length, from + room - last.length), ...last];
+  return [...first, ...rows.slice(from + first.length, from + space - last.length), ...last];
 }

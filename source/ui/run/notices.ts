@@ -18,7 +18,7 @@ import type { ClusterState } from '../../state/cluster.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
-import { getRunProgress, nodeAtTurn } from '../pages/run-view.ts';
+import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
 
 const phaseLabels: Readonly<Record<RunPhase, string>> = {
   preparing: 'preparing',
@@ -43,7 +43,7 @@ export function describeRunForHeader(view: RunView): string | null {
     return `${noun} ended: ${isCutShort ? `${getRunUnit(state.plan.nodes)}s skipped` : (state.outcome ?? '')}`;
   }
   if (isInFinalCheck(state)) return `${noun}: final check`;
-  const name = nodeAtTurn(view)?.name ?? '';
+  const name = getActiveRunNode(view)?.name ?? '';
   const isUnfinished = state.phase === 'failed' && getCurrentStep(state)?.own.condition === 'on its way';
   const status = isUnfinished ? 'not finished; choose what to do next' : phaseLabels[state.phase];
   return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${status}`;
@@ -57,14 +57,14 @@ export function getSoleControlPlaneNotice(view: RunView, { nodes }: ClusterState
   if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
   const { plan, at } = view.run.state;
   if (isDownAfterTask(getTaskAt(plan, at))) return null;
-  const node = nodes.byId[nodeAtTurn(view)?.address ?? ''];
+  const node = nodes.byId[getActiveRunNode(view)?.address ?? ''];
   if (node?.contact.state !== 'failing') return null;
   const isOnly = selectNodes(nodes).every((one) => one === node || getNodeRole(one) === 'worker');
   if (!isOnly || getNodeRole(node) === 'worker') return null;
   return `${nodeName(node)} is rebooting: nothing can be read until it is back`;
 }
 
-interface UnfinishedOptions {
+interface UnfinishedNoticeOptions {
   readonly run: Pick<RunSource, 'getState' | 'unfinished'>;
   /** Returns null while the id is unknown. */
   readonly clusterId: () => string | null;
@@ -75,17 +75,17 @@ interface UnfinishedOptions {
 }
 
 /** While the cluster id is unknown, the journal is read at most this often. */
-const againMs = 5000;
+const journalRereadIntervalMs = 5000;
 
 /** The returned function gives a notice about an unfinished run until the user has seen the run, or null. */
-export function createUnfinished({
+export function createUnfinishedNotice({
   run,
   clusterId,
   hasKey,
   now,
-}: UnfinishedOptions): (state: ClusterState) => string | null {
+}: UnfinishedNoticeOptions): (state: ClusterState) => string | null {
   let isShown = false;
-  let known: { readonly of: string; readonly at: number; readonly words: string | null } | null = null;
+  let cached: { readonly of: string; readonly at: number; readonly words: string | null } | null = null;
   return ({ clusterName }) => {
     const { kind } = run.getState();
     isShown ||= kind === 'ours' || kind === 'theirs' || kind === 'broken';
@@ -93,51 +93,51 @@ export function createUnfinished({
     if (isShown || name === null) return null;
     const id = clusterId();
     const of = JSON.stringify([name, id]);
-    const isOld = known?.words && id === null && now() - known.at > againMs;
-    if (known?.of !== of || isOld) known = { of, at: now(), words: run.unfinished(name) };
-    return known.words === null
+    const isStale = cached?.words && id === null && now() - cached.at > journalRereadIntervalMs;
+    if (cached?.of !== of || isStale) cached = { of, at: now(), words: run.unfinished(name) };
+    return cached.words === null
       ? null
-      : `${known.words}${hasKey() ? `; press ${actionKeyLabel('upgrade', 'u')} to see it` : ''}`;
+      : `${cached.words}${hasKey() ? `; press ${actionKeyLabel('upgrade', 'u')} to see it` : ''}`;
   };
 }
 
 /** Lists the untouched nodes in a single line, and every other unfinished node with its result. */
-function notDone(state: RunState): readonly string[] {
+function describeUnfinishedNodes(state: RunState): readonly string[] {
   const { plan, nodes } = state;
   const open = plan.nodes.flatMap((node, index) => {
     const own = nodes[index];
     // A node in progress is left out because another line already says what continues.
-    const isAtWork = own?.state === 'working' && state.phase !== 'ended';
-    return own && own.state !== 'done' && !isAtWork ? [{ name: node.name, own, index }] : [];
+    const isInProgress = own?.state === 'working' && state.phase !== 'ended';
+    return own && own.state !== 'done' && !isInProgress ? [{ name: node.name, own, index }] : [];
   });
   const isInSteps = getRunUnit(plan.nodes) === 'step';
   const untouched = open
     .filter(({ own }) => own.starts === 0)
     .map(({ name, index }) => (isInSteps ? `${getStepLabel(getTaskAt(plan, index), plan)} of ${name}` : name));
-  const what = isInSteps ? 'done' : infoByAction[plan.task.kind].participle;
+  const participle = isInSteps ? 'done' : infoByAction[plan.task.kind].participle;
   return [
     ...open.filter(({ own }) => own.starts > 0).map(({ name, index }) => `${name}: ${describeRunNode(state, index)}`),
-    ...(untouched.length === 0 ? [] : [`not ${what}: ${untouched.join(', ')}`]),
+    ...(untouched.length === 0 ? [] : [`not ${participle}: ${untouched.join(', ')}`]),
   ];
 }
 
-function ofEnded({ state, journal, report, alsoLeft }: RunProgress): readonly string[] {
+function summarizeEndedRun({ state, journal, report, alsoLeft }: RunProgress): readonly string[] {
   const left = describeRunLeftovers(state);
   const reasons = state.reasons.filter((reason) => !left.includes(reason));
   return [
     `${formatRunTitle(state.plan)}, ${describeRunPhase({ ...state, reasons })}`,
     ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
-    ...notDone(state),
+    ...describeUnfinishedNodes(state),
     ...[...left, ...alsoLeft].map((sentence) => `left: ${sentence}`),
     ...(report === null ? [] : [`report: ${journal.replace(/\.jsonl$/, '.md')}`]),
   ];
 }
 
-function ofUnfinished({ state }: RunProgress): readonly string[] {
+function summarizeUnfinishedRun({ state }: RunProgress): readonly string[] {
   const left = describeRunLeftovers(state);
   return [
     ...(left.length === 0 ? ['No node is in progress, and none goes down on its own.'] : left),
-    ...notDone(state),
+    ...describeUnfinishedNodes(state),
     `\`${talosTuiLine('upgrade')}\` resumes the run, and asks again before every node.`,
   ];
 }
@@ -146,5 +146,5 @@ function ofUnfinished({ state }: RunProgress): readonly string[] {
 export function formatRunExitSummary(view: RunView): string | null {
   if (view.kind !== 'ours') return null;
   const { run } = view;
-  return (run.state.phase === 'ended' ? ofEnded(run) : ofUnfinished(run)).join('\n');
+  return (run.state.phase === 'ended' ? summarizeEndedRun(run) : summarizeUnfinishedRun(run)).join('\n');
 }

@@ -1,19 +1,19 @@
 import type { PageDefinition } from '../pages/page.ts';
-import { leaveWizard } from '../upgrade/commands.ts';
-import { runField, saveReportField } from './fields.ts';
-import { runLayout } from './run-layout.ts';
+import { cleanUpWizard } from '../upgrade/commands.ts';
+import { runPageField, saveReportField } from './fields.ts';
+import { layoutRunPage } from './run-layout.ts';
 
-const page: PageDefinition = {
+const baseRunPage: PageDefinition = {
   content(screen, columns) {
-    const { above, body } = runLayout(screen, columns, screen.layout().page, screen.now());
+    const { above, body } = layoutRunPage(screen, columns, screen.layout().page, screen.now());
     return { head: above, rows: [], keys: [], title: body.title, details: body.lines };
   },
-  detailRows: (screen, columns, rows) => runLayout(screen, columns, rows, screen.now()).bodyRows,
-  onClose: leaveWizard,
+  detailRows: (screen, columns, rows) => layoutRunPage(screen, columns, rows, screen.now()).bodyRows,
+  onClose: cleanUpWizard,
 };
 
 /** The run page shows a run in progress, and the report page shows its summary once it has ended. */
 export const runPageDefinitions = {
-  run: { ...page, field: runField },
-  report: { ...page, field: saveReportField },
+  run: { ...baseRunPage, field: runPageField },
+  report: { ...baseRunPage, field: saveReportField },
 } satisfies Record<string, PageDefinition>;

@@ -9,10 +9,10 @@ import { isWizardPage } from '../core/page-names.ts';
 import type { RunSource, Screen } from '../core/screen.ts';
 import { closePageField } from '../pages/commands.ts';
 import { isOwnRunInProgress } from '../pages/run-view.ts';
-import { openSession } from '../recovery/commands.ts';
+import { getActiveRecovery } from '../recovery/commands.ts';
 import { formatRunExitSummary } from './notices.ts';
 
-function shortAction({ sources }: Screen): string | null {
+function getRunningActionTitle({ sources }: Screen): string | null {
   if (sources.manifests.getState().work !== null) return 'Update the manifests';
   const state = sources.actions.getState();
   return state !== null && isActionInProgress(state) ? state.plan.title : null;
@@ -20,8 +20,8 @@ function shortAction({ sources }: Screen): string | null {
 
 /** Names the action, backup, restore or replacement in progress, or returns null. Quitting stops its talosctl. */
 export function getRunningOperationName(screen: Screen): string | null {
-  const session = openSession(screen);
-  return shortAction(screen) ?? (session && recoveryNounByTask[session.request.task]);
+  const session = getActiveRecovery(screen);
+  return getRunningActionTitle(screen) ?? (session && recoveryNounByTask[session.request.task]);
 }
 
 /** Quits. If a run or an action is in progress, explains the consequences first. */
@@ -40,26 +40,28 @@ export function requestQuit(screen: Screen): void {
 }
 
 /** A practice cluster and the files of its run disappear when the program quits. */
-const practiceEnds = '· the practice cluster and its run are discarded';
+const practiceDiscardedText = '· the practice cluster and its run are discarded';
 
-const takenUp = (): string =>
+const formatResumeHint = (): string =>
   `· ${talosTuiLine('upgrade')} resumes it: it checks the cluster and asks before every node`;
 
-export function whatStays({ upgrade }: Screen): readonly string[] {
+export function describeWhatKeepsRunning({ upgrade }: Screen): readonly string[] {
   const left = upgrade.run.leftRunning();
   return left.length === 0 ? ['nothing is in progress; no node goes down on its own'] : left;
 }
 
-function ofRun(screen: Screen): readonly string[] {
+function listRunQuitWarnings(screen: Screen): readonly string[] {
   if (!isOwnRunInProgress(screen.upgrade.run.getState())) return [];
   return [
     'A run is in progress. If you quit now:',
-    ...(screen.faults === null ? [...whatStays(screen).map((text) => `· ${text}`), takenUp()] : [practiceEnds]),
+    ...(screen.faults === null
+      ? [...describeWhatKeepsRunning(screen).map((text) => `· ${text}`), formatResumeHint()]
+      : [practiceDiscardedText]),
   ];
 }
 
-function ofRecovery(screen: Screen): readonly string[] {
-  const session = openSession(screen);
+function listRecoveryQuitWarnings(screen: Screen): readonly string[] {
+  const session = getActiveRecovery(screen);
   if (!session) return [];
   const left = describeUnfinishedWork(session);
   return [
@@ -71,11 +73,11 @@ function ofRecovery(screen: Screen): readonly string[] {
 }
 
 /** Explains what quitting would leave behind, wrapped to the given width. */
-export function quitLines(screen: Screen, columns: number): readonly string[] {
-  const action = shortAction(screen);
+export function quitDialogLines(screen: Screen, columns: number): readonly string[] {
+  const action = getRunningActionTitle(screen);
   const texts = [
-    ...ofRun(screen),
-    ...ofRecovery(screen),
+    ...listRunQuitWarnings(screen),
+    ...listRecoveryQuitWarnings(screen),
     ...(action === null
       ? []
       : [`"${action}" is in progress. If you quit now, its talosctl is stopped and the result is not checked.`]),

@@ -9,31 +9,31 @@ import type { RunAction, RunPhase, RunState } from '../../domain/run/types.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { joinToFit } from '../../text/width.ts';
-import { clockTime } from '../../views/words.ts';
+import { formatClockTime } from '../../views/words.ts';
 import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { pageView } from '../pages/commands.ts';
-import { confirmHint } from '../pages/confirm-field.ts';
-import { getRunProgress, isTyped, pageOfRun, shownRunLog } from '../pages/run-view.ts';
-import { blank, hanging, type Line, toLine } from '../text/lines.ts';
-import { stepsLine } from '../upgrade/target-page.ts';
-import { type NodeLinesInput, nodeRows, windowOfNodes, workLines } from './node-lines.ts';
-import { type BodyInput, hasRoomForGaps, items, phaseLines } from './phase-lines.ts';
+import { getPageViewState } from '../pages/commands.ts';
+import { formatConfirmHint } from '../pages/confirm-field.ts';
+import { getRunPageName, getRunProgress, getVisibleRunLog, isConfirmedChoice } from '../pages/run-view.ts';
+import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
+import { wizardStepsLine } from '../upgrade/target-page.ts';
+import { type NodeLinesInput, nodeProgressLines, runNodeLines, sliceAroundCurrentNode } from './node-lines.ts';
+import { bulletLines, hasSpaceForGaps, lineBuildersByPhase, type RunBodyInput } from './phase-lines.ts';
 
-interface Body {
+interface RunPageBody {
   readonly title: string;
   readonly lines: readonly Line[];
 }
 
-const befores: Partial<Readonly<Record<RunAction, (name: string) => string>>> = {
+const confirmTitlesByAction: Partial<Readonly<Record<RunAction, (name: string) => string>>> = {
   apply: (name) => `before ${name} is changed`,
   keep: (name) => `the trial on ${name}`,
 };
 
 const formatConfirmTitle = (name: string, action: RunAction): string =>
-  (befores[action] ?? (() => `before ${name} goes down`))(name);
+  (confirmTitlesByAction[action] ?? (() => `before ${name} goes down`))(name);
 
-const titles: Readonly<Record<RunPhase, (name: string, action: RunAction, state: RunState) => string>> = {
+const titlesByPhase: Readonly<Record<RunPhase, (name: string, action: RunAction, state: RunState) => string>> = {
   preparing: () => 'before the first node',
   checking: (name, action) => `checking ${formatConfirmTitle(name, action)}`,
   confirming: formatConfirmTitle,
@@ -48,63 +48,63 @@ const titles: Readonly<Record<RunPhase, (name: string, action: RunAction, state:
   ended: () => 'summary',
 };
 
-function newsLines({ screen, run, columns }: BodyInput): readonly Line[] {
+function missedEventLines({ screen, run, columns }: RunBodyInput): readonly Line[] {
   if (screen.view.getState().upgrade.run.isNewsRead || run.meanwhile.length === 0) return [];
-  return [toLine(' While you were away:', 'bold'), ...items(run.meanwhile, columns, '·', 'plain'), blank];
+  return [toLine(' While you were away:', 'bold'), ...bulletLines(run.meanwhile, columns, '·', 'plain'), blankLine];
 }
 
 /** The countdown shows in every phase, because a configuration on trial reverts by itself. */
-function trialLines({ run, now, columns }: BodyInput): readonly Line[] {
+function trialCountdownLines({ run, now, columns }: RunBodyInput): readonly Line[] {
   const { trialEndsAt, state } = run;
   if (trialEndsAt === null) return [];
-  return hanging(' ▲ ', describeTrialCountdown(state, trialEndsAt - now), columns, 'warning');
+  return wrapHanging(' ▲ ', describeTrialCountdown(state, trialEndsAt - now), columns, 'warning');
 }
 
 const isReportOpen = (screen: Screen, { state }: RunProgress): boolean =>
-  state.phase === 'ended' && pageView(screen, 'report').isWhole;
+  state.phase === 'ended' && getPageViewState(screen, 'report').isWhole;
 
-function runBody(input: BodyInput): Body {
+function buildRunBody(input: RunBodyInput): RunPageBody {
   const { screen, run, columns } = input;
   const { state, trouble } = run;
   const name = getCurrentStep(state)?.node.name ?? '';
   return {
-    title: isReportOpen(screen, run) ? 'report' : titles[state.phase](name, state.action, state),
+    title: isReportOpen(screen, run) ? 'report' : titlesByPhase[state.phase](name, state.action, state),
     lines: [
       ...(trouble === null
         ? []
-        : hanging(' ✖ ', `the run cannot continue, because it cannot be recorded: ${trouble}`, columns, 'blocked')),
-      ...trialLines(input),
-      ...newsLines(input),
-      ...phaseLines[state.phase](input),
+        : wrapHanging(' ✖ ', `the run cannot continue, because it cannot be recorded: ${trouble}`, columns, 'blocked')),
+      ...trialCountdownLines(input),
+      ...missedEventLines(input),
+      ...lineBuildersByPhase[state.phase](input),
     ],
   };
 }
 
-function bodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, columns: number): Body {
+function buildBodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, columns: number): RunPageBody {
   switch (view.kind) {
     case 'looking':
       return { title: 'no run yet', lines: [toLine(' … looking for an unfinished run', 'dim')] };
     case 'none':
       return {
         title: 'no run',
-        lines: hanging(
+        lines: wrapHanging(
           ' ',
           `No run yet. Press ${actionKeyLabel('start-run', 'R')} on page 4 (commands) to start one: etcd snapshot and images first; then you confirm each node.`,
           columns,
         ),
       };
     case 'theirs':
-      return { title: 'another talos-tui', lines: hanging(' ▲ ', view.words, columns, 'warning') };
+      return { title: 'another talos-tui', lines: wrapHanging(' ▲ ', view.words, columns, 'warning') };
     case 'broken':
-      return { title: 'no run can start', lines: hanging(' ✖ ', view.words, columns, 'blocked') };
+      return { title: 'no run can start', lines: wrapHanging(' ✖ ', view.words, columns, 'blocked') };
   }
 }
 
 /** Returns the text that replaces the page while the user confirms a choice, or null at other times. */
-function buildChoiceConfirmBody(screen: Screen, columns: number): Body | null {
-  const { field } = pageView(screen, 'run');
+function buildChoiceConfirmBody(screen: Screen, columns: number): RunPageBody | null {
+  const { field } = getPageViewState(screen, 'run');
   const run = getRunProgress(screen.upgrade.run.getState());
-  if (!field || !isTyped(field.kind) || !run) return null;
+  if (!field || !isConfirmedChoice(field.kind) || !run) return null;
   const { state, step } = run;
   const reported = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
   const { label, does } = describeRunChoice(field.kind, state, reported);
@@ -113,8 +113,8 @@ function buildChoiceConfirmBody(screen: Screen, columns: number): Body | null {
   return {
     title: label,
     lines: [
-      ...hanging(' ', does, columns, 'warning'),
-      ...left.flatMap((text) => hanging(' · ', `now: ${text}`, columns)),
+      ...wrapHanging(' ', does, columns, 'warning'),
+      ...left.flatMap((text) => wrapHanging(' · ', `now: ${text}`, columns)),
       toLine(' Escape cancels.', 'dim'),
     ],
   };
@@ -125,7 +125,7 @@ interface RunLayout {
   /** These lines hold the run's heading and its nodes. */
   readonly above: readonly Line[];
   /** The body appears below a rule with its title, if it has any text. */
-  readonly body: Body;
+  readonly body: RunPageBody;
   /** These are the first visible line of the body and the number of visible lines. */
   readonly top: number;
   readonly bodyRows: number;
@@ -136,29 +136,29 @@ interface RunLayout {
 }
 
 /** Returns the parts of "Upgrade homelab v1.13.1 → v1.13.3 · node 2 of 3 · started 04:20, 6 min". */
-function headParts({ state, startedAt }: RunProgress, now: number): readonly string[] {
+function listHeadingParts({ state, startedAt }: RunProgress, now: number): readonly string[] {
   const { plan, at, phase } = state;
-  const place =
+  const position =
     phase === 'ended' || plan.nodes.length === 1
       ? []
       : [`${getRunUnit(plan.nodes)} ${Math.min(at + 1, plan.nodes.length)} of ${plan.nodes.length}`];
   const age = phase === 'ended' || now - startedAt < 60_000 ? '' : `, ${formatCoarseDuration(now - startedAt)}`;
-  return [formatRunHeading(plan), ...place, `started ${clockTime(startedAt)}${age}`];
+  return [formatRunHeading(plan), ...position, `started ${formatClockTime(startedAt)}${age}`];
 }
 
 function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
   const prompt = getRunConfirmationText(run.state);
   const { question, isHeld } = screen.view.getState().upgrade.run;
-  const { field } = pageView(screen, 'run');
+  const { field } = getPageViewState(screen, 'run');
   if (!prompt || screen.upgrade.run.getState().kind !== 'ours' || screen.cluster().readOnly) return null;
   if (run.trouble !== null) return null;
   if (question === null || isHeld) return toLine(' … preparing the question', 'dim');
   // The open field confirms a choice, which has its own text.
-  if (field && isTyped(field.kind)) return null;
+  if (field && isConfirmedChoice(field.kind)) return null;
   const choices = listAvailableChoices(run.state);
   const other = (['skip', 'revert'] as const).find((one) => choices.includes(one));
   const instead = `${other ? `${other}, ` : ''}pause or abort`;
-  return toLine(` ▸ ${confirmHint(prompt, field !== null, instead)}`, 'bold');
+  return toLine(` ▸ ${formatConfirmHint(prompt, field !== null, instead)}`, 'bold');
 }
 
 /** A log needs a title and two lines. */
@@ -168,70 +168,72 @@ const minLogRows = 3;
 const [usualBody, usualLog, minNodes] = [4, 8, 3];
 
 /** An open log gets this share of a tall page. */
-const logShare = 1 / 3;
+const logHeightShare = 1 / 3;
 
 /** On a very small page, the nodes get at most this share. */
-const nodesShare = 0.5;
+const maxNodesHeightShare = 0.5;
 
 /** talosctl has output only during a step, whereas the kernel log is always available. */
-const isLogWanted = (phase: RunPhase, log: RunLogName): boolean =>
+const shouldShowLog = (phase: RunPhase, log: RunLogName): boolean =>
   phase === 'working' || phase === 'failed' ? log !== 'none' : phase !== 'ended' && log === 'kernel';
 
 /**
  * Lists the nodes, with the phases of the node in progress below its row.
  * @param below - the number of lines that the rest of the page needs
  */
-function nodesWithWork(screen: Screen, input: NodeLinesInput, rows: number, below: number): readonly Line[] {
+function nodeLinesWithProgress(screen: Screen, input: NodeLinesInput, rows: number, below: number): readonly Line[] {
   // The report has its own table of nodes.
   if (isReportOpen(screen, input.run)) return [];
-  const all = nodeRows(input);
+  const all = runNodeLines(input);
   const { at } = input.run.state;
-  const work = workLines(input, rows - 1 - Math.min(all.length, minNodes) - below);
-  const share = Math.max(Math.floor(rows * nodesShare) - 1 - work.length, work.length > 0 ? minNodes : 1);
+  const work = nodeProgressLines(input, rows - 1 - Math.min(all.length, minNodes) - below);
+  const share = Math.max(Math.floor(rows * maxNodesHeightShare) - 1 - work.length, work.length > 0 ? minNodes : 1);
   // The text takes priority over the waiting nodes, which get whatever space it leaves.
   const maxNodeRows = Math.max(Math.min(share, minNodes), rows - 1 - work.length - below);
-  const nodes = windowOfNodes(all, at, maxNodeRows);
+  const nodes = sliceAroundCurrentNode(all, at, maxNodeRows);
   return nodes.toSpliced(nodes.indexOf(all[at] ?? []) + 1, 0, ...work);
 }
 
 /** Gives space first to the prompt, then to the nodes and the text, and last to the log. */
-export function runLayout(screen: Screen, columns: number, pageRows: number, now: number): RunLayout {
-  const rows = pageRows - Math.min(1, stepsLine(screen, columns).length);
+export function layoutRunPage(screen: Screen, columns: number, pageRows: number, now: number): RunLayout {
+  const rows = pageRows - Math.min(1, wizardStepsLine(screen, columns).length);
   const view = screen.upgrade.run.getState();
   const run = getRunProgress(view);
   const page = screen.view.getState().upgrade.run;
-  const scrolled = pageView(screen, pageOfRun(view)).top;
+  const scrolled = getPageViewState(screen, getRunPageName(view)).top;
   if (!run || view.kind === 'looking' || view.kind === 'none' || view.kind === 'broken') {
-    const body = view.kind === 'ours' ? { title: '', lines: [] } : bodyWithoutRun(view, columns);
+    const body = view.kind === 'ours' ? { title: '', lines: [] } : buildBodyWithoutRun(view, columns);
     return { above: [], body, top: 0, bodyRows: rows - 1, logRows: 0, question: null };
   }
   const input = { run, now, columns };
   const question = confirmPromptLine(screen, run);
   const sheet = buildChoiceConfirmBody(screen, columns);
-  const body = sheet ?? runBody({ screen, ...input });
+  const body = sheet ?? buildRunBody({ screen, ...input });
   const { length } = body.lines;
   const [titleRows, questionRows] = [Math.min(1, length), Number(question !== null)];
-  const wantsLog = sheet === null && isLogWanted(run.state.phase, shownRunLog(page, view));
+  const wantsLog = sheet === null && shouldShowLog(run.state.phase, getVisibleRunLog(page, view));
   const below =
-    Math.max(usualBody, length + 1) + (wantsLog ? Math.max(usualLog, Math.floor(rows * logShare)) : 0) + questionRows;
-  const theirs = view.kind === 'theirs' ? hanging(' ▲ ', view.words, columns, 'warning') : [];
-  const gap = hasRoomForGaps(screen) ? [blank] : [];
+    Math.max(usualBody, length + 1) +
+    (wantsLog ? Math.max(usualLog, Math.floor(rows * logHeightShare)) : 0) +
+    questionRows;
+  const theirs = view.kind === 'theirs' ? wrapHanging(' ▲ ', view.words, columns, 'warning') : [];
+  const gap = hasSpaceForGaps(screen) ? [blankLine] : [];
   const above = [
     ...gap,
-    toLine(` ${joinToFit(headParts(run, now), columns - 2)}`, 'bold'),
+    toLine(` ${joinToFit(listHeadingParts(run, now), columns - 2)}`, 'bold'),
     ...theirs,
-    ...nodesWithWork(screen, input, rows - 2 * gap.length, below),
+    ...nodeLinesWithProgress(screen, input, rows - 2 * gap.length, below),
     ...gap,
   ].slice(0, Math.max(1, rows - 2 - questionRows));
-  const room = Math.max(0, rows - above.length - titleRows - questionRows);
-  const hasLog = wantsLog && room - length >= minLogRows;
-  const bodyRows = hasLog ? length : room;
+  const freeRows = Math.max(0, rows - above.length - titleRows - questionRows);
+  const hasLog = wantsLog && freeRows - length >= minLogRows;
+  const bodyRows = hasLog ? length : freeRows;
   return {
     above,
     body,
     top: Math.min(scrolled, Math.max(0, length - bodyRows)),
     bodyRows,
-    logRows: hasLog ? room - length : 0,
+    logRows: hasLog ? freeRows - length : 0,
     question,
   };
 }

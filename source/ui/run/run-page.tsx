@@ -5,59 +5,65 @@ import type { RunPlanNode } from '../../domain/run/types.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
-import { Lines, LineText, Rule } from '../components/lines.tsx';
-import { notchOfText, textAt, useMouseArea } from '../components/mouse-areas.tsx';
+import { LineList, LineText, TitleRule } from '../components/lines.tsx';
+import { findTextTarget, getTextWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
 import { initialLogView } from '../core/log-view.ts';
 import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { useCluster, useLog, useReader, useView } from '../core/stores.tsx';
-import { createDrawer, LogRow } from '../logs/log-row.tsx';
-import { logFormat } from '../logs/window.ts';
-import { getRunProgress, minWidthForBothLogs, nodeAtTurn, shownRunLog } from '../pages/run-view.ts';
-import { stepsLine } from '../upgrade/target-page.ts';
-import { quitLines } from './quit.ts';
-import { runLayout } from './run-layout.ts';
+import { useCluster, useLogReader, useLogState, useView } from '../core/stores.tsx';
+import { createLineRenderer, LogRow } from '../logs/log-row.tsx';
+import { buildLogFormat } from '../logs/window.ts';
+import { getActiveRunNode, getRunProgress, getVisibleRunLog, minWidthForBothLogs } from '../pages/run-view.ts';
+import { wizardStepsLine } from '../upgrade/target-page.ts';
+import { quitDialogLines } from './quit.ts';
+import { layoutRunPage } from './run-layout.ts';
 import { useNow, useRun } from './use-run.ts';
 
-interface PartProps {
+interface PaneSizeProps {
   readonly columns: number;
   readonly rows: number;
 }
 
-const noSigns = { isCursor: false, isChosen: false, isMarked: false } as const;
+const unselectedRowProps = { isCursor: false, isChosen: false, isMarked: false } as const;
 
-function KernelLog({ node, columns, rows }: PartProps & { readonly node: RunPlanNode }): ReactElement {
-  const log = useLog();
-  const reader = useReader();
+function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node: RunPlanNode }): ReactElement {
+  const log = useLogState();
+  const reader = useLogReader();
   const clock = useCluster((state) => state.clock);
   const nodeNames = useCluster(selectNodeNameLookup);
-  const draw = useMemo(() => createDrawer(reader, nodeNames), [reader, nodeNames]);
+  const draw = useMemo(() => createLineRenderer(reader, nodeNames), [reader, nodeNames]);
   const source = kernelLogSource(node.address);
   const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));
   const ring = reader.archive.ring(source);
   const maxLines = rows - 1;
   const first = ring ? Math.max(ring.first, ring.next - maxLines) : 0;
-  const places = ring ? Array.from({ length: ring.next - first }, (_, index) => ({ ring, line: first + index })) : [];
-  const format = logFormat({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
+  const positions = ring
+    ? Array.from({ length: ring.next - first }, (_, index) => ({ ring, line: first + index }))
+    : [];
+  const format = buildLogFormat({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
   const isSilent = own[0]?.status === 'waiting';
   return (
     <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
-      <Rule title={`kernel log · ${node.name}${isSilent ? ' · trying again' : ''}`} columns={columns} />
-      {places.length === 0 ? <Text dimColor> no line yet</Text> : null}
-      {draw(places, format).map((drawn, index) => (
+      <TitleRule title={`kernel log · ${node.name}${isSilent ? ' · trying again' : ''}`} columns={columns} />
+      {positions.length === 0 ? <Text dimColor> no line yet</Text> : null}
+      {draw(positions, format).map((drawn, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: by place: a new line changes texts, no row moves.
-        <LogRow key={index} drawn={drawn} row={0} columns={columns} focused={false} {...noSigns} />
+        <LogRow key={index} drawn={drawn} row={0} columns={columns} focused={false} {...unselectedRowProps} />
       ))}
     </Box>
   );
 }
 
 /** Shows the last lines of talosctl's output. */
-function Output({ lines, columns, rows }: PartProps & { readonly lines: readonly string[] }): ReactElement {
+function TalosctlOutputPane({
+  lines,
+  columns,
+  rows,
+}: PaneSizeProps & { readonly lines: readonly string[] }): ReactElement {
   const shown = rows > 1 ? lines.slice(1 - rows) : [];
   return (
     <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
-      <Rule title="talosctl says" columns={columns} />
+      <TitleRule title="talosctl says" columns={columns} />
       {shown.length === 0 ? <Text dimColor> nothing yet</Text> : null}
       {shown.map((line, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: by place, see above.
@@ -67,7 +73,7 @@ function Output({ lines, columns, rows }: PartProps & { readonly lines: readonly
   );
 }
 
-interface RunLogProps extends PartProps {
+interface RunLogPanesProps extends PaneSizeProps {
   readonly node: RunPlanNode;
   /** These are the lines that talosctl printed. */
   readonly output: readonly string[];
@@ -76,19 +82,19 @@ interface RunLogProps extends PartProps {
 }
 
 /** Shows talosctl's output and the node's kernel log. */
-function RunLog({ node, output, shown, columns, rows }: RunLogProps): ReactElement {
+function RunLogPanes({ node, output, shown, columns, rows }: RunLogPanesProps): ReactElement {
   if (columns < minWidthForBothLogs) {
     return shown === 'kernel' ? (
-      <KernelLog node={node} columns={columns} rows={rows} />
+      <KernelLogPane node={node} columns={columns} rows={rows} />
     ) : (
-      <Output lines={output} columns={columns} rows={rows} />
+      <TalosctlOutputPane lines={output} columns={columns} rows={rows} />
     );
   }
   const left = Math.floor(columns / 2);
   return (
     <Box height={rows} overflow="hidden">
-      <Output lines={output} columns={left} rows={rows} />
-      <KernelLog node={node} columns={columns - left} rows={rows} />
+      <TalosctlOutputPane lines={output} columns={left} rows={rows} />
+      <KernelLogPane node={node} columns={columns - left} rows={rows} />
     </Box>
   );
 }
@@ -109,31 +115,31 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   const view = useRun(screen.upgrade.run);
   const run = getRunProgress(view);
   const now = useNow(screen, run?.state.phase === 'working' || (run?.trialEndsAt ?? null) !== null);
-  const shownLog = useView((state) => shownRunLog(state.upgrade.run, view));
-  const steps = stepsLine(screen, columns);
-  const layout = runLayout(screen, columns, rows, now);
+  const shownLog = useView((state) => getVisibleRunLog(state.upgrade.run, view));
+  const steps = wizardStepsLine(screen, columns);
+  const layout = layoutRunPage(screen, columns, rows, now);
   const { above, body, top, bodyRows, logRows, question } = layout;
-  const node = nodeAtTurn(view);
-  const isOfStep = run?.step?.ticket === run?.state.step?.ticket;
+  const node = getActiveRunNode(view);
+  const isCurrentStep = run?.step?.ticket === run?.state.step?.ticket;
   const area = useMouseArea({
     pane: null,
-    targetAt: (line, column) => (line === 0 ? textAt(steps, column) : null),
-    wheelSteps: notchOfText,
+    targetAt: (line, column) => (line === 0 ? findTextTarget(steps, column) : null),
+    wheelSteps: getTextWheelSteps,
   });
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">
       {steps.length === 0 ? null : <LineText line={steps} />}
-      <Lines lines={above} />
+      <LineList lines={above} />
       {body.lines.length === 0 ? null : (
-        <Rule title={withLineRange(body.title, top, bodyRows, body.lines.length)} columns={columns} />
+        <TitleRule title={withLineRange(body.title, top, bodyRows, body.lines.length)} columns={columns} />
       )}
       <Box flexDirection="column" height={bodyRows} flexShrink={0} overflow="hidden">
-        <Lines lines={body.lines.slice(top, top + bodyRows)} />
+        <LineList lines={body.lines.slice(top, top + bodyRows)} />
       </Box>
       {logRows === 0 || !node ? null : (
-        <RunLog
+        <RunLogPanes
           node={node}
-          output={(isOfStep && run?.step?.output) || []}
+          output={(isCurrentStep && run?.step?.output) || []}
           shown={shownLog}
           columns={columns}
           rows={logRows}
@@ -145,7 +151,7 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
 }
 
 /** Explains what quitting would leave behind while a run or an action is in progress. */
-export function Quit({ screen, columns, rows }: RunPageProps): ReactElement {
+export function QuitDialog({ screen, columns, rows }: RunPageProps): ReactElement {
   useRun(screen.upgrade.run);
-  return <Dialog title="quit?" columns={columns} rows={rows} lines={quitLines(screen, columns)} top={0} />;
+  return <Dialog title="quit?" columns={columns} rows={rows} lines={quitDialogLines(screen, columns)} top={0} />;
 }

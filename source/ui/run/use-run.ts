@@ -15,7 +15,7 @@ export function useRunText(
   return useSyncExternalStore(subscribe, () => selectText(getState()));
 }
 
-const tickMs = 1000;
+const tickIntervalMs = 1000;
 
 /** Returns the current time, updated every second while `isTicking`, and otherwise the cluster's coarse clock. */
 export function useNow({ now, later }: Screen, isTicking: boolean): number {
@@ -23,7 +23,7 @@ export function useNow({ now, later }: Screen, isTicking: boolean): number {
   const [tick, setTick] = useState(0);
   // biome-ignore lint/correctness/useExhaustiveDependencies: each tick asks for the next one.
   useEffect(
-    () => (isTicking ? later(tickMs, () => setTick((count) => count + 1)) : undefined),
+    () => (isTicking ? later(tickIntervalMs, () => setTick((count) => count + 1)) : undefined),
     [isTicking, later, tick],
   );
   return isTicking ? now() : clock;

@@ -4,26 +4,26 @@ import { formatKey } from '../../domain/own-keys.ts';
 import { selectClusterVerdict } from '../../state/findings.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { Spans } from '../components/lines.tsx';
-import { textAt, useMouseArea } from '../components/mouse-areas.tsx';
+import { findTextTarget, useMouseArea } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
-import type { Binding, Screen } from '../core/screen.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
-import { type Focus, getFocus } from '../core/view-state.ts';
-import type { Key } from '../input/keys.ts';
-import { getActiveField, type OpenField } from '../keys/handle-key.ts';
-import { bindings } from '../keys/keymap.ts';
+import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
+import type { KeyName } from '../input/keys.ts';
+import { type ActiveField, getActiveField } from '../keys/handle-key.ts';
+import { defaultBindings } from '../keys/keymap.ts';
 import { usePageSources } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
 import { type Line, span } from '../text/lines.ts';
 
 /** Help, quit or back, the other panes, the list of all actions and the upgrade get space first, in this order. */
-const first = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
-const gap = '   ';
+const priorityKeyGroups = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
+const itemGapText = '   ';
 
-interface Item {
+interface FooterItem {
   readonly label: string;
   readonly word: string;
-  readonly key: Key;
+  readonly key: KeyName;
   /** Lower values get space first. */
   readonly rank: number;
   readonly isUrgent: boolean;
@@ -36,53 +36,53 @@ export interface FooterKeyStatus {
   readonly footer?: string | null | undefined;
 }
 
-function getItemRank({ name = '', keys }: Binding, isUrgent: boolean): number {
-  const at = first.findIndex((wanted) => wanted.includes(name) || keys.some((key) => wanted.includes(key)));
+function getItemRank({ name = '', keys }: KeyBinding, isUrgent: boolean): number {
+  const at = priorityKeyGroups.findIndex((group) => group.includes(name) || keys.some((key) => group.includes(key)));
   if (at >= 0) return at;
-  return first.length + (isUrgent ? 0 : 1);
+  return priorityKeyGroups.length + (isUrgent ? 0 : 1);
 }
 
 /** If two keys have the same label, only the first is listed. */
 function listFooterItems(
-  focus: Focus,
-  getStatus: (binding: Binding) => FooterKeyStatus,
-  all: readonly Binding[],
-): readonly Item[] {
+  focus: KeyboardFocus,
+  getStatus: (binding: KeyBinding) => FooterKeyStatus,
+  all: readonly KeyBinding[],
+): readonly FooterItem[] {
   const usedLabels = new Set<string | null>();
   const items = all.flatMap((binding) => {
     const { keys, footer, footerNow, focus: owners } = binding;
     // Keys of other pages are skipped early, because checking their availability can be slow or impossible.
     if ((footer === null && !footerNow) || !owners.includes(focus) || usedLabels.has(footer)) return [];
-    const { canAct, isUrgent, footer: now = footer } = getStatus(binding);
-    if (!canAct || now === null || usedLabels.has(now)) return [];
-    usedLabels.add(footer ?? now).add(now);
+    const { canAct, isUrgent, footer: currentLabel = footer } = getStatus(binding);
+    if (!canAct || currentLabel === null || usedLabels.has(currentLabel)) return [];
+    usedLabels.add(footer ?? currentLabel).add(currentLabel);
     const [key = ''] = keys;
-    return { label: formatKey(key), word: now, key, rank: getItemRank(binding, isUrgent), isUrgent };
+    return { label: formatKey(key), word: currentLabel, key, rank: getItemRank(binding, isUrgent), isUrgent };
   });
   return [...items.filter(({ isUrgent }) => isUrgent), ...items.filter(({ isUrgent }) => !isUrgent)];
 }
 
 /** Shows as many of the available keys as fit, e.g. "↵ open". The help lists the rest. */
 export function footerLine(
-  focus: Focus,
+  focus: KeyboardFocus,
   columns: number,
-  getStatus: (binding: Binding) => FooterKeyStatus,
-  all: readonly Binding[] = bindings,
+  getStatus: (binding: KeyBinding) => FooterKeyStatus,
+  all: readonly KeyBinding[] = defaultBindings,
 ): Line {
   const items = listFooterItems(focus, getStatus, all);
   const byRank = items.toSorted((a, b) => a.rank - b.rank);
-  const fitting = new Set<Item>();
-  let room = columns - 1;
+  const fitting = new Set<FooterItem>();
+  let availableWidth = columns - 1;
   for (const item of byRank) {
-    const width = displayWidth(`${item.label} ${item.word}`) + (fitting.size === 0 ? 0 : gap.length);
-    if (width > room) continue;
-    room -= width;
+    const width = displayWidth(`${item.label} ${item.word}`) + (fitting.size === 0 ? 0 : itemGapText.length);
+    if (width > availableWidth) continue;
+    availableWidth -= width;
     fitting.add(item);
   }
   return items
     .filter((item) => fitting.has(item))
     .flatMap(({ label, word, key }, index) => [
-      span(index === 0 ? ' ' : gap),
+      span(index === 0 ? ' ' : itemGapText),
       span(label, 'accent', key),
       span(` ${word}`, 'dim', key),
     ]);
@@ -95,7 +95,7 @@ export interface FooterProps {
 }
 
 /** Returns the text shown after a field, which is either its error or a usage hint. */
-function getFieldNote({ hint, state, problem }: OpenField): { readonly text: string; readonly isProblem: boolean } {
+function getFieldNote({ hint, state, problem }: ActiveField): { readonly text: string; readonly isProblem: boolean } {
   if (problem !== null) return { text: `✖ ${problem}`, isProblem: true };
   return { text: state.text === '' ? hint : '', isProblem: false };
 }
@@ -107,37 +107,42 @@ function FieldLine({
   field,
   columns,
   colours,
-}: Omit<FooterProps, 'screen'> & { readonly field: OpenField }): ReactElement {
+}: Omit<FooterProps, 'screen'> & { readonly field: ActiveField }): ReactElement {
   const label = truncate(field.label, columns - minFieldWidths.besideLabel);
   const note = getFieldNote(field);
-  const room = columns - displayWidth(label) - 3;
+  const availableWidth = columns - displayWidth(label) - 3;
   // This leaves space for the cursor after the text, and for a blank after the cursor.
   const needed = Math.min(minFieldWidths.besideNote, displayWidth(field.state.text) + 3);
-  const noteRoom = Math.max(0, Math.min(displayWidth(note.text), room - needed));
+  const noteWidth = Math.max(0, Math.min(displayWidth(note.text), availableWidth - needed));
   return (
     <Box width={columns}>
       <Box flexGrow={1} flexShrink={1}>
-        <TextField label={label} state={field.state} columns={Math.max(3, room - noteRoom)} colours={colours} />
+        <TextField
+          label={label}
+          state={field.state}
+          columns={Math.max(3, availableWidth - noteWidth)}
+          colours={colours}
+        />
       </Box>
       <Box flexShrink={0}>
         <Text wrap="truncate" {...(note.isProblem ? { color: 'red' } : { dimColor: true })}>
-          {note.isProblem || noteRoom === displayWidth(note.text) ? truncate(note.text, noteRoom) : ''}
+          {note.isProblem || noteWidth === displayWidth(note.text) ? truncate(note.text, noteWidth) : ''}
         </Text>
       </Box>
     </Box>
   );
 }
 
-interface KeysLineProps {
+interface KeyHintsLineProps {
   readonly filter: string;
   readonly keys: Line;
   readonly columns: number;
 }
 
-function KeysLine({ filter, keys, columns }: KeysLineProps): ReactElement {
+function KeyHintsLine({ filter, keys, columns }: KeyHintsLineProps): ReactElement {
   const area = useMouseArea({
     pane: null,
-    targetAt: (_line, column) => textAt([span(filter), ...keys], column),
+    targetAt: (_line, column) => findTextTarget([span(filter), ...keys], column),
     wheelSteps: () => 0,
   });
   return (
@@ -163,15 +168,15 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   usePageSources(screen.sources);
   const focus = useView(getFocus);
   const filter = useView((view) => view.filter);
-  const open = getActiveField(screen);
-  if (open) return <FieldLine field={open} columns={columns} colours={colours} />;
+  const openField = getActiveField(screen);
+  if (openField) return <FieldLine field={openField} columns={columns} colours={colours} />;
   if (note !== null) return <Text wrap="truncate">{` ${truncate(note, columns - 2)}`}</Text>;
   const shownFilter = focus === 'table' && filter !== '' ? ` filter: ${filter} (esc clears it)  ` : '';
-  const getStatus = ({ unavailable, urgent, footerNow }: Binding): FooterKeyStatus => ({
+  const getStatus = ({ unavailable, urgent, footerNow }: KeyBinding): FooterKeyStatus => ({
     canAct: !unavailable?.(screen),
     isUrgent: urgent?.(screen) === true,
     footer: footerNow?.(screen),
   });
   const keys = footerLine(focus, columns - displayWidth(shownFilter), getStatus, screen.bindings);
-  return <KeysLine filter={shownFilter} keys={keys} columns={columns} />;
+  return <KeyHintsLine filter={shownFilter} keys={keys} columns={columns} />;
 }

@@ -2,35 +2,41 @@ import { Box, Text } from 'ink';
 import Spinner from 'ink-spinner';
 import { Fragment, type ReactElement, useSyncExternalStore } from 'react';
 import { actionHeaderText } from '../actions/action-view.ts';
-import { practiceMark, type Screen } from '../core/screen.ts';
+import { practiceBadgeText, type Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { healthTones, stylesByTone } from '../core/theme.ts';
 import {
-  actionPart,
+  actionHeaderPart,
+  type FittedHeaderPart,
+  fitHeaderParts,
   type HeaderContent,
-  markedPart,
-  type PlacedPart,
-  placeHeader,
-  practicePart,
+  markedCountParts,
+  practiceHeaderPart,
   selectHeader,
-  separators,
-  upgradePart,
-  withPlanned,
+  separatorByHeaderSide,
+  upgradeHeaderPart,
+  withPlannedOutageText,
 } from '../format/header.ts';
-import { isAsPlanned, plannedGlyph, usePlannedOutage } from '../overview/planned.ts';
+import { isExplainedByOutage, plannedOutageGlyph, usePlannedOutage } from '../overview/planned.ts';
 import { isWizardOpen } from '../pages/upgrade-view.ts';
 import { describeRunForHeader } from '../run/notices.ts';
 import { useRunText } from '../run/use-run.ts';
 import type { Tone } from '../text/lines.ts';
 
-const yellow: readonly PlacedPart['kind'][] = ['lateness', 'certificate', 'read-only', 'role', 'other health'];
+const warningPartKinds: readonly FittedHeaderPart['kind'][] = [
+  'lateness',
+  'certificate',
+  'read-only',
+  'role',
+  'other health',
+];
 
-function getPartTone({ kind }: PlacedPart, { health, isAsking }: HeaderContent, isPlanned: boolean): Tone {
+function getPartTone({ kind }: FittedHeaderPart, { health, isAsking }: HeaderContent, isPlanned: boolean): Tone {
   if (kind === 'health') return isPlanned ? 'accent' : isAsking ? 'plain' : healthTones[health];
   if (kind === 'production') return 'blocked';
   if (kind === 'name' || kind === 'practice') return 'bold';
   if (kind === 'upgrade' || kind === 'action' || kind === 'marked') return 'accent';
-  if (kind === 'jump host lost' || yellow.includes(kind)) return 'warning';
+  if (kind === 'jump host lost' || warningPartKinds.includes(kind)) return 'warning';
   return kind === 'endpoint' || kind === 'context' || kind === 'jump host' ? 'dim' : 'plain';
 }
 
@@ -48,21 +54,21 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   const isOpen = useView(isWizardOpen);
   const run = useRunText(screen.upgrade.run, describeRunForHeader);
   const outage = usePlannedOutage(screen.upgrade.run);
-  const planned = useCluster((state) => (isAsPlanned(state, outage) ? outage : null));
+  const planned = useCluster((state) => (isExplainedByOutage(state, outage) ? outage : null));
   const marked = useView((view) => view.marked.length);
   const isActionOpen = useView((view) => view.pages.at(-1) === 'action');
   const { subscribe, getState } = screen.sources.actions;
   const action = actionHeaderText(useSyncExternalStore(subscribe, getState));
   // A run or action is omitted while its own page is open, because that page shows more detail.
   const parts = [
-    ...(screen.faults === null ? [] : [practicePart(practiceMark)]),
-    ...(marked === 0 ? [] : markedPart(marked)),
-    ...(planned ? withPlanned(content.parts, `${plannedGlyph} ${planned.words}`) : content.parts),
-    ...(isOpen || planned || run === null ? [] : [upgradePart(run)]),
-    ...(isActionOpen || action === null ? [] : [actionPart(action)]),
+    ...(screen.faults === null ? [] : [practiceHeaderPart(practiceBadgeText)]),
+    ...(marked === 0 ? [] : markedCountParts(marked)),
+    ...(planned ? withPlannedOutageText(content.parts, `${plannedOutageGlyph} ${planned.words}`) : content.parts),
+    ...(isOpen || planned || run === null ? [] : [upgradeHeaderPart(run)]),
+    ...(isActionOpen || action === null ? [] : [actionHeaderPart(action)]),
   ];
-  const placed = placeHeader(parts, columns - (content.isAsking ? spinnerWidth : 0));
-  const getPartStyle = (one: PlacedPart) => stylesByTone[getPartTone(one, content, planned !== null)];
+  const placed = fitHeaderParts(parts, columns - (content.isAsking ? spinnerWidth : 0));
+  const getPartStyle = (part: FittedHeaderPart) => stylesByTone[getPartTone(part, content, planned !== null)];
   const sides = {
     left: placed.filter(({ side }) => side === 'left'),
     right: placed.filter(({ side }) => side === 'right'),
@@ -71,23 +77,23 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
     <Box width={columns} justifyContent="space-between">
       <Text wrap="truncate">
         {' '}
-        {sides.left.map((one, index) => (
-          <Fragment key={one.kind}>
-            <Text dimColor>{index === 0 ? '' : separators.left}</Text>
-            <Text {...getPartStyle(one)}>{one.text}</Text>
+        {sides.left.map((part, index) => (
+          <Fragment key={part.kind}>
+            <Text dimColor>{index === 0 ? '' : separatorByHeaderSide.left}</Text>
+            <Text {...getPartStyle(part)}>{part.text}</Text>
           </Fragment>
         ))}
       </Text>
       <Text wrap="truncate">
-        {sides.right.map((one, index) => (
-          <Fragment key={one.kind}>
-            {index === 0 ? '' : separators.right}
-            {one.kind === 'health' && content.isAsking ? (
+        {sides.right.map((part, index) => (
+          <Fragment key={part.kind}>
+            {index === 0 ? '' : separatorByHeaderSide.right}
+            {part.kind === 'health' && content.isAsking ? (
               <>
                 <Spinner type="dots" />{' '}
               </>
             ) : null}
-            <Text {...getPartStyle(one)}>{one.text}</Text>
+            <Text {...getPartStyle(part)}>{part.text}</Text>
           </Fragment>
         ))}{' '}
       </Text>

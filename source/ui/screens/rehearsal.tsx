@@ -5,32 +5,32 @@ import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { ListRow } from '../components/lines.tsx';
 import { ListPage } from '../components/list-page.tsx';
-import type { FaultLine, RehearsalRow, RehearsalView } from '../core/page-states.ts';
+import type { FaultListItem, FaultPickerRow, FaultPickerState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
-import { dialogRoom, windowAround } from '../format/layout.ts';
-import { usualPlace } from '../rehearsal/bindings.ts';
-import { faultPlace } from '../rehearsal/rehearsal-view.ts';
-import { blank, hanging, type Line, span } from '../text/lines.ts';
+import { getDialogTextHeight, getRowsAroundCursor } from '../format/layout.ts';
+import { getDefaultFaultTarget } from '../rehearsal/bindings.ts';
+import { getFaultTarget } from '../rehearsal/rehearsal-view.ts';
+import { blankLine, type Line, span, wrapHanging } from '../text/lines.ts';
 
-interface FaultsProps {
+interface PracticeFaultsPageProps {
   readonly columns: number;
   readonly rows: number;
 }
 
 /** Lists the faults of the practice cluster, for one node or the whole cluster. */
-export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
+export function PracticeFaultsPage({ columns, rows }: PracticeFaultsPageProps): ReactElement {
   const faults = useView((view) => view.faults);
   const cursor = useView((view) => view.faultIndex);
   const address = useView((view) => view.faultsNodeAddress);
   const node = useCluster((state) => state.nodes.byId[address]);
   const width = Math.max(0, ...faults.map(({ name }) => displayWidth(name)));
-  const faultLine = ({ name, description, active }: FaultLine): Line => [
+  const faultLine = ({ name, description, active }: FaultListItem): Line => [
     span(`${active ? '[x]' : '[ ]'} ${fitToWidth(name, width)}`, active ? 'warning' : 'plain'),
     span(truncate(`  ${description}`, columns - width - 8), 'dim'),
   ];
   // The description always takes two lines, so that the list keeps its height.
-  const [start = blank, rest = blank] = hanging(' ', faults[cursor]?.description ?? '', columns);
+  const [start = blankLine, rest = blankLine] = wrapHanging(' ', faults[cursor]?.description ?? '', columns);
   const active = faults.filter((fault) => fault.active).length;
   const head = [
     span(` Practice faults of ${node ? nodeName(node) : address}`, 'bold'),
@@ -46,44 +46,44 @@ export function RehearsalFaults({ columns, rows }: FaultsProps): ReactElement {
   return <ListPage content={content} first={null} scrolled={0} columns={columns} rows={rows} />;
 }
 
-interface RehearsalProps {
+interface FaultPickerProps {
   readonly screen: Screen;
   readonly columns: number;
   readonly rows: number;
 }
 
-function describeFaultTarget(screen: Screen, view: RehearsalView, row: RehearsalRow): string {
+function describeFaultTarget(screen: Screen, view: FaultPickerState, row: FaultPickerRow): string {
   if (row.fault === null) return '';
   if (!row.isOfNode) return 'everywhere';
-  const place = faultPlace(view, row, usualPlace(screen));
-  return place === null ? '–' : screen.nodeName(place);
+  const target = getFaultTarget(view, row, getDefaultFaultTarget(screen));
+  return target === null ? '–' : screen.nodeName(target);
 }
 
-const isChosen = ({ marked }: RehearsalView, { fault }: RehearsalRow): boolean =>
+const isFaultMarked = ({ marked }: FaultPickerState, { fault }: FaultPickerRow): boolean =>
   fault === null ? marked.length === 0 : marked.includes(fault);
 
 /** Lets the user choose several faults for a practice upgrade, each on its own node. */
-export function Rehearsal({ screen, columns, rows }: RehearsalProps): ReactElement {
+export function FaultPickerDialog({ screen, columns, rows }: FaultPickerProps): ReactElement {
   // Subscribes to the stores that the order of the nodes depends on.
   useCluster((state) => state);
   useSurvey(screen);
   const view = useView((state) => state.rehearsal);
-  const places = view.rows.map((row) => describeFaultTarget(screen, view, row));
-  const width = Math.max(0, ...places.map(displayWidth));
-  const { top } = windowAround(
+  const targets = view.rows.map((row) => describeFaultTarget(screen, view, row));
+  const width = Math.max(0, ...targets.map(displayWidth));
+  const { top } = getRowsAroundCursor(
     view.rows.map(() => 1),
     view.cursor,
     0,
-    dialogRoom(rows),
+    getDialogTextHeight(rows),
   );
   const lines = view.rows.map((row, index) => {
     const isCursor = index === view.cursor;
-    const isMarked = isChosen(view, row);
+    const isMarked = isFaultMarked(view, row);
     return (
       <ListRow key={row.fault ?? ''} isSelected={isCursor}>
         {isCursor ? ' ▸ ' : '   '}
         <Text {...(isMarked && row.fault !== null ? { color: 'yellow' } : {})}>
-          {`${isMarked ? '[x]' : '[ ]'} ${fitToWidth(places[index] ?? '', width)}`}
+          {`${isMarked ? '[x]' : '[ ]'} ${fitToWidth(targets[index] ?? '', width)}`}
         </Text>
         {`  ${row.seen}`}
       </ListRow>

@@ -6,41 +6,47 @@ import { pluralize } from '../../domain/words.ts';
 import type { BundleStatus } from '../../state/support/support-bundle.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
-import { withoutRpc } from '../../views/words.ts';
-import { targetNodes } from '../actions/marks.ts';
-import type { SupportPlan, SupportWanted } from '../core/data-sources.ts';
-import { type Binding, clusterTitle, type Screen } from '../core/screen.ts';
-import { fitNames } from '../format/cells.ts';
-import { type ChoiceRow, changeChoice, choiceLines, findChoiceBlocker, submitChoice } from '../pages/choice-rows.ts';
-import { openPage, pageView } from '../pages/commands.ts';
+import { withoutRpcWrapping } from '../../views/words.ts';
+import { getTargetAddresses } from '../actions/marks.ts';
+import type { SupportBundlePlan, SupportBundleRequest } from '../core/data-sources.ts';
+import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
+import { fitNodeNames } from '../format/cells.ts';
+import {
+  type ChoiceRow,
+  changeChoice,
+  choiceLines,
+  findChoiceBlocker,
+  submitChoiceField,
+} from '../pages/choice-rows.ts';
+import { getPageViewState, openPage } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { exactCommandLines } from '../text/commands.ts';
-import { blank, hanging, type Line, span, statusGlyphs, type Tone, toLine } from '../text/lines.ts';
+import { fullCommandLines } from '../text/commands.ts';
+import { blankLine, type Line, span, statusGlyphs, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 
 const maxNameWidth = 30;
 
-function openSupport(screen: Screen): void {
+function openSupportPage(screen: Screen): void {
   const { support } = screen.sources.files;
-  const wanted = {
-    addresses: targetNodes(screen),
+  const request = {
+    addresses: getTargetAddresses(screen),
     folder: support.folder(),
     encrypts: true,
     at: screen.now(),
   };
-  screen.view.setState({ support: wanted });
+  screen.view.setState({ support: request });
   openPage(screen, 'support');
   support.open();
 }
 
 /** Returns empty settings if the page was never opened. */
-const getSupportSettings = ({ view }: Screen): SupportWanted =>
+const getSupportSettings = ({ view }: Screen): SupportBundleRequest =>
   view.getState().support ?? { addresses: [], folder: '', encrypts: true, at: 0 };
 
-const change = ({ view }: Screen, support: SupportWanted): void => view.setState({ support });
+const setSupportSettings = ({ view }: Screen, support: SupportBundleRequest): void => view.setState({ support });
 
-function listSettingRows(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
-  const wanted = getSupportSettings(screen);
-  const { folder, encrypts } = wanted;
+function listSettingRows(screen: Screen): readonly ChoiceRow<SupportBundleRequest>[] {
+  const request = getSupportSettings(screen);
+  const { folder, encrypts } = request;
   const { support } = screen.sources.files;
   const blocker = support.getState().isRunning ? 'still collecting' : null;
   return [
@@ -53,7 +59,7 @@ function listSettingRows(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
       typed: {
         text: folder,
         refuses: (text) => (text === '' ? 'type a directory' : null),
-        take: (text) => ({ ...wanted, folder: text }),
+        take: (text) => ({ ...request, folder: text }),
       },
     },
     ...(support.canEncrypt() === true
@@ -64,7 +70,7 @@ function listSettingRows(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
             value: encrypts ? 'yes; only Sidero Labs can read it' : 'no; you can open it',
             help: '',
             blocker,
-            next: () => ({ ...wanted, encrypts: !encrypts }),
+            next: () => ({ ...request, encrypts: !encrypts }),
           },
         ]
       : []),
@@ -72,24 +78,24 @@ function listSettingRows(screen: Screen): readonly ChoiceRow<SupportWanted>[] {
 }
 
 /** The key is the name of a setting or the address of a node. */
-function rowAtCursor(screen: Screen): string {
-  const { cursor } = pageView(screen, 'support');
+function getSelectedRowKey(screen: Screen): string {
+  const { cursor } = getPageViewState(screen, 'support');
   const keys = [...listSettingRows(screen).map(({ key }) => key), ...getSupportSettings(screen).addresses];
   return keys.find((key) => key === cursor) ?? 'folder';
 }
 
-const settingAtCursor = (screen: Screen): ChoiceRow<SupportWanted> | undefined =>
-  listSettingRows(screen).find(({ key }) => key === rowAtCursor(screen));
+const getSelectedSetting = (screen: Screen): ChoiceRow<SupportBundleRequest> | undefined =>
+  listSettingRows(screen).find(({ key }) => key === getSelectedRowKey(screen));
 
 /** The timestamp is renewed so that each collection gets new file names. */
-function start(screen: Screen): void {
-  const wanted = { ...getSupportSettings(screen), at: screen.now() };
-  change(screen, wanted);
-  screen.sources.files.support.start(wanted);
+function startCollecting(screen: Screen): void {
+  const request = { ...getSupportSettings(screen), at: screen.now() };
+  setSupportSettings(screen, request);
+  screen.sources.files.support.start(request);
 }
 
 /** Leaving the page cancels collecting, because an incomplete bundle is useless. */
-function leave(screen: Screen): void {
+function handlePageClose(screen: Screen): void {
   const { support } = screen.sources.files;
   if (support.getState().isRunning) {
     screen.showNote('stopped; the unfinished bundle is deleted, finished ones are kept');
@@ -117,7 +123,7 @@ function findNodeProgress(screen: Screen, address: string): BundleStatus | undef
   return screen.sources.files.support.getState().parts.find((part) => part.address === address);
 }
 
-function findNodePlan(screen: Screen, address: string): SupportPlan | undefined {
+function findNodePlan(screen: Screen, address: string): SupportBundlePlan | undefined {
   return screen.sources.files.support.plan(getSupportSettings(screen)).find((one) => one.address === address);
 }
 
@@ -125,7 +131,7 @@ function findNodePlan(screen: Screen, address: string): SupportPlan | undefined 
 function settingAndNodeLines(screen: Screen): readonly Line[] {
   const settings = listSettingRows(screen);
   const nodes = getSupportSettings(screen).addresses.map((address) => ({ name: screen.nodeName(address), address }));
-  const names = fitNames(nodes, maxNameWidth);
+  const names = fitNodeNames(nodes, maxNameWidth);
   const width = Math.max(...[...settings.map(({ label }) => label), ...names].map(displayWidth));
   const states = nodes.map(({ address, name }, at) => {
     const [glyph, text, tone] = describeNodeStatus(findNodeProgress(screen, address));
@@ -136,94 +142,101 @@ function settingAndNodeLines(screen: Screen): readonly Line[] {
 }
 
 /** Returns the directory, or the command for the selected node. */
-export function supportValueAtCursor(screen: Screen): string {
-  const row = rowAtCursor(screen);
+export function getSelectedSupportValue(screen: Screen): string {
+  const row = getSelectedRowKey(screen);
   if (row === 'folder') return getSupportSettings(screen).folder;
   const plan = findNodePlan(screen, row);
   return plan ? screen.upgrade.shown(plan.command) : '';
 }
 
-function aboutLines(screen: Screen, columns: number): readonly Line[] {
+function aboutBundleLines(screen: Screen, columns: number): readonly Line[] {
   const canEncrypt = screen.sources.files.support.canEncrypt() === true;
   return [
-    ...bundleContentLines.flatMap((text) => hanging(' • ', text, columns)),
-    blank,
-    ...hanging(` ${statusGlyphs.warning} `, sharingWarningText, columns, 'warning'),
-    ...(canEncrypt ? hanging(' ', encryptionHelpText, columns) : []),
+    ...bundleContentLines.flatMap((text) => wrapHanging(' • ', text, columns)),
+    blankLine,
+    ...wrapHanging(` ${statusGlyphs.warning} `, sharingWarningText, columns, 'warning'),
+    ...(canEncrypt ? wrapHanging(' ', encryptionHelpText, columns) : []),
   ];
 }
 
-function resultLines({ collected }: BundleStatus, columns: number): readonly Line[] {
+function bundleResultLines({ collected }: BundleStatus, columns: number): readonly Line[] {
   if (!collected) return [];
   if ('problem' in collected) {
-    return hanging(` ${statusGlyphs.blocked} `, sanitizeLine(collected.problem), columns, 'blocked');
+    return wrapHanging(` ${statusGlyphs.blocked} `, sanitizeLine(collected.problem), columns, 'blocked');
   }
   const { problems, entries, file } = collected.bundle;
   const [, ...more] = describeBundle(collected.bundle);
   const saved = sanitizeLine(`${file}, only you can read it (0600)`);
   return [
-    ...hanging(` ${statusGlyphs.passed} `, saved, columns, 'passed'),
-    ...more.flatMap((text) => hanging(' ', text, columns)),
+    ...wrapHanging(` ${statusGlyphs.passed} `, saved, columns, 'passed'),
+    ...more.flatMap((text) => wrapHanging(' ', text, columns)),
     ...problems.flatMap(({ source, message }) =>
-      hanging(` ${statusGlyphs.warning} `, sanitizeLine(`${source}: ${withoutRpc(message)}`), columns, 'warning'),
+      wrapHanging(
+        ` ${statusGlyphs.warning} `,
+        sanitizeLine(`${source}: ${withoutRpcWrapping(message)}`),
+        columns,
+        'warning',
+      ),
     ),
     ...(entries ?? []).map(({ name }) => toLine(`   ${name}`, 'dim')),
   ];
 }
 
-function nodeLines(screen: Screen, address: string, columns: number): readonly Line[] {
+function nodeDetailLines(screen: Screen, address: string, columns: number): readonly Line[] {
   const part = findNodeProgress(screen, address);
   const plan = findNodePlan(screen, address);
-  const isOpen = !part || part.state === 'waiting' || part.state === 'collecting';
+  const isPending = !part || part.state === 'waiting' || part.state === 'collecting';
   return [
-    ...(part ? resultLines(part, columns) : []),
-    ...(isOpen && plan ? hanging(' to ', sanitizeLine(plan.file), columns) : []),
-    ...(plan ? exactCommandLines(screen.upgrade.shown(plan.command), columns) : []),
+    ...(part ? bundleResultLines(part, columns) : []),
+    ...(isPending && plan ? wrapHanging(' to ', sanitizeLine(plan.file), columns) : []),
+    ...(plan ? fullCommandLines(screen.upgrade.shown(plan.command), columns) : []),
   ];
 }
 
 /** Returns e.g. "1 of 3 collected, 1 failed". */
-function summary(screen: Screen): string {
+function describeProgress(screen: Screen): string {
   const { parts, isRunning } = screen.sources.files.support.getState();
   const count = (state: BundleStatus['state']): number => parts.filter((part) => part.state === state).length;
-  if (pageView(screen, 'support').field) return 'answer below, or press Esc';
+  if (getPageViewState(screen, 'support').field) return 'answer below, or press Esc';
   if (parts.length === 0)
     return `press ${actionKeyLabel('write', 'w')} to collect; takes up to a few minutes per node and changes nothing`;
   const failed = count('failed') === 0 ? '' : `, ${count('failed')} failed`;
-  const going = isRunning ? `${statusGlyphs.reading} ` : '';
-  return `${going}${count('done')} of ${parts.length} collected${failed}`;
+  const busyGlyph = isRunning ? `${statusGlyphs.reading} ` : '';
+  return `${busyGlyph}${count('done')} of ${parts.length} collected${failed}`;
 }
 
-function content(screen: Screen, columns: number): PageContent {
+function buildSupportContent(screen: Screen, columns: number): PageContent {
   const settings = listSettingRows(screen);
-  const row = rowAtCursor(screen);
+  const row = getSelectedRowKey(screen);
   const { addresses } = getSupportSettings(screen);
   const isNode = addresses.includes(row);
   const title = ` Support bundle · ${clusterTitle(screen)} · ${pluralize(addresses.length, 'node')}`;
   return {
-    head: [toLine(title, 'bold'), toLine(` ${summary(screen)}`)],
+    head: [toLine(title, 'bold'), toLine(` ${describeProgress(screen)}`)],
     gapAfter: 2,
     rows: settingAndNodeLines(screen),
     keys: [...settings.map(({ key }) => key), ...addresses],
     title: isNode ? screen.nodeName(row) : 'what each file holds',
-    details: isNode ? nodeLines(screen, row, columns) : aboutLines(screen, columns),
+    details: isNode ? nodeDetailLines(screen, row, columns) : aboutBundleLines(screen, columns),
   };
 }
 
 /** This page shows the target directory, the contents and the progress of support bundles. */
 export const supportPage: PageDefinition = {
-  content,
+  content: buildSupportContent,
   field: {
     label: () => ' Directory:',
     hint: () => 'Esc cancels',
     submit: (screen, field) =>
-      submitChoice(screen, 'support', listSettingRows(screen), field, (wanted) => change(screen, wanted)),
+      submitChoiceField(screen, 'support', listSettingRows(screen), field, (request) =>
+        setSupportSettings(screen, request),
+      ),
     confirms: () => false,
   },
-  onClose: leave,
+  onClose: handlePageClose,
 };
 
-export const supportBindings: readonly Binding[] = [
+export const supportBindings: readonly KeyBinding[] = [
   {
     name: 'support',
     keys: ['B'],
@@ -232,18 +245,20 @@ export const supportBindings: readonly Binding[] = [
     isRowAction: true,
     description: 'collect support bundles: logs and resources, one file per node; changes nothing',
     unavailable: (screen) =>
-      targetNodes(screen).length === 0 ? 'no node is selected' : findPermissionBlocker(screen.cluster(), 'support'),
-    run: openSupport,
+      getTargetAddresses(screen).length === 0
+        ? 'no node is selected'
+        : findPermissionBlocker(screen.cluster(), 'support'),
+    run: openSupportPage,
   },
   {
     keys: ['enter', ' '],
     focus: ['support'],
     footer: 'change',
     description: 'edit this row, or switch its value',
-    unavailable: (screen) => findChoiceBlocker(settingAtCursor(screen)),
+    unavailable: (screen) => findChoiceBlocker(getSelectedSetting(screen)),
     run(screen) {
-      const setting = settingAtCursor(screen);
-      if (setting) changeChoice(screen, 'support', setting, (wanted) => change(screen, wanted));
+      const setting = getSelectedSetting(screen);
+      if (setting) changeChoice(screen, 'support', setting, (request) => setSupportSettings(screen, request));
     },
   },
   {
@@ -253,6 +268,6 @@ export const supportBindings: readonly Binding[] = [
     footer: 'collect',
     description: 'collect one node at a time, one file each; leaving the page stops it',
     unavailable: ({ sources }) => (sources.files.support.getState().isRunning ? 'already collecting' : null),
-    run: start,
+    run: startCollecting,
   },
 ];

@@ -2,84 +2,88 @@ import type { LogSource } from '../../domain/logs/source.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { type TabChoices, withSecretsHidden } from '../../views/tabs/tab.ts';
 import { tabNames } from '../../views/tabs/tabs.ts';
-import { pageOfTab, tabOfPage, tabPages } from '../core/page-names.ts';
-import type { NodeScreenView } from '../core/page-states.ts';
+import { getTabForPage, tabPages, toTabPageName } from '../core/page-names.ts';
+import type { NodeScreenState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { changeLog, followAgain } from '../logs/commands.ts';
-import { closeAllPages, openFilterField, openPage, pageView, topPage } from '../pages/commands.ts';
-import { tabCommands } from './tab-state.ts';
+import { resumeFollowing, updateLogView } from '../logs/commands.ts';
+import { closeAllPages, getPageViewState, getTopPage, openFilterField, openPage } from '../pages/commands.ts';
+import { listTabCommands } from './tab-state.ts';
 
-function changeNodeScreen(screen: Screen, change: Partial<NodeScreenView>): void {
+function updateNodeScreen(screen: Screen, change: Partial<NodeScreenState>): void {
   screen.view.setState(({ node }) => ({ node: { ...node, ...change } }));
 }
 
-export function chooseInTab<K extends keyof TabChoices>(screen: Screen, tab: K, change: Partial<TabChoices[K]>): void {
+export function updateTabChoices<K extends keyof TabChoices>(
+  screen: Screen,
+  tab: K,
+  change: Partial<TabChoices[K]>,
+): void {
   const { choices } = screen.view.getState().node;
-  changeNodeScreen(screen, { choices: { ...choices, [tab]: { ...choices[tab], ...change } } });
+  updateNodeScreen(screen, { choices: { ...choices, [tab]: { ...choices[tab], ...change } } });
 }
 
 /** Returns null if the node screen is not on top. */
-export const shownTab = (screen: Screen): TabName | null => tabOfPage(topPage(screen));
+export const getVisibleTab = (screen: Screen): TabName | null => getTabForPage(getTopPage(screen));
 
 /** Opens the node screen on a tab. For a different node, the tabs start at the top without a filter. */
-export function openNode(screen: Screen, address: string, tab?: TabName): void {
+export function openNodeScreen(screen: Screen, address: string, tab?: TabName): void {
   const { node, pageViews } = screen.view.getState();
   const isOther = node.address !== address;
   const others = Object.entries(pageViews).filter(([name]) => !tabPages.some((page) => page === name));
   if (isOther) screen.view.setState({ pageViews: Object.fromEntries(others) });
   // The node is selected in the table too, for when the user returns.
   screen.view.setState({ selected: address });
-  changeNodeScreen(screen, { address, tab: tab ?? node.tab });
+  updateNodeScreen(screen, { address, tab: tab ?? node.tab });
   showTab(screen, tab ?? node.tab);
 }
 
 /** Shows another tab at its last scroll and cursor position. */
 export function showTab(screen: Screen, tab: TabName): void {
-  const page = pageOfTab(tab);
-  const view = pageView(screen, page);
+  const page = toTabPageName(tab);
+  const view = getPageViewState(screen, page);
   screen.view.setState(({ pages }) => ({
-    pages: pages.filter((one) => tabOfPage(one) === null),
+    pages: pages.filter((one) => getTabForPage(one) === null),
   }));
   openPage(screen, page, { ...view, field: null });
-  changeNodeScreen(screen, { tab });
-  hideSecretsAgain(screen);
+  updateNodeScreen(screen, { tab });
+  hideTabSecrets(screen);
 }
 
 /** Secrets are hidden again whenever the user leaves a tab. */
-export function hideSecretsAgain(screen: Screen): void {
+export function hideTabSecrets(screen: Screen): void {
   const { choices } = screen.view.getState().node;
   const hidden = withSecretsHidden(choices);
-  if (hidden !== choices) changeNodeScreen(screen, { choices: hidden });
+  if (hidden !== choices) updateNodeScreen(screen, { choices: hidden });
 }
 
-export function stepTab(screen: Screen, steps: number): void {
-  const at = tabNames.indexOf(shownTab(screen) ?? 'overview');
+export function cycleTab(screen: Screen, steps: number): void {
+  const at = tabNames.indexOf(getVisibleTab(screen) ?? 'overview');
   const next = tabNames[(at + steps + tabNames.length) % tabNames.length];
   if (next) showTab(screen, next);
 }
 
 /** Shows the same tab for the next or previous node in the table. */
-export function stepNode(screen: Screen, steps: number): void {
+export function cycleOpenNode(screen: Screen, steps: number): void {
   const ids = screen.shownIds();
   const at = ids.indexOf(screen.view.getState().node.address ?? '');
   const next = ids[(at + steps + ids.length) % ids.length];
-  if (next !== undefined) openNode(screen, next);
+  if (next !== undefined) openNodeScreen(screen, next);
 }
 
 export const findNextNodeBlocker = (screen: Screen): string | null =>
   screen.shownIds().length < 2 ? 'no other node in the table' : null;
 
-export function openFilter(screen: Screen): void {
-  const tab = shownTab(screen);
-  if (tab !== null) openFilterField(screen, pageOfTab(tab));
+export function openTabFilter(screen: Screen): void {
+  const tab = getVisibleTab(screen);
+  if (tab !== null) openFilterField(screen, toTabPageName(tab));
 }
 
 /** Copies the exact commands of the tab, one per line. */
 export async function copyTabCommands(screen: Screen): Promise<void> {
-  const tab = shownTab(screen);
+  const tab = getVisibleTab(screen);
   const { address } = screen.view.getState().node;
   if (tab === null || address === null) return;
-  const lines = tabCommands(screen, tab).flatMap((command) => {
+  const lines = listTabCommands(screen, tab).flatMap((command) => {
     const planned = screen.sources.tabs.command(command, address);
     return planned === null ? [] : [screen.upgrade.shown(planned)];
   });
@@ -88,35 +92,35 @@ export async function copyTabCommands(screen: Screen): Promise<void> {
 }
 
 /** Refreshes the tab and the live view. */
-export function readAgain(screen: Screen): void {
+export function refreshTab(screen: Screen): void {
   screen.sources.tabs.again();
   screen.refresh();
 }
 
 /** Shows the log full screen. Leaving it returns to the tab or page that is open now. */
-export function showTabLog(screen: Screen, source: LogSource, page = topPage(screen)): void {
-  const tab = shownTab(screen) ?? (page && { page });
+export function showTabLog(screen: Screen, source: LogSource, page = getTopPage(screen)): void {
+  const tab = getVisibleTab(screen) ?? (page && { page });
   closeAllPages(screen);
   screen.view.setState({ pane: 'log' });
-  followAgain(screen);
-  changeLog(screen, { picked: [source], isFull: true });
-  changeNodeScreen(screen, { behindLog: tab });
+  resumeFollowing(screen);
+  updateLogView(screen, { picked: [source], isFull: true });
+  updateNodeScreen(screen, { behindLog: tab });
 }
 
 /** Closes the full-screen log and forgets the tab that opened it. */
-export function leaveLog(screen: Screen): void {
+export function closeFullScreenLog(screen: Screen): void {
   const { behindLog } = screen.view.getState().node;
-  changeLog(screen, behindLog === null ? { isFull: false } : { isFull: false, picked: null });
-  changeNodeScreen(screen, { behindLog: null });
+  updateLogView(screen, behindLog === null ? { isFull: false } : { isFull: false, picked: null });
+  updateNodeScreen(screen, { behindLog: null });
 }
 
 /** Closes the full-screen log and returns to the tab or page that opened it, at its old position. */
-export function backFromLog(screen: Screen): void {
+export function returnFromLog(screen: Screen): void {
   const { behindLog } = screen.view.getState().node;
-  leaveLog(screen);
+  closeFullScreenLog(screen);
   if (behindLog === null) return;
   screen.view.setState({ pane: 'table' });
-  followAgain(screen);
+  resumeFollowing(screen);
   if (typeof behindLog === 'string') showTab(screen, behindLog);
-  else openPage(screen, behindLog.page, pageView(screen, behindLog.page));
+  else openPage(screen, behindLog.page, getPageViewState(screen, behindLog.page));
 }

@@ -4,15 +4,15 @@ import { findPermissionBlocker } from '../../domain/roles.ts';
 import { selectMembers } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PageField, SnapshotProgress } from '../core/page-states.ts';
-import type { Binding, Screen } from '../core/screen.ts';
-import { closePageField, keepField, openPageField, topPage } from '../pages/commands.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import { closePageField, getTopPage, openPageField, showFieldError } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { pageOfView, viewRowAtCursor } from '../pages/view-table.ts';
-import { blank, hanging, type Line } from '../text/lines.ts';
+import { getPageShowingView, getViewRowAtCursor } from '../pages/view-table.ts';
+import { blankLine, type Line, wrapHanging } from '../text/lines.ts';
 
 /** Returns the selected member, unless another one is better suited to take the snapshot. */
 function pickSnapshotMember(screen: Screen): EtcdMemberView | undefined {
-  const selected = viewRowAtCursor(screen, 'etcd') as EtcdMemberView | undefined;
+  const selected = getViewRowAtCursor(screen, 'etcd') as EtcdMemberView | undefined;
   return pickMemberToQuery(selectMembers(screen.cluster()), selected);
 }
 
@@ -26,67 +26,68 @@ function findSnapshotBlocker(screen: Screen): string | null {
 /** Takes the snapshot. If the path cannot be used, the field stays open for another one. */
 async function submitSnapshot(screen: Screen, field: PageField): Promise<void> {
   const node = pickSnapshotMember(screen);
-  const place = pageOfView(screen, 'etcd');
+  const page = getPageShowingView(screen, 'etcd');
   const path = field.state.text;
   if (!node?.address) {
-    keepField(screen, place, field, 'no etcd member responds any more');
+    showFieldError(screen, page, field, 'no etcd member responds any more');
     return;
   }
   const show = (etcdSnapshot: SnapshotProgress): void => screen.view.setState({ etcdSnapshot });
-  closePageField(screen, place);
+  closePageField(screen, page);
   show({ state: 'taking', name: node.name, path });
   const written = await screen.sources.files.takeSnapshot(node.address, path);
   if ('sentences' in written) show({ state: 'taken', sentences: written.sentences });
   else show({ state: 'failed', problem: written.problem });
-  if ('isRefused' in written && topPage(screen) === place) keepField(screen, place, field, written.problem);
+  if ('isRefused' in written && getTopPage(screen) === page) showFieldError(screen, page, field, written.problem);
 }
 
-export const snapshotField: FieldDefinition = {
+export const snapshotPathField: FieldDefinition = {
   label: (screen) => ` save etcd snapshot from ${pickSnapshotMember(screen)?.name ?? '–'} to:`,
   hint: () => 'path on this machine; never overwrites a file',
   submit: (screen, submitted) => void submitSnapshot(screen, submitted),
   confirms: () => false,
 };
 
-export const snapshotBinding: Binding = {
+export const snapshotBinding: KeyBinding = {
   name: 'snapshot',
   keys: ['s'],
   focus: ['etcd', 'node-etcd'],
   footer: 'snapshot',
   description: 'save an etcd snapshot to a file and verify it',
   unavailable: findSnapshotBlocker,
-  run: (screen) => openPageField(screen, pageOfView(screen, 'etcd'), 'snapshot', screen.sources.files.snapshotPath()),
+  run: (screen) =>
+    openPageField(screen, getPageShowingView(screen, 'etcd'), 'snapshot', screen.sources.files.snapshotPath()),
 };
 
 /** Shows the progress of the current snapshot, or the result of the last one. */
-export function snapshotLines(screen: Screen, columns: number): readonly Line[] {
+export function snapshotProgressLines(screen: Screen, columns: number): readonly Line[] {
   const { etcdSnapshot: progress } = screen.view.getState();
   if (progress === null) return [];
   if (progress.state === 'taking') {
     const text = `saving an etcd snapshot from ${progress.name} to ${progress.path}`;
-    return [...hanging(' … ', text, columns, 'reading'), blank];
+    return [...wrapHanging(' … ', text, columns, 'reading'), blankLine];
   }
   if (progress.state === 'failed') {
-    return [...hanging(' ✖ ', `snapshot failed: ${progress.problem}`, columns, 'blocked'), blank];
+    return [...wrapHanging(' ✖ ', `snapshot failed: ${progress.problem}`, columns, 'blocked'), blankLine];
   }
   const [first = '', ...rest] = progress.sentences;
   return [
-    ...hanging(' ✔ ', first, columns, 'passed'),
-    ...rest.flatMap((sentence) => hanging('   ', sentence, columns)),
-    blank,
+    ...wrapHanging(' ✔ ', first, columns, 'passed'),
+    ...rest.flatMap((sentence) => wrapHanging('   ', sentence, columns)),
+    blankLine,
   ];
 }
 
 /** An older snapshot gets a warning, because the backup job may have been failing. */
-const oldAfterMs = 7 * 24 * 60 * 60_000;
+const maxSnapshotAgeMs = 7 * 24 * 60 * 60_000;
 
 /** Shows the age and the folder of the newest snapshot. */
-export function newestLines(screen: Screen, columns: number): readonly Line[] {
+export function latestSnapshotLines(screen: Screen, columns: number): readonly Line[] {
   const newest = screen.sources.files.newestSnapshot();
   if (newest === undefined) return [];
-  if (newest === null) return hanging(' ', 'no snapshot saved from this account yet', columns, 'dim');
+  if (newest === null) return wrapHanging(' ', 'no snapshot saved from this account yet', columns, 'dim');
   const { clock } = screen.cluster();
   const folder = newest.path.slice(0, newest.path.lastIndexOf('/'));
   const text = `latest snapshot: ${formatTimeSince(newest.at, clock)} ago, in ${sanitizeLine(folder)}`;
-  return hanging(' ', text, columns, clock - newest.at > oldAfterMs ? 'warning' : 'dim');
+  return wrapHanging(' ', text, columns, clock - newest.at > maxSnapshotAgeMs ? 'warning' : 'dim');
 }

@@ -8,27 +8,32 @@ import {
   splitParentPath,
 } from '../../domain/tabs/files.ts';
 import { getPartReading } from '../../state/tabs/tab-store.ts';
-import { findOpenEntryBlocker, keyOfEntry, keyOfName, pathOfEntry } from '../../views/tabs/file-entries.ts';
+import {
+  fileNameToRowKey,
+  findOpenEntryBlocker,
+  getEntryRowKey,
+  resolveEntryPath,
+} from '../../views/tabs/file-entries.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
-import { type Binding, planned, type Screen } from '../core/screen.ts';
-import { changePage, closePageField, openPageField } from '../pages/commands.ts';
+import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
+import { closePageField, openPageField, updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { chooseInTab, shownTab } from './commands.ts';
-import { sheetRowAtCursor } from './tab-state.ts';
+import { getVisibleTab, updateTabChoices } from './commands.ts';
+import { getSelectedSheetRow } from './tab-state.ts';
 
-const filesPage = 'node-files';
+const filesPageName = 'node-files';
 
-type Choice = TabChoices['files'];
+type FilesTabChoices = TabChoices['files'];
 
-const chosenFiles = (screen: Screen): Choice => screen.view.getState().node.choices.files;
+const getFilesChoices = (screen: Screen): FilesTabChoices => screen.view.getState().node.choices.files;
 
-export function chooseFiles(screen: Screen, change: Partial<Choice>): void {
-  chooseInTab(screen, 'files', { asked: null, ...change });
+export function updateFilesChoices(screen: Screen, change: Partial<FilesTabChoices>): void {
+  updateTabChoices(screen, 'files', { asked: null, ...change });
 }
 
 /** Returns a parent directory whose usage reading already covers this path, or null. */
-function measuredAbove(screen: Screen, path: string): string | null {
-  const { path: shown, measured } = chosenFiles(screen);
+function findMeasuredParent(screen: Screen, path: string): string | null {
+  const { path: shown, measured } = getFilesChoices(screen);
   const last = measured ?? shown;
   const hasUsage = getLastValue(getPartReading(screen.sources.tabs.getState(), 'usage', [last]).loaded) !== null;
   return hasUsage && last !== path && isCoveredByUsage(last, path) ? last : null;
@@ -36,52 +41,52 @@ function measuredAbove(screen: Screen, path: string): string | null {
 
 /** Shows another directory, with the cursor on the first row or the given one. */
 export function showFolder(screen: Screen, path: string, cursor: string | null = null): void {
-  chooseFiles(screen, { path, measured: measuredAbove(screen, path) });
-  changePage(screen, filesPage, { cursor, filter: '', top: 0, isWhole: false });
+  updateFilesChoices(screen, { path, measured: findMeasuredParent(screen, path) });
+  updatePageView(screen, filesPageName, { cursor, filter: '', top: 0, isWhole: false });
 }
 
 /** This field opens with `:`. The path is relative to the current directory unless it starts with a slash. */
-export const pathField: FieldDefinition = {
+export const goToPathField: FieldDefinition = {
   label: () => ' go to:',
   hint: () => 'path on the node; without a leading / it starts here',
   submit(screen, { state }) {
-    const { path } = chosenFiles(screen);
-    closePageField(screen, filesPage);
+    const { path } = getFilesChoices(screen);
+    closePageField(screen, filesPageName);
     const typed = resolveTypedPath(path, state.text.trim());
     if (typed !== path) showFolder(screen, typed);
   },
   confirms: () => false,
 };
 
-const focus = [filesPage] as const;
+const filesFocus = [filesPageName] as const;
 
-const sorts: readonly FileSortKey[] = ['name', 'size', 'time'];
+const fileSortOrders: readonly FileSortKey[] = ['name', 'size', 'time'];
 
-interface EntryAtCursor {
+interface SelectedEntry {
   readonly entry: FileEntry;
   readonly path: string;
 }
 
 /** Returns the selected entry and the path that Enter opens. */
-function entryAtCursor(screen: Screen): EntryAtCursor | null {
-  const { path } = chosenFiles(screen);
+function getSelectedEntry(screen: Screen): SelectedEntry | null {
+  const { path } = getFilesChoices(screen);
   const folder = getLastValue(getPartReading(screen.sources.tabs.getState(), 'list', [path]).loaded);
-  const key = sheetRowAtCursor(screen, 'files')?.key;
-  const entry = folder?.entries.find((one) => keyOfEntry(one, Number.parseInt(key ?? '', 10)) === key);
+  const key = getSelectedSheetRow(screen, 'files')?.key;
+  const entry = folder?.entries.find((one) => getEntryRowKey(one, Number.parseInt(key ?? '', 10)) === key);
   if (!folder || !entry) return null;
   // If the path is not a directory, its only entry is the path itself.
-  return { entry, path: folder.isFolder ? pathOfEntry(path, entry) : path };
+  return { entry, path: folder.isFolder ? resolveEntryPath(path, entry) : path };
 }
 
-export const pathAtCursor = (screen: Screen): string | null => entryAtCursor(screen)?.path ?? null;
+export const getSelectedFilePath = (screen: Screen): string | null => getSelectedEntry(screen)?.path ?? null;
 
 /** The content of the file is neither stored nor logged. */
-async function openFile(screen: Screen, path: string): Promise<void> {
+async function openFileInPager(screen: Screen, path: string): Promise<void> {
   const { address } = screen.view.getState().node;
   if (address === null) return;
   screen.showNote(`reading ${path}`);
   const file = await screen.sources.tabs.readFile(address, path);
-  const isElsewhere = shownTab(screen) !== 'files' || screen.view.getState().node.address !== address;
+  const isElsewhere = getVisibleTab(screen) !== 'files' || screen.view.getState().node.address !== address;
   if (file === null || isElsewhere) return;
   if ('problem' in file) {
     screen.showNote(file.problem);
@@ -91,77 +96,79 @@ async function openFile(screen: Screen, path: string): Promise<void> {
   screen.showNote(problem ?? `closed ${path}`);
 }
 
-function open(screen: Screen, { entry, path }: EntryAtCursor): void {
+function openEntry(screen: Screen, { entry, path }: SelectedEntry): void {
   if (entry.kind !== 'file') {
     showFolder(screen, path);
     return;
   }
-  const { asked } = chosenFiles(screen);
+  const { asked } = getFilesChoices(screen);
   // The name of a link's target may reveal more than the path.
   const isSecret = mayHoldSecrets(path) || mayHoldSecrets(entry.name);
   const isConfirmed = !isSecret || asked === path;
-  chooseFiles(screen, { asked: isConfirmed ? null : path });
-  if (isConfirmed) void openFile(screen, path);
+  updateFilesChoices(screen, { asked: isConfirmed ? null : path });
+  if (isConfirmed) void openFileInPager(screen, path);
 }
 
 function toggleUsage(screen: Screen): void {
-  const isList = chosenFiles(screen).mode === 'list';
-  chooseFiles(screen, isList ? { mode: 'usage', sort: 'size' } : { mode: 'list', sort: 'name' });
+  const isList = getFilesChoices(screen).mode === 'list';
+  updateFilesChoices(screen, isList ? { mode: 'usage', sort: 'size' } : { mode: 'list', sort: 'name' });
 }
 
-function nextSort(screen: Screen): void {
-  const { sort } = chosenFiles(screen);
-  chooseFiles(screen, { sort: sorts[(sorts.indexOf(sort) + 1) % sorts.length] ?? 'name' });
+function cycleFileSort(screen: Screen): void {
+  const { sort } = getFilesChoices(screen);
+  updateFilesChoices(screen, {
+    sort: fileSortOrders[(fileSortOrders.indexOf(sort) + 1) % fileSortOrders.length] ?? 'name',
+  });
 }
 
-export const filesBindings: readonly Binding[] = [
+export const filesBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
-    focus,
+    focus: filesFocus,
     footer: 'open',
     description: 'open the directory, follow the link, or open the file in $PAGER',
-    ...planned((screen) => {
-      const selected = entryAtCursor(screen);
+    ...defineKeyAction((screen) => {
+      const selected = getSelectedEntry(screen);
       if (selected === null) return 'nothing to open';
-      return findOpenEntryBlocker(selected.entry) ?? (() => open(screen, selected));
+      return findOpenEntryBlocker(selected.entry) ?? (() => openEntry(screen, selected));
     }),
   },
   {
     name: 'parent',
     keys: ['-', 'backspace'],
-    focus,
+    focus: filesFocus,
     footer: 'up',
     description: 'go to the parent directory',
-    ...planned((screen) => {
-      const parent = splitParentPath(chosenFiles(screen).path);
+    ...defineKeyAction((screen) => {
+      const parent = splitParentPath(getFilesChoices(screen).path);
       if (parent === null) return '/ has no parent directory';
-      return () => showFolder(screen, parent.folder, keyOfName(parent.name));
+      return () => showFolder(screen, parent.folder, fileNameToRowKey(parent.name));
     }),
   },
   {
     name: 'usage',
     keys: ['u'],
-    focus,
+    focus: filesFocus,
     footer: 'usage',
-    footerNow: (screen) => (chosenFiles(screen).mode === 'list' ? 'usage' : 'list'),
+    footerNow: (screen) => (getFilesChoices(screen).mode === 'list' ? 'usage' : 'list'),
     description: 'toggle disk usage by directory, largest first',
-    urgent: (screen) => chosenFiles(screen).mode === 'list',
+    urgent: (screen) => getFilesChoices(screen).mode === 'list',
     run: toggleUsage,
   },
   {
     name: 'go-to-path',
     keys: [':'],
-    focus,
+    focus: filesFocus,
     footer: 'go to',
     description: 'type a path to go to',
-    run: (screen) => openPageField(screen, filesPage, 'path'),
+    run: (screen) => openPageField(screen, filesPageName, 'path'),
   },
   {
     name: 'sort',
     keys: ['s'],
-    focus,
+    focus: filesFocus,
     footer: 'sort',
     description: 'sort by name, size or time',
-    run: nextSort,
+    run: cycleFileSort,
   },
 ];

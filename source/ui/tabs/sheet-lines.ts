@@ -1,11 +1,17 @@
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
-import { type Detail, linesOfDetail, type Section, type SheetRow, type SheetTone } from '../../views/sheet.ts';
-import { cellText, columnGap, type PlacedColumn, placeColumns } from '../text/columns.ts';
-import { exactCommandLines } from '../text/commands.ts';
-import { hanging, type Line, labelled, labelWidth, span, type Tone } from '../text/lines.ts';
+import {
+  type DetailLine,
+  type SheetRow,
+  type SheetSection,
+  type SheetTone,
+  splitDetailLines,
+} from '../../views/sheet.ts';
+import { columnGap, formatCell, layoutColumns, type PlacedColumn } from '../text/columns.ts';
+import { fullCommandLines } from '../text/commands.ts';
+import { defaultLabelWidth, type Line, labelledLines, span, type Tone, wrapHanging } from '../text/lines.ts';
 
-export const tones: Readonly<Record<SheetTone, Tone>> = {
+export const tonesBySheetTone: Readonly<Record<SheetTone, Tone>> = {
   plain: 'plain',
   dim: 'dim',
   bold: 'bold',
@@ -16,13 +22,13 @@ export const tones: Readonly<Record<SheetTone, Tone>> = {
 
 const formatCells = (cells: readonly string[], placed: readonly PlacedColumn[]): readonly string[] =>
   placed.map((column, index) =>
-    index === placed.length - 1 ? cellText(cells, column) : `${cellText(cells, column)}${' '.repeat(columnGap)}`,
+    index === placed.length - 1 ? formatCell(cells, column) : `${formatCell(cells, column)}${' '.repeat(columnGap)}`,
   );
 
-export const rowIndent = span('   ');
+export const cursorIndentSpan = span('   ');
 
 /** The table spans from the cursor column to one space before the right edge. */
-export const tableWidth = (columns: number): number => columns - rowIndent.text.length - 1;
+export const getSheetTableWidth = (columns: number): number => columns - cursorIndentSpan.text.length - 1;
 
 /** Holds a section's column titles and rows, fitted to the width. */
 export interface SectionLines {
@@ -30,43 +36,47 @@ export interface SectionLines {
   readonly rows: readonly Line[];
 }
 
-interface Made {
+interface CachedSectionLines {
   readonly room: number;
-  readonly others: readonly Section[];
+  readonly others: readonly SheetSection[];
   readonly lines: SectionLines;
 }
 
 /** A directory may have 20,000 entries, so they are measured once per change instead of on every key press. */
-const made = new WeakMap<Section, Made>();
+const sectionLinesCache = new WeakMap<SheetSection, CachedSectionLines>();
 
-const alone: readonly Section[] = [];
+const noOtherSections: readonly SheetSection[] = [];
 
 /** @param others - all sections of the sheet; sections with the same columns are aligned with each other */
-export function sectionLines(section: Section, room: number, others = alone): SectionLines {
-  const before = made.get(section);
-  if (before?.room === room && before.others === others) return before.lines;
-  const alike = others.filter((other) => other !== section && other.columns === section.columns);
-  const lines = makeLines(section, room, alike);
-  made.set(section, { room, others, lines });
+export function getSectionLines(section: SheetSection, maxWidth: number, others = noOtherSections): SectionLines {
+  const before = sectionLinesCache.get(section);
+  if (before?.room === maxWidth && before.others === others) return before.lines;
+  const sameColumnSections = others.filter((other) => other !== section && other.columns === section.columns);
+  const lines = buildSectionLines(section, maxWidth, sameColumnSections);
+  sectionLinesCache.set(section, { room: maxWidth, others, lines });
   return lines;
 }
 
-function makeLines(section: Section, room: number, alike: readonly Section[]): SectionLines {
+function buildSectionLines(
+  section: SheetSection,
+  maxWidth: number,
+  sameColumnSections: readonly SheetSection[],
+): SectionLines {
   const titles = section.columns.map(({ title }) => title);
-  const measured = [section, ...alike].flatMap(({ rows }) => rows.map(({ cells }) => cells));
-  const placed = placeColumns(section.columns, [titles, ...measured], room);
+  const measured = [section, ...sameColumnSections].flatMap(({ rows }) => rows.map(({ cells }) => cells));
+  const placed = layoutColumns(section.columns, [titles, ...measured], maxWidth);
   const hasTones = section.columns.some(({ hasTone }) => hasTone);
-  const lineOfRow = ({ cells, tone = 'plain', isOld }: SheetRow): Line => {
+  const toRowLine = ({ cells, tone = 'plain', isOld }: SheetRow): Line => {
     const texts = formatCells(cells, placed);
-    if (!hasTones) return [span(texts.join(''), tones[tone])];
+    if (!hasTones) return [span(texts.join(''), tonesBySheetTone[tone])];
     return texts.map((text, index) => {
       const { hasTone, isLabel } = section.columns[placed[index]?.at ?? 0] ?? {};
-      return span(text, hasTone ? tones[tone] : isOld || isLabel ? 'dim' : 'plain');
+      return span(text, hasTone ? tonesBySheetTone[tone] : isOld || isLabel ? 'dim' : 'plain');
     });
   };
   return {
     titles: [span(formatCells(titles, placed).join('').trimEnd(), 'dim')],
-    rows: section.rows.map(lineOfRow),
+    rows: section.rows.map(toRowLine),
   };
 }
 
@@ -74,10 +84,11 @@ function makeLines(section: Section, room: number, alike: readonly Section[]): S
 const maxLabelWidth = 24;
 
 /** Arranges names in columns that are read downwards, using as few lines as possible. */
-function nameRows(names: readonly string[], room: number, height = 1): readonly string[] {
+function layoutNamesInColumns(names: readonly string[], maxWidth: number, height = 1): readonly string[] {
   const lists = [...Map.groupBy(names, (_, at) => Math.floor(at / height)).values()];
   const widths = lists.map((list) => Math.max(...list.map(displayWidth)) + columnGap);
-  if (lists.length > 1 && widths.reduce((sum, one) => sum + one) > room) return nameRows(names, room, height + 1);
+  if (lists.length > 1 && widths.reduce((sum, one) => sum + one) > maxWidth)
+    return layoutNamesInColumns(names, maxWidth, height + 1);
   return Array.from({ length: height }, (_, row) =>
     lists
       .map((list, at) => fitToWidth(list[row] ?? '', widths[at] ?? 0))
@@ -87,31 +98,36 @@ function nameRows(names: readonly string[], room: number, height = 1): readonly 
 }
 
 /** @param maxLines - the most lines of a value to show; `d` shows all of them */
-export function detailLines(
-  detail: Detail,
+export function sheetDetailLines(
+  detail: DetailLine,
   columns: number,
-  width: number = labelWidth,
+  width: number = defaultLabelWidth,
   maxLines: number = Number.POSITIVE_INFINITY,
 ): readonly Line[] {
   const { label, text, kind, tone = 'plain' } = detail;
-  if (kind === 'command') return exactCommandLines(text, columns);
+  if (kind === 'command') return fullCommandLines(text, columns);
   if (kind === 'names') {
     const indent = ' '.repeat(width + 2);
-    return nameRows(text.split('\n'), columns - indent.length).map((row) => [span(indent + row, tones[tone])]);
+    return layoutNamesInColumns(text.split('\n'), columns - indent.length).map((row) => [
+      span(indent + row, tonesBySheetTone[tone]),
+    ]);
   }
   if (label === null) {
     // Continuation lines align with the text, not with its glyph or indentation.
     const [mark = ''] = /^ *([✔▲✖…→+-] )?/.exec(text) ?? [];
-    return hanging(` ${mark}`, text.slice(mark.length), columns, tones[tone]);
+    return wrapHanging(` ${mark}`, text.slice(mark.length), columns, tonesBySheetTone[tone]);
   }
   const rest = (lines: number): string => `… ${lines} lines: ${actionKeyLabel('details', 'd')}`;
-  return linesOfDetail(detail, maxLines, rest).flatMap((line, at) =>
-    labelled(at === 0 ? label : '', line, columns, tones[tone], width),
+  return splitDetailLines(detail, maxLines, rest).flatMap((line, at) =>
+    labelledLines(at === 0 ? label : '', line, columns, tonesBySheetTone[tone], width),
   );
 }
 
 /** Shows all details of a row with aligned texts, keeping event times and field names whole. */
-export function allDetailLines(details: readonly Detail[], columns: number): readonly Line[] {
-  const longestLabelWidth = details.reduce((so, { label }) => Math.max(so, displayWidth(label ?? '')), labelWidth);
-  return details.flatMap((detail) => detailLines(detail, columns, Math.min(longestLabelWidth, maxLabelWidth)));
+export function allDetailLines(details: readonly DetailLine[], columns: number): readonly Line[] {
+  const longestLabelWidth = details.reduce(
+    (maxSoFar, { label }) => Math.max(maxSoFar, displayWidth(label ?? '')),
+    defaultLabelWidth,
+  );
+  return details.flatMap((detail) => sheetDetailLines(detail, columns, Math.min(longestLabelWidth, maxLabelWidth)));
 }

@@ -4,38 +4,38 @@ import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { type Line, span } from '../text/lines.ts';
 
 /** Returns the digit that opens this tab from any other tab, or null if it has none. */
-export function keyOfTab(tab: TabName): string | null {
+export function getTabKey(tab: TabName): string | null {
   const at = tabNames.indexOf(tab);
   return at < 9 ? String(at + 1) : at === 9 ? '0' : null;
 }
 
-const getTabLabel = (tab: TabName): string => [keyOfTab(tab), tabTitles[tab]].filter(Boolean).join(' ');
+const getTabLabel = (tab: TabName): string => [getTabKey(tab), tabTitles[tab]].filter(Boolean).join(' ');
 
-const gap = 2;
-const getTabWidth = (tab: TabName): number => displayWidth(getTabLabel(tab)) + gap;
+const tabGap = 2;
+const getTabWidth = (tab: TabName): number => displayWidth(getTabLabel(tab)) + tabGap;
 
 /** Always returns at least the first tab. */
-function leading(tabs: readonly TabName[], room: number): readonly TabName[] {
+function takeTabsThatFit(tabs: readonly TabName[], maxWidth: number): readonly TabName[] {
   let width = 0;
   return tabs.filter((tab, at) => {
     width += getTabWidth(tab);
-    return at === 0 || width <= room;
+    return at === 0 || width <= maxWidth;
   });
 }
 
 /** The bar does not scroll as long as it shows the open tab and the next one. */
-function fitting(open: TabName, room: number): readonly TabName[] {
+function pickVisibleTabs(open: TabName, maxWidth: number): readonly TabName[] {
   const at = tabNames.indexOf(open);
-  const upTo = (last: number) => leading(tabNames.slice(0, last + 1).toReversed(), room).toReversed();
+  const upTo = (last: number) => takeTabsThatFit(tabNames.slice(0, last + 1).toReversed(), maxWidth).toReversed();
   const shown = upTo(at + 1);
-  if (shown[0] === tabNames[0]) return leading(tabNames, room);
+  if (shown[0] === tabNames[0]) return takeTabsThatFit(tabNames, maxWidth);
   return shown.includes(open) ? shown : upTo(at);
 }
 
 /** Returns e.g. "ryzen   1 overview  ▸2 services   3 disks ›", where "›" means that more tabs follow. */
-export function tabBar(name: string, open: TabName, columns: number): Line {
+export function tabBarLine(name: string, open: TabName, columns: number): Line {
   const before = ` ${name} `;
-  const shown = fitting(open, columns - displayWidth(before) - 6);
+  const shown = pickVisibleTabs(open, columns - displayWidth(before) - 6);
   const isFirst = shown[0] === tabNames[0];
   const isLast = shown.at(-1) === tabNames.at(-1);
   return [

@@ -5,14 +5,14 @@ import type { TabReadRequest } from '../../state/tabs/tab-reader.ts';
 import { getPartReading } from '../../state/tabs/tab-store.ts';
 import { filterSheet, type Sheet, type SheetRow, type TabName } from '../../views/sheet.ts';
 import type { TabInput } from '../../views/tabs/tab.ts';
-import { tabs } from '../../views/tabs/tabs.ts';
+import { tabsByName } from '../../views/tabs/tabs.ts';
 import { getPart, getPartCommand } from '../../views/tabs/wanted.ts';
-import { pageOfTab, tabOfPage } from '../core/page-names.ts';
+import { getTabForPage, toTabPageName } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
-import { pageView } from '../pages/commands.ts';
+import { getPageViewState } from '../pages/commands.ts';
 
 /** Returns the node whose screen is open, or null if it has disappeared. */
-export function shownNode(screen: Screen): NodeRecord | null {
+export function getOpenNode(screen: Screen): NodeRecord | null {
   const { address } = screen.view.getState().node;
   return address === null ? null : (screen.cluster().nodes.byId[address] ?? null);
 }
@@ -22,7 +22,7 @@ const getConfigComparison = (screen: Screen, address: string | null): NodeCompar
   address === null ? undefined : screen.sources.drift.getState().nodes[address];
 
 function buildTabInput(screen: Screen): TabInput | null {
-  const node = shownNode(screen);
+  const node = getOpenNode(screen);
   if (node === null) return null;
   const cluster = screen.cluster();
   const state = screen.sources.tabs.getState();
@@ -38,17 +38,17 @@ function buildTabInput(screen: Screen): TabInput | null {
   };
 }
 
-interface Made {
+interface CachedSheet {
   readonly of: readonly unknown[];
   readonly sheet: Sheet | null;
 }
 
 /** A sheet is cached until one of its inputs changes. */
-const made = new WeakMap<Screen, Made>();
+const sheetCache = new WeakMap<Screen, CachedSheet>();
 
 /** Returns the tab's sheet with the filter applied, or null if no node is open. */
 export function getTabSheet(screen: Screen, tab: TabName): Sheet | null {
-  const { filter } = pageView(screen, pageOfTab(tab));
+  const { filter } = getPageViewState(screen, toTabPageName(tab));
   const { node } = screen.view.getState();
   const of = [
     tab,
@@ -58,25 +58,25 @@ export function getTabSheet(screen: Screen, tab: TabName): Sheet | null {
     screen.sources.tabs.getState(),
     getConfigComparison(screen, node.address),
   ];
-  const before = made.get(screen);
+  const before = sheetCache.get(screen);
   if (before?.of.every((one, at) => one === of[at])) return before.sheet;
   const input = buildTabInput(screen);
-  const sheet = input === null ? null : filterSheet(tabs[tab].sheet(input), filter);
-  made.set(screen, { of, sheet });
+  const sheet = input === null ? null : filterSheet(tabsByName[tab].sheet(input), filter);
+  sheetCache.set(screen, { of, sheet });
   return sheet;
 }
 
 /** Returns the talosctl commands behind the tab, as typed after `talosctl -n NODE`. */
-export function tabCommands(screen: Screen, tab: TabName): readonly (readonly string[])[] {
+export function listTabCommands(screen: Screen, tab: TabName): readonly (readonly string[])[] {
   const input = buildTabInput(screen);
   if (input === null) return [];
-  const { parts, live } = tabs[tab];
+  const { parts, live } = tabsByName[tab];
   return [...(live?.(input) ?? []), ...parts(input.choices, input.node).map(getPartCommand)];
 }
 
 /** Returns "live" or "interrupted" for a tab that streams its data, and null for other tabs. */
-export function followedText(screen: Screen, tab: TabName): string | null {
-  const parts = tabs[tab].parts(screen.view.getState().node.choices, shownNode(screen));
+export function describeStreamStatus(screen: Screen, tab: TabName): string | null {
+  const parts = tabsByName[tab].parts(screen.view.getState().node.choices, getOpenNode(screen));
   const stream = parts.find(({ part }) => getPart(part).kind === 'stream');
   if (stream === undefined) return null;
   const { loaded } = getPartReading(screen.sources.tabs.getState(), stream.part, stream.words);
@@ -84,27 +84,27 @@ export function followedText(screen: Screen, tab: TabName): string | null {
 }
 
 /** This character keeps heading keys apart, because no row key starts with it. */
-export const headingMark = '\u0000';
+export const headingKeyPrefix = '\u0000';
 
-export function sheetRowAtCursor(screen: Screen, tab: TabName): SheetRow | null {
+export function getSelectedSheetRow(screen: Screen, tab: TabName): SheetRow | null {
   const rows = (getTabSheet(screen, tab)?.sections ?? []).flatMap((section) => section.rows);
-  const { cursor } = pageView(screen, pageOfTab(tab));
-  if (cursor?.startsWith(headingMark)) return null;
+  const { cursor } = getPageViewState(screen, toTabPageName(tab));
+  if (cursor?.startsWith(headingKeyPrefix)) return null;
   return rows.find(({ key }) => key === cursor) ?? rows[0] ?? null;
 }
 
 /** Returns what to read for the visible tab, or null if no tab is visible. */
-export function wantedTab(screen: Screen): TabReadRequest | null {
+export function buildTabReadRequest(screen: Screen): TabReadRequest | null {
   const { pages, dialog, node } = screen.view.getState();
-  const tab = tabOfPage(pages.at(-1));
+  const tab = getTabForPage(pages.at(-1));
   if (tab === null || dialog !== 'none' || node.address === null) return null;
-  const { parts, everyMs, shouldDiscard: forgets, hasRates = false } = tabs[tab];
+  const { parts, everyMs, shouldDiscard, hasRates = false } = tabsByName[tab];
   const record = screen.cluster().nodes.byId[node.address] ?? null;
   return {
     address: node.address,
     parts: parts(node.choices, record),
     everyMs,
     hasRates,
-    shouldDiscard: typeof forgets === 'function' ? forgets(node.choices) : (forgets ?? false),
+    shouldDiscard: typeof shouldDiscard === 'function' ? shouldDiscard(node.choices) : (shouldDiscard ?? false),
   };
 }

@@ -1,7 +1,7 @@
 import type { CheckStatus } from '../../domain/preflight/plan.ts';
 import { pluralize } from '../../domain/words.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
-import { hanging, type Line, span, statusGlyphs, toLine } from './lines.ts';
+import { type Line, span, statusGlyphs, toLine, wrapHanging } from './lines.ts';
 
 /** What the checks of the wizard, of the other plans and of a run have in common. */
 interface ShownCheck {
@@ -15,9 +15,9 @@ interface ShownCheck {
 const statusWidth = 7;
 /** Narrower screens need the space for the summary, and the glyph already shows the status. */
 const minColumnsForStatus = 100;
-const gap = '  ';
+const cellSeparator = '  ';
 const maxTitleWidth = 32;
-const rowOrder: readonly CheckStatus[] = ['blocked', 'warning', 'reading', 'passed', 'skipped'];
+const statusSortOrder: readonly CheckStatus[] = ['blocked', 'warning', 'reading', 'passed', 'skipped'];
 
 /** A deferred check passed only because the run will do the work, such as pulling an image. */
 const isDeferred = (check: ShownCheck): boolean => check.status === 'passed' && 'notes' in check;
@@ -28,7 +28,9 @@ export const isFolded = (check: ShownCheck): boolean =>
 
 /** Returns the checks that have a row of their own, blockers first. */
 export const listUnfolded = <One extends ShownCheck>(checks: readonly One[]): readonly One[] =>
-  checks.filter((one) => !isFolded(one)).toSorted((a, b) => rowOrder.indexOf(a.status) - rowOrder.indexOf(b.status));
+  checks
+    .filter((one) => !isFolded(one))
+    .toSorted((a, b) => statusSortOrder.indexOf(a.status) - statusSortOrder.indexOf(b.status));
 
 /** One row for each check, with aligned titles. */
 export function formatCheckRows(checks: readonly ShownCheck[], columns: number): readonly Line[] {
@@ -40,24 +42,24 @@ export function formatCheckRows(checks: readonly ShownCheck[], columns: number):
     // The word before the title already says "reading", and the title may say what.
     const text = hasWord && awaits ? (awaits === title ? '' : awaits) : summary;
     return [
-      span(`${statusGlyphs[status]} ${hasWord ? fitToWidth(word, statusWidth) + gap : ''}`, status),
-      span(`${fitToWidth(title, width)}${gap}${text}`),
+      span(`${statusGlyphs[status]} ${hasWord ? fitToWidth(word, statusWidth) + cellSeparator : ''}`, status),
+      span(`${fitToWidth(title, width)}${cellSeparator}${text}`),
     ];
   });
 }
 
 /** E.g. "19 checks passed, 2 skipped". */
-export function foldedText(folded: readonly ShownCheck[]): string {
+export function foldedRowText(folded: readonly ShownCheck[]): string {
   const skipped = folded.filter(({ status }) => status === 'skipped').length;
   return `${pluralize(folded.length - skipped, 'check')} passed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
 }
 
 export const formatFoldedRow = (folded: readonly ShownCheck[]): Line =>
-  toLine(`${statusGlyphs.passed} ${foldedText(folded)}`, 'passed');
+  toLine(`${statusGlyphs.passed} ${foldedRowText(folded)}`, 'passed');
 
 /** Each check as a wrapped sentence. Folded ones are dim. */
 export const formatChecks = (checks: readonly ShownCheck[], columns: number): readonly Line[] =>
   checks.flatMap((check) => {
     const { status, title, summary } = check;
-    return hanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, isFolded(check) ? 'dim' : status);
+    return wrapHanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, isFolded(check) ? 'dim' : status);
   });

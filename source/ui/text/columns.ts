@@ -10,7 +10,7 @@ export interface ColumnLayout extends Omit<SheetColumn, 'title' | 'hasTone' | 'i
   /** If this is set, the column takes no space when all its cells are empty. */
   readonly hidesEmpty?: true;
 }
-type Row = readonly string[];
+type RowCells = readonly string[];
 
 export interface PlacedColumn {
   /** This is the index of the column's cell in a row. */
@@ -21,14 +21,14 @@ export interface PlacedColumn {
 }
 
 /** Returns the width that a column needs to show all its cells in full. */
-function naturalWidth(
+function getNaturalWidth(
   { grows, min = 0, max = Number.POSITIVE_INFINITY }: ColumnLayout,
-  rows: readonly Row[],
+  rows: readonly RowCells[],
   at: number,
 ): number {
   return Math.min(
     max,
-    rows.reduce((so, cells) => Math.max(so, displayWidth(cells[at] ?? '')), grows ? 0 : min),
+    rows.reduce((maxSoFar, cells) => Math.max(maxSoFar, displayWidth(cells[at] ?? '')), grows ? 0 : min),
   );
 }
 
@@ -36,44 +36,49 @@ const getMinWidth = ({ grows, min = minGrowingWidth }: ColumnLayout, natural: nu
   grows ? Math.min(natural, min) : natural;
 
 /** Returns the indices of the columns that fit. Those with the highest `dropOrder` are dropped first. */
-function staying(columns: readonly ColumnLayout[], natural: readonly number[], room: number, gap: number) {
-  let left = columns.map((_, at) => at).filter((at) => !columns[at]?.hidesEmpty || (natural[at] ?? 0) > 0);
-  const needs = (): number =>
-    left.reduce((sum, at) => sum + getMinWidth(columns[at] ?? {}, natural[at] ?? 0) + gap, -gap);
-  const leavers = left
+function pickColumnsThatFit(
+  columns: readonly ColumnLayout[],
+  natural: readonly number[],
+  availableWidth: number,
+  gap: number,
+) {
+  let remaining = columns.map((_, at) => at).filter((at) => !columns[at]?.hidesEmpty || (natural[at] ?? 0) > 0);
+  const requiredWidth = (): number =>
+    remaining.reduce((sum, at) => sum + getMinWidth(columns[at] ?? {}, natural[at] ?? 0) + gap, -gap);
+  const droppable = remaining
     .filter((at) => columns[at]?.dropOrder !== undefined)
     .toSorted((a, b) => (columns[b]?.dropOrder ?? 0) - (columns[a]?.dropOrder ?? 0));
-  for (const leaver of leavers) {
-    if (needs() <= room) break;
-    left = left.filter((at) => at !== leaver);
+  for (const dropIndex of droppable) {
+    if (requiredWidth() <= availableWidth) break;
+    remaining = remaining.filter((at) => at !== dropIndex);
   }
-  return left;
+  return remaining;
 }
 
 /**
  * Distributes the width of a table. The growing column gets the rest, or else the last column is cut.
  * @param rows - including the headings, if there are any
  */
-export function placeColumns(
+export function layoutColumns(
   columns: readonly ColumnLayout[],
-  rows: readonly Row[],
-  room: number,
+  rows: readonly RowCells[],
+  availableWidth: number,
   gap: number = columnGap,
 ): readonly PlacedColumn[] {
-  const natural = columns.map((column, at) => naturalWidth(column, rows, at));
-  const left = staying(columns, natural, room, gap);
-  const grower = left.find((at) => columns[at]?.grows) ?? left.at(-1);
-  const others = left.reduce((sum, at) => sum + (at === grower ? 0 : (natural[at] ?? 0) + gap), 0);
-  return left.map((at) => ({
+  const natural = columns.map((column, at) => getNaturalWidth(column, rows, at));
+  const remaining = pickColumnsThatFit(columns, natural, availableWidth, gap);
+  const growingIndex = remaining.find((at) => columns[at]?.grows) ?? remaining.at(-1);
+  const others = remaining.reduce((sum, at) => sum + (at === growingIndex ? 0 : (natural[at] ?? 0) + gap), 0);
+  return remaining.map((at) => ({
     at,
-    width: at === grower ? Math.max(1, Math.min(natural[at] ?? 0, room - others)) : (natural[at] ?? 0),
+    width: at === growingIndex ? Math.max(1, Math.min(natural[at] ?? 0, availableWidth - others)) : (natural[at] ?? 0),
     align: columns[at]?.align ?? 'left',
     isName: columns[at]?.isName ?? false,
   }));
 }
 
 /** Returns the row's cell, padded or clipped to the width of its column. */
-export function cellText(cells: Row, { at, width, align, isName }: PlacedColumn): string {
+export function formatCell(cells: RowCells, { at, width, align, isName }: PlacedColumn): string {
   const cell = cells[at] ?? '';
   return fitToWidth(isName ? truncateMiddle(cell, width) : cell, width, align);
 }

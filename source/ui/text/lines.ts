@@ -1,24 +1,24 @@
 import type { CheckStatus } from '../../domain/preflight/plan.ts';
 import { displayWidth, fitToWidth, wrapWords } from '../../text/width.ts';
 import type { TabName } from '../../views/sheet.ts';
-import type { Key } from '../input/keys.ts';
+import type { KeyName } from '../input/keys.ts';
 
 /** A span's tone is a plain style, the accent for keys and the focus, a check's status, or a graph's colour. */
 export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | CheckStatus | 'cpu' | 'memory';
 
 /** A click on a text presses a key or opens a tab. */
-export type Press = Key | { readonly tab: TabName };
+export type ClickAction = KeyName | { readonly tab: TabName };
 
 export interface Span {
   readonly text: string;
   readonly tone: Tone;
-  readonly press?: Press;
+  readonly press?: ClickAction;
 }
 
 /** A line is one row of the screen. Text that does not fit is cut off. */
 export type Line = readonly Span[];
 
-export const blank: Line = [];
+export const blankLine: Line = [];
 
 /** A glyph carries the same meaning as the colour, for screens without colours. */
 export const statusGlyphs: Readonly<Record<CheckStatus, string>> = {
@@ -29,7 +29,7 @@ export const statusGlyphs: Readonly<Record<CheckStatus, string>> = {
   skipped: '–',
 };
 
-export function span(text: string, tone: Tone = 'plain', press?: Press): Span {
+export function span(text: string, tone: Tone = 'plain', press?: ClickAction): Span {
   return press === undefined ? { text, tone } : { text, tone, press };
 }
 
@@ -41,46 +41,46 @@ export function toLine(text: string, tone: Tone = 'plain'): Line {
  * Breaks a word that is too wide after the last /, : or @ that fits, because half a tag would look like another
  * version.
  */
-function cutReference(word: string, columns: number): string {
+function breakImageReference(word: string, columns: number): string {
   if (displayWidth(word) <= columns) return word;
-  const at = Math.max(...['/', ':', '@'].map((sign) => word.lastIndexOf(sign, columns - 1))) + 1;
+  const at = Math.max(...['/', ':', '@'].map((separator) => word.lastIndexOf(separator, columns - 1))) + 1;
   if (at <= 0 || at >= word.length) return word;
-  return `${word.slice(0, at)} ${cutReference(word.slice(at), columns)}`;
+  return `${word.slice(0, at)} ${breakImageReference(word.slice(at), columns)}`;
 }
 
 /** Wraps the text, breaking image references only at their separators. */
-function wrapped(text: string, columns: number): readonly string[] {
-  const words = text.split(' ').map((word) => cutReference(word, columns));
+function wrapText(text: string, columns: number): readonly string[] {
+  const words = text.split(' ').map((word) => breakImageReference(word, columns));
   return wrapWords(words.join(' '), columns);
 }
 
 /** Wraps the text, with a prefix on the first line and the same indentation on the others. */
-export function hanging(
-  before: string,
+export function wrapHanging(
+  prefix: string,
   text: string,
   columns: number,
   tone: Tone = 'plain',
-  indent: number = before.length,
+  indent: number = prefix.length,
 ): readonly Line[] {
-  return wrapped(text, columns - Math.max(before.length, indent) - 1).map((part, index) =>
-    toLine(`${index === 0 ? before : ' '.repeat(indent)}${part}`, tone),
+  return wrapText(text, columns - Math.max(prefix.length, indent) - 1).map((part, index) =>
+    toLine(`${index === 0 ? prefix : ' '.repeat(indent)}${part}`, tone),
   );
 }
 
-export function commandLines(command: string, columns: number): readonly Line[] {
-  return hanging('   ', command, columns, 'plain', 7);
+export function indentedCommandLines(command: string, columns: number): readonly Line[] {
+  return wrapHanging('   ', command, columns, 'plain', 7);
 }
 
-export const labelWidth = 12;
+export const defaultLabelWidth = 12;
 
-export function labelled(
+export function labelledLines(
   label: string,
   text: string,
   columns: number,
   tone: Tone = 'plain',
-  width: number = labelWidth,
+  width: number = defaultLabelWidth,
 ): readonly Line[] {
-  return wrapped(text, columns - width - 3).map((part, index) => [
+  return wrapText(text, columns - width - 3).map((part, index) => [
     span(` ${fitToWidth(index === 0 ? label : '', width)} `, 'dim'),
     span(part, tone),
   ]);
@@ -91,5 +91,5 @@ export function lineToText(line: Line): string {
 }
 
 /** Joins the non-empty parts with a blank line between them. */
-export const paragraphs = (parts: readonly (readonly Line[])[]): readonly Line[] =>
-  parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [blank, ...part]));
+export const joinParagraphs = (parts: readonly (readonly Line[])[]): readonly Line[] =>
+  parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [blankLine, ...part]));

@@ -15,14 +15,15 @@ export interface ProgressPhase {
   readonly words?: string | null;
 }
 
-const wheel = ['⠋', '⠙', '⠸', '⠴', '⠦', '⠇'] as const;
+const spinnerFrames = ['⠋', '⠙', '⠸', '⠴', '⠦', '⠇'] as const;
 
 /** The spinner advances once per second, together with the clock. */
-export const wheelAt = (now: number): string => wheel[Math.floor(now / 1000) % wheel.length] ?? wheel[0];
+export const getSpinnerFrame = (now: number): string =>
+  spinnerFrames[Math.floor(now / 1000) % spinnerFrames.length] ?? spinnerFrames[0];
 
-const glyphs = { waiting: '·', done: '✔', failed: '✖', 'not seen': '○' } as const;
+const glyphsByState = { waiting: '·', done: '✔', failed: '✖', 'not seen': '○' } as const;
 
-const tones: Readonly<Record<ProgressState, Tone>> = {
+const tonesByState: Readonly<Record<ProgressState, Tone>> = {
   waiting: 'dim',
   running: 'accent',
   done: 'passed',
@@ -31,16 +32,16 @@ const tones: Readonly<Record<ProgressState, Tone>> = {
 };
 
 const formatPhaseTitle = ({ name, state }: ProgressPhase, now: number): string =>
-  `${state === 'running' ? wheelAt(now) : glyphs[state]} ${name}`;
+  `${state === 'running' ? getSpinnerFrame(now) : glyphsByState[state]} ${name}`;
 
-function tookMs({ state, startedAt, endedAt }: ProgressPhase, now: number): number | null {
+function getElapsedMs({ state, startedAt, endedAt }: ProgressPhase, now: number): number | null {
   const end = state === 'running' ? now : endedAt;
   return state === 'waiting' || startedAt === null || end === null ? null : end - startedAt;
 }
 
 function formatElapsed(phase: ProgressPhase, now: number): string {
-  const took = tookMs(phase, now);
-  return took === null ? '' : formatDuration(took);
+  const elapsedMs = getElapsedMs(phase, now);
+  return elapsedMs === null ? '' : formatDuration(elapsedMs);
 }
 
 const describeOutcome = ({ state }: ProgressPhase): string => (state === 'failed' || state === 'not seen' ? state : '');
@@ -48,51 +49,51 @@ const describeOutcome = ({ state }: ProgressPhase): string => (state === 'failed
 /** The bar compares the elapsed time with the typical time. It is full only once the phase is done. */
 function progressBarSpans(phase: ProgressPhase, now: number, width: number): readonly Span[] {
   const { state, usualMs } = phase;
-  const share = usualMs === null || state === 'not seen' ? 0 : (tookMs(phase, now) ?? 0) / usualMs;
+  const share = usualMs === null || state === 'not seen' ? 0 : (getElapsedMs(phase, now) ?? 0) / usualMs;
   const full = state === 'done' ? width : Math.max(0, Math.min(width - 1, Math.floor(share * width)));
-  return [span('━'.repeat(full), tones[state]), span('─'.repeat(width - full), 'dim')];
+  return [span('━'.repeat(full), tonesByState[state]), span('─'.repeat(width - full), 'dim')];
 }
 
 function phaseNoteSpan(phase: ProgressPhase, now: number): Span {
   const { state, usualMs } = phase;
   if (usualMs === null || (state !== 'running' && state !== 'waiting'))
-    return span(describeOutcome(phase), tones[state]);
-  const usual = formatDuration(usualMs);
-  return (tookMs(phase, now) ?? 0) > 3 * usualMs
-    ? span(`slower than the usual ${usual}`, 'warning')
-    : span(`usually ${usual}`, 'dim');
+    return span(describeOutcome(phase), tonesByState[state]);
+  const typical = formatDuration(usualMs);
+  return (getElapsedMs(phase, now) ?? 0) > 3 * usualMs
+    ? span(`slower than the usual ${typical}`, 'warning')
+    : span(`usually ${typical}`, 'dim');
 }
 
-const indent = '   ';
+const rowIndentText = '   ';
 /** This is wide enough for "12 min 41 s", so that no column moves. */
-const timeWidth = 11;
-const barWidth = (columns: number): number => Math.max(8, Math.min(40, Math.floor(columns / 4)));
+const elapsedTimeWidth = 11;
+const getBarWidth = (columns: number): number => Math.max(8, Math.min(40, Math.floor(columns / 4)));
 
-function phaseRow(phase: ProgressPhase, now: number, nameWidth: number, columns: number): Line {
+function phaseBarLine(phase: ProgressPhase, now: number, nameWidth: number, columns: number): Line {
   const { state, words } = phase;
   return [
-    span(indent + padEnd(formatPhaseTitle(phase, now), nameWidth + 4), tones[state]),
-    ...progressBarSpans(phase, now, barWidth(columns)),
-    span(` ${padStart(formatElapsed(phase, now), timeWidth)}  `, state === 'running' ? 'plain' : 'dim'),
+    span(rowIndentText + padEnd(formatPhaseTitle(phase, now), nameWidth + 4), tonesByState[state]),
+    ...progressBarSpans(phase, now, getBarWidth(columns)),
+    span(` ${padStart(formatElapsed(phase, now), elapsedTimeWidth)}  `, state === 'running' ? 'plain' : 'dim'),
     phaseNoteSpan(phase, now),
     ...(state === 'running' && words ? [span(` · ${words}`, 'dim')] : []),
   ];
 }
 
 /** Lists the phases one after another without bars, wrapping onto as many lines as necessary. */
-function flowing(phases: readonly ProgressPhase[], now: number, columns: number): readonly Line[] {
+function compactPhaseLines(phases: readonly ProgressPhase[], now: number, columns: number): readonly Line[] {
   const lines: Span[][] = [];
-  let room = 0;
+  let freeWidth = 0;
   for (const phase of phases) {
     const [outcome, time] = [describeOutcome(phase), formatElapsed(phase, now)];
     const text = [formatPhaseTitle(phase, now), outcome, outcome && time && 'after', time].filter(Boolean).join(' ');
     const width = displayWidth(text) + 2;
-    if (width > room) {
+    if (width > freeWidth) {
       lines.push([span(' ')]);
-      room = columns - 2;
+      freeWidth = columns - 2;
     }
-    lines.at(-1)?.push(span(`  ${text}`, tones[phase.state]));
-    room -= width;
+    lines.at(-1)?.push(span(`  ${text}`, tonesByState[phase.state]));
+    freeWidth -= width;
   }
   return lines;
 }
@@ -105,8 +106,8 @@ export function progressLines(
   rows: number,
 ): readonly Line[] {
   const nameWidth = Math.max(0, ...phases.map(({ name }) => displayWidth(name)));
-  const row = (phase: ProgressPhase): Line => phaseRow(phase, now, nameWidth, columns);
+  const row = (phase: ProgressPhase): Line => phaseBarLine(phase, now, nameWidth, columns);
   if (phases.length <= rows) return phases.map(row);
-  const flow = flowing(phases, now, columns);
+  const flow = compactPhaseLines(phases, now, columns);
   return flow.length < rows ? [...flow, ...phases.filter(({ state }) => state === 'running').map(row)] : flow;
 }

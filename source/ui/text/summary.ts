@@ -1,8 +1,8 @@
 import { displayWidth, padEnd } from '../../text/width.ts';
-import { blank, hanging, type Line, labelled, span, statusGlyphs } from './lines.ts';
+import { blankLine, type Line, labelledLines, span, statusGlyphs, wrapHanging } from './lines.ts';
 
 /** Describes how an operation ended. */
-export interface Summary {
+export interface ResultSummary {
   readonly isComplete: boolean;
   readonly headline: string;
   /** Each sentence names something that still needs attention. None of them is ever omitted. */
@@ -12,26 +12,29 @@ export interface Summary {
   readonly next: readonly { readonly key: string; readonly does: string }[];
 }
 
-export function nextKeyLines(next: Summary['next'], columns: number): readonly Line[] {
+export function nextKeyLines(next: ResultSummary['next'], columns: number): readonly Line[] {
   const keyWidth = Math.max(0, ...next.map(({ key }) => displayWidth(key)));
   return next.flatMap(({ key, does }) =>
-    labelled('', does, columns, 'plain', keyWidth).map((line, index) =>
+    labelledLines('', does, columns, 'plain', keyWidth).map((line, index) =>
       index === 0 ? [span(` ${padEnd(key, keyWidth)} `, 'accent'), ...line.slice(1)] : line,
     ),
   );
 }
 
 /** Shows the most urgent first: the result, what is left, the next steps with their keys, and a few facts. */
-export function resultLines({ isComplete, headline, left, facts, next }: Summary, columns: number): readonly Line[] {
+export function resultSummaryLines(
+  { isComplete, headline, left, facts, next }: ResultSummary,
+  columns: number,
+): readonly Line[] {
   const status = isComplete ? 'passed' : 'warning';
   const labelWidth = Math.max(0, ...facts.map(([label]) => displayWidth(label))) + 1;
   const parts = [
     [
-      ...hanging(` ${statusGlyphs[status]} `, headline, columns, status),
-      ...left.flatMap((text) => hanging(` ${statusGlyphs.warning} `, text, columns, 'warning')),
+      ...wrapHanging(` ${statusGlyphs[status]} `, headline, columns, status),
+      ...left.flatMap((text) => wrapHanging(` ${statusGlyphs.warning} `, text, columns, 'warning')),
     ],
     nextKeyLines(next, columns),
-    facts.flatMap(([label, text]) => labelled(label, text, columns, 'plain', labelWidth)),
+    facts.flatMap(([label, text]) => labelledLines(label, text, columns, 'plain', labelWidth)),
   ];
-  return parts.filter((part) => part.length > 0).flatMap((part, index) => (index === 0 ? part : [blank, ...part]));
+  return parts.filter((part) => part.length > 0).flatMap((part, index) => (index === 0 ? part : [blankLine, ...part]));
 }

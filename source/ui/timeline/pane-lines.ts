@@ -2,43 +2,45 @@ import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
 import { pluralize } from '../../domain/words.ts';
 import { displayWidth, fitToWidth, wrapWords } from '../../text/width.ts';
 import {
-  entryGlyph,
-  entrySubject,
-  entryText,
-  entryTime,
+  entrySubjectText,
   formatDayAndTime,
   formatDayOrTime,
-  reachesInto,
+  formatEntryTime,
+  isActiveSince,
+  timelineEntryGlyph,
+  timelineEntryText,
 } from '../../views/timeline/words.ts';
-import { blank, type Line, span, toLine } from '../text/lines.ts';
+import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 
-const tones = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
-const ranks = { bad: 0, warning: 1, calm: 2 } as const;
+const toneBySeverity = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;
+const rankBySeverity = { bad: 0, warning: 1, calm: 2 } as const;
 const maxSubjectWidth = 16;
 
 /** In a narrower pane, events that are more than a day old show only their day. */
 const minWidthForMinutes = 60;
 
 /** Shows "2 nodes" if both names do not fit, because truncating would leave only the first. */
-const shortSubject = (entry: TimelineEntry): string =>
-  entry.nodes.length === 2 && displayWidth(entrySubject(entry)) > maxSubjectWidth ? '2 nodes' : entrySubject(entry);
+const shortSubjectText = (entry: TimelineEntry): string =>
+  entry.nodes.length === 2 && displayWidth(entrySubjectText(entry)) > maxSubjectWidth
+    ? '2 nodes'
+    : entrySubjectText(entry);
 
 /** Returns the lines of each entry, with aligned columns. An entry gets at most three lines. */
 function formatEntryBlocks(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
   const format = columns < minWidthForMinutes ? formatDayOrTime : formatDayAndTime;
-  const formatTime = (entry: TimelineEntry): string => entryTime(entry, (at) => format(at, now));
+  const formatTime = (entry: TimelineEntry): string => formatEntryTime(entry, (at) => format(at, now));
   const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const timeWidth = getMaxWidth(entries.map(formatTime));
-  const subjectWidth = Math.min(maxSubjectWidth, getMaxWidth(entries.map(shortSubject)));
+  const subjectWidth = Math.min(maxSubjectWidth, getMaxWidth(entries.map(shortSubjectText)));
   return entries.map((entry) => {
-    const subject = entry.nodes.length === 0 ? '' : `${fitToWidth(shortSubject(entry), subjectWidth)}  `;
+    const subject = entry.nodes.length === 0 ? '' : `${fitToWidth(shortSubjectText(entry), subjectWidth)}  `;
     const indent = timeWidth + 3 + displayWidth(subject);
-    const [first = '', second = '', ...rest] = wrapWords(entryText(entry), Math.max(10, columns - indent));
+    const [first = '', second = '', ...rest] = wrapWords(timelineEntryText(entry), Math.max(10, columns - indent));
     const isGap = entry.kind === 'unwatched';
     return [
       [
         span(`${formatTime(entry).padStart(timeWidth)} `, 'dim'),
-        span(`${entryGlyph(entry)} `, isGap ? 'dim' : tones[entry.gravity]),
+        span(`${timelineEntryGlyph(entry)} `, isGap ? 'dim' : toneBySeverity[entry.gravity]),
         span(subject, 'bold'),
         span(first, isGap ? 'dim' : 'plain'),
       ],
@@ -48,13 +50,13 @@ function formatEntryBlocks(entries: readonly TimelineEntry[], now: number, colum
 }
 
 /** Shows as many entries as fit, newest first. Ongoing, then severe, then recent entries have priority. */
-function fitted(entries: readonly TimelineEntry[], now: number, columns: number, rows: number): Line[] {
+function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: number, rows: number): Line[] {
   const rank = ({ kind, gravity, isOngoing }: TimelineEntry): number =>
-    kind === 'unwatched' ? 3 : ranks[gravity] - (isOngoing ? 3 : 0);
-  const best = entries.toSorted((a, b) => rank(a) - rank(b) || b.at - a.at);
-  for (let count = Math.min(rows, best.length); count > 0; count--) {
-    const shown = best.slice(0, count).sort((a, b) => b.at - a.at);
-    const more = count < best.length ? [toLine(`and ${pluralize(best.length - count, 'more event')}`, 'dim')] : [];
+    kind === 'unwatched' ? 3 : rankBySeverity[gravity] - (isOngoing ? 3 : 0);
+  const ranked = entries.toSorted((a, b) => rank(a) - rank(b) || b.at - a.at);
+  for (let count = Math.min(rows, ranked.length); count > 0; count--) {
+    const shown = ranked.slice(0, count).sort((a, b) => b.at - a.at);
+    const more = count < ranked.length ? [toLine(`and ${pluralize(ranked.length - count, 'more event')}`, 'dim')] : [];
     const lines = [...formatEntryBlocks(shown, now, columns).flat(), ...more];
     if (lines.length <= rows) return lines;
   }
@@ -62,26 +64,26 @@ function fitted(entries: readonly TimelineEntry[], now: number, columns: number,
 }
 
 /** Shows the events since the user's last visit on the first screen, then earlier ones if they fit. */
-export function timelineLines(
+export function timelinePaneLines(
   { entries, lastLookedAt, isReading, missing }: Timeline,
   now: number,
   columns: number,
   rows: number,
 ): readonly Line[] {
   const since = lastLookedAt ?? 0;
-  const recent = entries.filter((entry) => reachesInto(entry, since));
-  const earlier = entries.filter((entry) => !reachesInto(entry, since) && entry.kind !== 'unwatched');
+  const recent = entries.filter((entry) => isActiveSince(entry, since));
+  const earlier = entries.filter((entry) => !isActiveSince(entry, since) && entry.kind !== 'unwatched');
   if (isReading && entries.length === 0) return [toLine('asking the nodes …', 'dim')];
   const heading = lastLookedAt === null ? 'the last 30 days' : `since you last looked, ${formatDayAndTime(since, now)}`;
   const isQuiet = recent.every(({ kind }) => kind === 'unwatched');
-  const quiet = isReading ? 'asking the nodes …' : 'no events recorded';
+  const emptyText = isReading ? 'asking the nodes …' : 'no events recorded';
   const lines = [
     toLine(heading, 'dim'),
-    ...fitted(recent, now, columns, rows - 1),
-    ...(isQuiet ? [toLine(quiet, isReading ? 'dim' : 'plain')] : []),
+    ...fitEntryLines(recent, now, columns, rows - 1),
+    ...(isQuiet ? [toLine(emptyText, isReading ? 'dim' : 'plain')] : []),
     // Name the missing sources, or an empty list would suggest that nothing happened.
     ...(isQuiet ? missing.flatMap((text) => wrapWords(text, columns).map((one) => toLine(one, 'dim'))) : []),
   ];
-  const before = fitted(earlier, now, columns, rows - lines.length - 2);
-  return [...lines, ...(before.length === 0 ? [] : [blank, toLine('earlier', 'dim'), ...before])].slice(0, rows);
+  const before = fitEntryLines(earlier, now, columns, rows - lines.length - 2);
+  return [...lines, ...(before.length === 0 ? [] : [blankLine, toLine('earlier', 'dim'), ...before])].slice(0, rows);
 }

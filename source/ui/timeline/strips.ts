@@ -5,44 +5,44 @@ import { selectNodes } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { formatDayAndTime } from '../../views/timeline/words.ts';
 import type { Screen } from '../core/screen.ts';
-import { blank, type Line, span } from '../text/lines.ts';
+import { blankLine, type Line, span } from '../text/lines.ts';
 
 /** The marks are ordered by priority. Each has its own glyph, so that the strip works without colours. */
-const marks = {
+const spanByMark = {
   bad: span('█', 'blocked'),
   warning: span('▲', 'warning'),
   calm: span('●', 'passed'),
   unwatched: span('·', 'dim'),
   quiet: span('─', 'passed'),
 } as const;
-type Mark = keyof typeof marks;
-const markOrder = Object.keys(marks) as readonly Mark[];
+type StripMark = keyof typeof spanByMark;
+const marksByPriority = Object.keys(spanByMark) as readonly StripMark[];
 
-const spans = [hourMs, 6 * hourMs, 24 * hourMs, 7 * 24 * hourMs, 30 * 24 * hourMs];
+const stripDurationsMs = [hourMs, 6 * hourMs, 24 * hourMs, 7 * 24 * hourMs, 30 * 24 * hourMs];
 
 /** Returns the shortest duration that reaches back to the oldest entry. */
-export function stripSpan(entries: readonly TimelineEntry[], now: number): number {
+export function getStripDurationMs(entries: readonly TimelineEntry[], now: number): number {
   const age = Math.max(0, ...entries.map(({ at }) => now - at));
-  return spans.find((span) => span >= age) ?? Math.max(...spans);
+  return stripDurationsMs.find((durationMs) => durationMs >= age) ?? Math.max(...stripDurationsMs);
 }
 
 /** Returns a node's mark for each column up to `now`. The time before the first entry is unwatched. */
-export function stripMarks(
+export function getStripMarks(
   entries: readonly TimelineEntry[],
   address: string,
   now: number,
   width: number,
-): readonly Mark[] {
-  const span = stripSpan(entries, now);
-  const toColumn = (at: number): number => Math.min(width - 1, Math.floor(width - ((now - at) / span) * width));
+): readonly StripMark[] {
+  const durationMs = getStripDurationMs(entries, now);
+  const toColumn = (at: number): number => Math.min(width - 1, Math.floor(width - ((now - at) / durationMs) * width));
   const first = toColumn(Math.min(now, ...entries.map(({ at }) => at)));
-  const strip = Array.from({ length: width }, (_, column): Mark => (column < first ? 'unwatched' : 'quiet'));
+  const strip = Array.from({ length: width }, (_, column): StripMark => (column < first ? 'unwatched' : 'quiet'));
   for (const { kind, gravity, at, endedAt, isOngoing, nodes } of entries) {
     if (nodes.length > 0 && !nodes.some((node) => node.address === address)) continue;
     const mark = kind === 'unwatched' ? kind : gravity;
     const last = toColumn(isOngoing ? now : (endedAt ?? at));
     for (let column = Math.max(0, toColumn(at)); column <= last; column++) {
-      if (markOrder.indexOf(mark) < markOrder.indexOf(strip[column] ?? 'quiet')) strip[column] = mark;
+      if (marksByPriority.indexOf(mark) < marksByPriority.indexOf(strip[column] ?? 'quiet')) strip[column] = mark;
     }
   }
   return strip;
@@ -50,25 +50,25 @@ export function stripMarks(
 
 /** A shorter page shows no strips, because the list needs its lines. */
 const minPageRows = 30;
-const maxNodes = 6;
+const maxStripNodes = 6;
 const maxNameWidth = 20;
 
 /** Draws a strip for each marked node (or every node if none is marked), with a time axis below. */
-export function timelineStrips(screen: Screen, columns: number): readonly Line[] {
+export function timelineStripLines(screen: Screen, columns: number): readonly Line[] {
   const { entries } = screen.sources.timeline.getState();
   const [{ nodes, clock }, { marked }] = [screen.cluster(), screen.view.getState()];
   const shown = selectNodes(nodes).filter(({ address }) => marked.length === 0 || marked.includes(address));
-  if (screen.layout().page < minPageRows || shown.length > maxNodes || entries.length === 0) return [];
+  if (screen.layout().page < minPageRows || shown.length > maxStripNodes || entries.length === 0) return [];
   const nameWidth = Math.min(maxNameWidth, Math.max(...shown.map((node) => displayWidth(nodeName(node)))));
   const width = columns - nameWidth - 6;
-  const start = formatDayAndTime(clock - stripSpan(entries, clock), clock);
+  const start = formatDayAndTime(clock - getStripDurationMs(entries, clock), clock);
   const legend = '█ problem  ▲ warning  ● event  · not watched';
   const axis = `${start}${fitToWidth(legend, Math.floor((width + legend.length) / 2) - start.length, 'right')}`;
   return [
-    blank,
+    blankLine,
     ...shown.map((node) => [
       span(`   ${fitToWidth(nodeName(node), nameWidth)}  `, 'bold'),
-      ...stripMarks(entries, node.address, clock, width).map((mark) => marks[mark]),
+      ...getStripMarks(entries, node.address, clock, width).map((mark) => spanByMark[mark]),
     ]),
     [span(`${' '.repeat(nameWidth + 5)}${fitToWidth(axis, width - 3)}now`, 'dim')],
   ];

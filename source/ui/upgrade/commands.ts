@@ -3,22 +3,28 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import { wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
-import { fileName } from '../format/file-name.ts';
-import { changePage, closePage, openPageField } from '../pages/commands.ts';
+import { buildTimestampedFileName } from '../format/file-name.ts';
+import { closePage, openPageField, updatePageView } from '../pages/commands.ts';
 import { isOwnRunInProgress } from '../pages/run-view.ts';
 import {
-  changeChoices,
-  changeUpgrade,
+  findReadOnlyBlocker,
   getUpgradeView,
-  goToPage,
+  goToWizardPage,
   isWizardOpen,
   openWizard,
-  readOnly,
-  showReleases,
+  reportReleaseUpdate,
+  updateUpgradeChoices,
+  updateUpgradeView,
 } from '../pages/upgrade-view.ts';
-import { chosenKubernetes, forgetKubernetes } from './kubernetes/chosen.ts';
-import { nextFinding, openPulls, plannedPulls } from './preflight-page.ts';
-import { hasTarget, isReadingVersions, targetCursor, targetRows, targetText } from './target-page.ts';
+import { discardKubernetesPlan, getKubernetesPlan } from './kubernetes/chosen.ts';
+import { findNextProblemCheck, listPlannedPulls, listRemainingPulls } from './preflight-page.ts';
+import {
+  getTargetCursorIndex,
+  hasTarget,
+  isReadingVersions,
+  listTargetRows,
+  upgradeTargetText,
+} from './target-page.ts';
 
 export function findReleaseUpdateBlocker(screen: Screen): string | null {
   return screen.upgrade.releaseList === null ? 'the practice cluster has no Image Factory' : null;
@@ -28,43 +34,43 @@ export async function updateReleases(screen: Screen): Promise<void> {
   const { releaseList } = screen.upgrade;
   if (releaseList === null) return;
   screen.showNote('getting the latest releases, now and every six hours from now on');
-  showReleases(screen, await releaseList.update());
+  reportReleaseUpdate(screen, await releaseList.update());
 }
 
 /** The checks use the live view, whose facts without events (etcd) may be half a minute old. */
-export function openAnew(screen: Screen): void {
+export function openWizardAndRefresh(screen: Screen): void {
   openWizard(screen);
   screen.refresh();
 }
 
 /** Node choices from the command line are merged with the user's own once the node names are known. */
 export function openWizardFromArgs(screen: Screen, resolveChoices: () => Promise<UpgradeChoices>): void {
-  if (hasTarget(getUpgradeView(screen).choices.target)) changeUpgrade(screen, { page: 'nodes' });
+  if (hasTarget(getUpgradeView(screen).choices.target)) updateUpgradeView(screen, { page: 'nodes' });
   openWizard(screen);
   const reason = 'still looking for the nodes from the command line';
-  changeUpgrade(screen, { unknownNodes: { verdict: 'reading', reason } });
+  updateUpgradeView(screen, { unknownNodes: { verdict: 'reading', reason } });
   resolveChoices().then(
     ({ leftOut, canary }) => {
       const { choices } = getUpgradeView(screen);
       const all = [...new Set([...choices.leftOut, ...leftOut])];
-      changeChoices(screen, { leftOut: all, canary: choices.canary ?? canary });
-      changeUpgrade(screen, { unknownNodes: null });
+      updateUpgradeChoices(screen, { leftOut: all, canary: choices.canary ?? canary });
+      updateUpgradeView(screen, { unknownNodes: null });
     },
     ({ message }: Error) => {
       const remedy = `${message}; start talos-tui again with other nodes`;
-      changeUpgrade(screen, { unknownNodes: { verdict: 'blocked', reason: remedy } });
+      updateUpgradeView(screen, { unknownNodes: { verdict: 'blocked', reason: remedy } });
       screen.showNote(message);
     },
   );
 }
 
 /** Stops reading data and pulling images for the plan, once the wizard has closed. */
-export function leaveWizard(screen: Screen): void {
+export function cleanUpWizard(screen: Screen): void {
   if (isWizardOpen(screen.view.getState())) return;
-  forgetKubernetes(screen);
+  discardKubernetesPlan(screen);
   // A later upgrade must not include an extension change that the user has abandoned.
   if (getUpgradeView(screen).choices.target.schematics) {
-    changeUpgrade(screen, { choices: screen.upgrade.defaults, page: 'target', planPage: 'target' });
+    updateUpgradeView(screen, { choices: screen.upgrade.defaults, page: 'target', planPage: 'target' });
   }
   const { pulls } = screen.upgrade.survey.getState();
   const isPulling = Object.values(pulls).some(({ pull }) => pull.state === 'pulling');
@@ -75,9 +81,9 @@ export function leaveWizard(screen: Screen): void {
   else if (isPulling) screen.showNote('stopped pulling the images');
 }
 
-export function stepPage(screen: Screen, direction: 1 | -1): void {
+export function goToAdjacentPage(screen: Screen, direction: 1 | -1): void {
   const page = wizardPages[wizardPages.indexOf(getUpgradeView(screen).page) + direction];
-  if (page) goToPage(screen, page);
+  if (page) goToWizardPage(screen, page);
 }
 
 export function findPageTurnBlocker(screen: Screen, direction: 1 | -1): string | null {
@@ -85,23 +91,23 @@ export function findPageTurnBlocker(screen: Screen, direction: 1 | -1): string |
   return direction === 1 ? 'this is the last page' : 'this is the first page';
 }
 
-export function goToFinding(screen: Screen): void {
-  changePage(screen, 'preflight', { cursor: nextFinding(screen)?.id ?? null });
+export function goToNextFinding(screen: Screen): void {
+  updatePageView(screen, 'preflight', { cursor: findNextProblemCheck(screen)?.id ?? null });
 }
 
 export function findNextFindingBlocker(screen: Screen): string | null {
-  return nextFinding(screen) ? null : 'no other blockers or warnings';
+  return findNextProblemCheck(screen) ? null : 'no other blockers or warnings';
 }
 
 /** An extension change is retained unless the target is an image. A different target clears the overrides. */
 export function chooseTarget(screen: Screen, chosen: UpgradeTarget): void {
-  forgetKubernetes(screen);
+  discardKubernetesPlan(screen);
   const { choices } = getUpgradeView(screen);
   const { schematics } = choices.target;
   const target = schematics && chosen.image === null ? { ...chosen, schematics } : chosen;
-  const isOther = target.version !== choices.target.version || target.image !== choices.target.image;
-  changeChoices(screen, isOther ? { target, overrides: [] } : { target });
-  changePage(screen, 'target', { cursor: null });
+  const hasChanged = target.version !== choices.target.version || target.image !== choices.target.image;
+  updateUpgradeChoices(screen, hasChanged ? { target, overrides: [] } : { target });
+  updatePageView(screen, 'target', { cursor: null });
 }
 
 /** Until there are suggestions, the only row is "another version", which users rarely want. */
@@ -110,50 +116,50 @@ export function findTargetChoiceBlocker(screen: Screen): string | null {
 }
 
 /** The last row has no target, and opens a field for typing one. */
-export function chooseAtCursor(screen: Screen, goesOn: boolean): void {
-  const row = targetRows(screen)[targetCursor(screen)];
+export function chooseTargetAtCursor(screen: Screen, shouldContinue: boolean): void {
+  const row = listTargetRows(screen)[getTargetCursorIndex(screen)];
   if (!row?.target) {
     openPageField(screen, 'target', 'target', getUpgradeView(screen).choices.target.image ?? '');
     return;
   }
   chooseTarget(screen, row.target);
-  if (goesOn) stepPage(screen, 1);
+  if (shouldContinue) goToAdjacentPage(screen, 1);
 }
 
 export function findImagePullBlocker(screen: Screen): string | null {
-  const isReadOnly = readOnly(screen);
-  if (isReadOnly !== null) return isReadOnly;
-  if (chosenKubernetes(screen)) return 'each node pulls its Kubernetes images during its trial';
+  const readOnlyReason = findReadOnlyBlocker(screen);
+  if (readOnlyReason !== null) return readOnlyReason;
+  if (getKubernetesPlan(screen)) return 'each node pulls its Kubernetes images during its trial';
   const { unknownNodes } = getUpgradeView(screen);
   if (unknownNodes !== null) return unknownNodes.reason;
   const plan = screen.plan();
   const images = plan.checks.find(({ id }) => id === 'images');
   if (images?.status === 'reading') return 'still finding out which images to pull';
-  if (plannedPulls(plan).length === 0) return 'no images to pull';
-  const open = openPulls(plan, screen.upgrade.survey.getState());
+  if (listPlannedPulls(plan).length === 0) return 'no images to pull';
+  const open = listRemainingPulls(plan, screen.upgrade.survey.getState());
   return open.length > 0 ? null : 'all images are pulled or being pulled';
 }
 
 /** In a production cluster, the user must type the cluster's name first. */
-export function confirmPull(screen: Screen): void {
+export function confirmImagePull(screen: Screen): void {
   if (!screen.cluster().production) startImagePull(screen);
   else openPageField(screen, 'pull', 'confirm');
 }
 
 export function startImagePull(screen: Screen): void {
-  const pulls = openPulls(screen.plan(), screen.upgrade.survey.getState());
+  const pulls = listRemainingPulls(screen.plan(), screen.upgrade.survey.getState());
   closePage(screen);
-  changePage(screen, 'preflight', { cursor: 'image-pulled' });
+  updatePageView(screen, 'preflight', { cursor: 'image-pulled' });
   screen.upgrade.pull(Object.fromEntries(pulls.map(({ node, image }) => [node.address, image])));
 }
 
 export function findCopyCommandsBlocker(screen: Screen): string | null {
-  return !chosenKubernetes(screen) && screen.plan().steps.length === 0 ? 'no commands' : null;
+  return !getKubernetesPlan(screen) && screen.plan().steps.length === 0 ? 'no commands' : null;
 }
 
-export function openSaveField(screen: Screen): void {
+export function openSaveCommandsField(screen: Screen): void {
   const { target } = getUpgradeView(screen).choices;
-  const to = chosenKubernetes(screen)?.upgrade.to;
-  const title = to ? `kubernetes-upgrade ${to}` : `talos-upgrade ${target.version ?? targetText(target)}`;
-  openPageField(screen, 'commands', 'save', fileName(title, 'txt', new Date()));
+  const to = getKubernetesPlan(screen)?.upgrade.to;
+  const title = to ? `kubernetes-upgrade ${to}` : `talos-upgrade ${target.version ?? upgradeTargetText(target)}`;
+  openPageField(screen, 'commands', 'save', buildTimestampedFileName(title, 'txt', new Date()));
 }

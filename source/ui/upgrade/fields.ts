@@ -1,58 +1,58 @@
-import { nameOfCluster } from '../core/screen.ts';
-import { closePageField, keepField } from '../pages/commands.ts';
-import { confirmField } from '../pages/confirm-field.ts';
+import { getClusterDisplayName } from '../core/screen.ts';
+import { closePageField, showFieldError } from '../pages/commands.ts';
+import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { saveField } from '../pages/save-field.ts';
-import { changeChoices, getUpgradeView } from '../pages/upgrade-view.ts';
-import { overrideTyped } from '../power/override.ts';
-import { chooseTarget, startImagePull, stepPage } from './commands.ts';
-import { commandTexts } from './commands-page.ts';
+import { defineSaveField } from '../pages/save-field.ts';
+import { getUpgradeView, updateUpgradeChoices } from '../pages/upgrade-view.ts';
+import { applyTypedOverride } from '../power/override.ts';
+import { chooseTarget, goToAdjacentPage, startImagePull } from './commands.ts';
+import { upgradeScriptLines } from './commands-page.ts';
 import {
-  checkAtCursor,
+  getCheckAtCursor,
+  getSelectedKubernetesCheck,
+  getSelectedTalosCheck,
   listCheckOverrideWords,
-  overridables,
-  selectedOfKubernetes,
-  selectedOfTalos,
+  listOverridableNodes,
 } from './preflight-page.ts';
-import { readTypedTarget } from './target-page.ts';
+import { parseTypedTarget } from './target-page.ts';
 
-export const saveCommandsField = saveField('commands', 'the commands', commandTexts);
+export const saveCommandsField = defineSaveField('commands', 'the commands', upgradeScriptLines);
 
-export const targetField: FieldDefinition = {
+export const upgradeTargetField: FieldDefinition = {
   label: () => ' upgrade to:',
   hint: () => 'e.g. v1.13.9, or an image',
   submit(screen, field) {
-    const target = readTypedTarget(field.state.text, screen);
+    const target = parseTypedTarget(field.state.text, screen);
     if ('problem' in target) {
-      keepField(screen, 'target', field, target.problem);
+      showFieldError(screen, 'target', field, target.problem);
       return;
     }
     closePageField(screen, 'target');
     chooseTarget(screen, target);
-    stepPage(screen, 1);
+    goToAdjacentPage(screen, 1);
   },
   confirms: () => false,
 };
 
 /** Overrides a check's next blocker on the node whose name was typed. The field's `kind` is the check's id. */
-export const overrideField = confirmField('preflight', {
+export const preflightOverrideField = defineConfirmField('preflight', {
   ask(screen, { kind }) {
-    const word = checkAtCursor(screen)?.id === kind ? listCheckOverrideWords(screen) : [];
+    const word = getCheckAtCursor(screen)?.id === kind ? listCheckOverrideWords(screen) : [];
     return word.length === 0 ? null : { word, purpose: 'override it' };
   },
   confirmed(screen, field) {
-    const kubernetes = selectedOfKubernetes(screen);
-    if (kubernetes) overrideTyped(screen, field, kubernetes);
-    const check = selectedOfTalos(screen);
-    const node = check && overridables(screen, check).find(({ name }) => name === field.state.text);
+    const kubernetes = getSelectedKubernetesCheck(screen);
+    if (kubernetes) applyTypedOverride(screen, field, kubernetes);
+    const check = getSelectedTalosCheck(screen);
+    const node = check && listOverridableNodes(screen, check).find(({ name }) => name === field.state.text);
     if (!node) return;
     const override = { check: check.id, address: node.address, key: node.finding.key };
-    changeChoices(screen, { overrides: [...getUpgradeView(screen).choices.overrides, override] });
+    updateUpgradeChoices(screen, { overrides: [...getUpgradeView(screen).choices.overrides, override] });
   },
   isUndoable: () => true,
 });
 
-export const pullField = confirmField('pull', {
-  ask: (screen) => ({ word: nameOfCluster(screen), purpose: 'pull the images' }),
+export const pullConfirmField = defineConfirmField('pull', {
+  ask: (screen) => ({ word: getClusterDisplayName(screen), purpose: 'pull the images' }),
   confirmed: startImagePull,
 });

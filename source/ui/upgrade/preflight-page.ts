@@ -5,12 +5,12 @@ import type { Check, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/
 import type { Finding, ImagePullState, PlanSurvey } from '../../domain/preflight/survey.ts';
 import { pluralize } from '../../domain/words.ts';
 import type { Screen } from '../core/screen.ts';
-import { pageView } from '../pages/commands.ts';
+import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
-import { countsText, findingLines } from '../pages/plan-lines.ts';
+import { checkCountsText, findingLines } from '../pages/plan-lines.ts';
 import { listPowerOverrideWords } from '../power/override.ts';
 import {
-  foldedText,
+  foldedRowText,
   formatCheckRows,
   formatChecks,
   formatFoldedRow,
@@ -18,8 +18,8 @@ import {
   listUnfolded,
 } from '../text/check-lines.ts';
 import { plannedStepLines } from '../text/commands.ts';
-import { blank, hanging, type Line, statusGlyphs, type Tone, toLine } from '../text/lines.ts';
-import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
+import { blankLine, type Line, statusGlyphs, type Tone, toLine, wrapHanging } from '../text/lines.ts';
+import { getKubernetesPlan, getWizardPlan } from './kubernetes/chosen.ts';
 
 interface PlannedPull {
   readonly node: NodePlan;
@@ -27,13 +27,13 @@ interface PlannedPull {
   readonly command: PlannedCommand;
 }
 
-function isPull({ command }: PlannedCommand): boolean {
+function isPullCommand({ command }: PlannedCommand): boolean {
   return command[0] === 'image' && command[1] === 'pull';
 }
 
 /** Returns the images pulled before the first node goes down, or none if the versions do not support that. */
-export function plannedPulls({ nodes, steps }: UpgradePlan): readonly PlannedPull[] {
-  const commands = steps.flatMap((step) => step.commands.filter(isPull));
+export function listPlannedPulls({ nodes, steps }: UpgradePlan): readonly PlannedPull[] {
+  const commands = steps.flatMap((step) => step.commands.filter(isPullCommand));
   return nodes.flatMap((node) => {
     const image = node.image?.image ?? null;
     const command = commands.find((one) => one.node === node.address);
@@ -48,16 +48,16 @@ function getPullProgress({ pulls }: PlanSurvey, { node, image }: PlannedPull): I
 }
 
 /** Returns the images that are neither pulled nor being pulled. */
-export function openPulls(plan: UpgradePlan, survey: PlanSurvey): readonly PlannedPull[] {
-  return plannedPulls(plan).filter((one) => {
+export function listRemainingPulls(plan: UpgradePlan, survey: PlanSurvey): readonly PlannedPull[] {
+  return listPlannedPulls(plan).filter((one) => {
     const pull = getPullProgress(survey, one);
     return pull === null || pull.state === 'failed';
   });
 }
 
 /** Returns e.g. "images: 1 pulled, 2 pulling, of 3", or null if no pull was requested. */
-function pullSummary(plan: UpgradePlan, survey: PlanSurvey): string | null {
-  const states = plannedPulls(plan).map((one) => getPullProgress(survey, one)?.state ?? null);
+function pullSummaryText(plan: UpgradePlan, survey: PlanSurvey): string | null {
+  const states = listPlannedPulls(plan).map((one) => getPullProgress(survey, one)?.state ?? null);
   const count = (state: ImagePullState['state']): number => states.filter((one) => one === state).length;
   const parts = [
     [count('pulled'), 'pulled'],
@@ -74,28 +74,28 @@ function describePull(pull: ImagePullState): { readonly text: string; readonly t
   return { text: `pull failed: ${pull.message}`, tone: 'blocked' };
 }
 
-const glyphs: Readonly<Record<ImagePullState['state'], string>> = { pulling: '…', pulled: '✔', failed: '✖' };
+const glyphByPullState: Readonly<Record<ImagePullState['state'], string>> = { pulling: '…', pulled: '✔', failed: '✖' };
 
-function pullLines(screen: Screen, columns: number): readonly Line[] {
+function pullProgressLines(screen: Screen, columns: number): readonly Line[] {
   const survey = screen.upgrade.survey.getState();
-  return plannedPulls(screen.plan()).flatMap((one) => {
+  return listPlannedPulls(screen.plan()).flatMap((one) => {
     const pull = getPullProgress(survey, one);
     if (!pull) return [];
     const { text, tone } = describePull(pull);
-    return hanging(` ${glyphs[pull.state]} `, `${one.node.name}: ${text}`, columns, tone);
+    return wrapHanging(` ${glyphByPullState[pull.state]} `, `${one.node.name}: ${text}`, columns, tone);
   });
 }
 
 /** Reads and pulls use the current endpoint and the default talosctl, whereas a run uses the planned ones. */
-function asRunFromHere(screen: Screen, planned: PlannedCommand): PlannedCommand {
+function withCurrentConnection(screen: Screen, planned: PlannedCommand): PlannedCommand {
   const [program] = screen.upgrade.survey.getState().cluster.programs;
   const { endpoint } = screen.cluster();
   return { ...planned, program: program?.path ?? planned.program, endpoint: endpoint ?? planned.endpoint };
 }
 
 /** Asks the user before pulling images, and shows every command that would run. */
-export function pullContent(screen: Screen, columns: number): PageContent {
-  const pulls = openPulls(screen.plan(), screen.upgrade.survey.getState());
+export function pullPromptContent(screen: Screen, columns: number): PageContent {
+  const pulls = listRemainingPulls(screen.plan(), screen.upgrade.survey.getState());
   return {
     head: [],
     rows: [],
@@ -108,16 +108,16 @@ export function pullContent(screen: Screen, columns: number): PageContent {
           : ' y pulls; any other key cancels',
         'bold',
       ),
-      ...hanging(
+      ...wrapHanging(
         ' ',
         'The nodes keep running; the image is only stored. A wrong tag or registry shows up now, while nothing is down. If the endpoint fails, the next one is used.',
         columns,
       ),
-      blank,
+      blankLine,
       ...plannedStepLines(
         pulls.map(({ node, command }) => ({
           title: node.name,
-          commands: [screen.upgrade.shown(asRunFromHere(screen, command))],
+          commands: [screen.upgrade.shown(withCurrentConnection(screen, command))],
         })),
         columns,
       ),
@@ -128,37 +128,37 @@ export function pullContent(screen: Screen, columns: number): PageContent {
 type AnyCheck = Check | PowerCheck;
 
 /** All passed and skipped checks are folded into one row with this key. */
-const foldedKey = 'passed';
+const foldedRowKey = 'passed';
 
 /** The selection defaults to the first blocker, then the first warning. The folded row selects no check. */
-function selected<One extends AnyCheck>(screen: Screen, checks: readonly One[]): One | undefined {
-  const check = pageView(screen, 'preflight').cursor;
-  const first = (wanted: Check['status']) => checks.find(({ status }) => status === wanted);
-  if (check === foldedKey) return undefined;
+function findSelectedCheck<One extends AnyCheck>(screen: Screen, checks: readonly One[]): One | undefined {
+  const check = getPageViewState(screen, 'preflight').cursor;
+  const first = (expected: Check['status']) => checks.find(({ status }) => status === expected);
+  if (check === foldedRowKey) return undefined;
   return checks.find((one) => one.id === check && !isFolded(one)) ?? first('blocked') ?? first('warning');
 }
 
-export const checkAtCursor = (screen: Screen): AnyCheck | undefined =>
-  selected<AnyCheck>(screen, wizardPlan(screen).checks);
+export const getCheckAtCursor = (screen: Screen): AnyCheck | undefined =>
+  findSelectedCheck<AnyCheck>(screen, getWizardPlan(screen).checks);
 
 /** Returns undefined while a Kubernetes upgrade is being planned. */
-export const selectedOfTalos = (screen: Screen): Check | undefined =>
-  chosenKubernetes(screen) ? undefined : selected(screen, screen.plan().checks);
+export const getSelectedTalosCheck = (screen: Screen): Check | undefined =>
+  getKubernetesPlan(screen) ? undefined : findSelectedCheck(screen, screen.plan().checks);
 
 /** Returns undefined while a Talos upgrade is being planned. */
-export const selectedOfKubernetes = (screen: Screen): PowerCheck | undefined =>
-  selected(screen, chosenKubernetes(screen)?.plan.checks ?? []);
+export const getSelectedKubernetesCheck = (screen: Screen): PowerCheck | undefined =>
+  findSelectedCheck(screen, getKubernetesPlan(screen)?.plan.checks ?? []);
 
 /** Returns the next check after the cursor that blocks or warns, wrapping around at the end. */
-export function nextFinding(screen: Screen): AnyCheck | undefined {
-  const checks = listUnfolded<AnyCheck>(wizardPlan(screen).checks);
-  const current = checkAtCursor(screen);
+export function findNextProblemCheck(screen: Screen): AnyCheck | undefined {
+  const checks = listUnfolded<AnyCheck>(getWizardPlan(screen).checks);
+  const current = getCheckAtCursor(screen);
   const at = current ? checks.indexOf(current) : -1;
   const others = [...checks.slice(at + 1), ...checks.slice(0, at)];
   return others.find(({ status }) => status === 'blocked' || status === 'warning');
 }
 
-interface Overridable {
+interface OverridableNode {
   readonly address: string;
   /** The user types this to override. It is the node's address if two nodes share a name. */
   readonly name: string;
@@ -167,21 +167,21 @@ interface Overridable {
 }
 
 /** Returns the nodes that the check blocks, each with its first blocker that can still be overridden. */
-export function overridables(screen: Screen, { findings }: Check): readonly Overridable[] {
+export function listOverridableNodes(screen: Screen, { findings }: Check): readonly OverridableNode[] {
   const { nodes } = screen.plan();
   return pickNextBlockerPerNode(findings).flatMap((finding) => {
     const { address } = finding;
     if (address === null) return [];
     const name = screen.nodeName(address);
-    const isOnly = nodes.filter((node) => screen.nodeName(node.address) === name).length <= 1;
-    return [{ address, name: isOnly ? name : address, finding }];
+    const isUniqueName = nodes.filter((node) => screen.nodeName(node.address) === name).length <= 1;
+    return [{ address, name: isUniqueName ? name : address, finding }];
   });
 }
 
 /** Returns the words that the user can type to override a blocker of the selected check. */
 export function listCheckOverrideWords(screen: Screen): readonly string[] {
-  const [talos, kubernetes] = [selectedOfTalos(screen), selectedOfKubernetes(screen)];
-  if (talos) return overridables(screen, talos).map(({ name }) => name);
+  const [talos, kubernetes] = [getSelectedTalosCheck(screen), getSelectedKubernetesCheck(screen)];
+  if (talos) return listOverridableNodes(screen, talos).map(({ name }) => name);
   return kubernetes ? listPowerOverrideWords(screen, kubernetes) : [];
 }
 
@@ -201,26 +201,26 @@ function checkDetailLines(screen: Screen, check: AnyCheck, columns: number): rea
     remedies[index] === remedies[index - 1] ? null : (remedies[index] ?? null);
   const items = findings.flatMap((one, index) => [
     ...findingLines({ ...one, remedy: remedyAt(index), canOverride: false }, getFindingNodeName(screen, one), columns),
-    ...(words.length > 0 && one === next[0] ? hanging('     ', hint, columns, 'dim') : []),
+    ...(words.length > 0 && one === next[0] ? wrapHanging('     ', hint, columns, 'dim') : []),
   ]);
   const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
-  const own = isSummaryRepeated ? [] : hanging(` ${statusGlyphs[status]} `, summary, columns, status);
-  const pulls = check.id === 'image-pulled' ? pullLines(screen, columns) : [];
+  const own = isSummaryRepeated ? [] : wrapHanging(` ${statusGlyphs[status]} `, summary, columns, status);
+  const pulls = check.id === 'image-pulled' ? pullProgressLines(screen, columns) : [];
   return [...own, ...items, ...pulls];
 }
 
 export function preflightContent(screen: Screen, columns: number): PageContent {
-  const plan = wizardPlan(screen);
-  const check = checkAtCursor(screen);
-  const pulls = 'path' in plan ? pullSummary(plan, screen.upgrade.survey.getState()) : null;
+  const plan = getWizardPlan(screen);
+  const check = getCheckAtCursor(screen);
+  const pulls = 'path' in plan ? pullSummaryText(plan, screen.upgrade.survey.getState()) : null;
   const all: readonly AnyCheck[] = plan.checks;
   const [own, folded] = [listUnfolded(all), all.filter(isFolded)];
   return {
-    head: [toLine(` ${countsText(plan)}`, 'bold'), ...(pulls === null ? [] : [toLine(` ${pulls}`)])],
+    head: [toLine(` ${checkCountsText(plan)}`, 'bold'), ...(pulls === null ? [] : [toLine(` ${pulls}`)])],
     rows: [...formatCheckRows(own, columns), formatFoldedRow(folded)],
-    keys: [...own.map(({ id }) => id), foldedKey],
-    initial: check?.id ?? foldedKey,
-    title: check?.title ?? foldedText(folded),
+    keys: [...own.map(({ id }) => id), foldedRowKey],
+    initial: check?.id ?? foldedRowKey,
+    title: check?.title ?? foldedRowText(folded),
     details: check ? checkDetailLines(screen, check, columns) : formatChecks(folded, columns),
   };
 }

@@ -1,7 +1,7 @@
 import type { Screen } from '../core/screen.ts';
 import type { ViewState } from '../core/view-state.ts';
-import { powerNow } from '../power/plan.ts';
-import { wizardPlan } from './kubernetes/chosen.ts';
+import { getPowerPageData } from '../power/plan.ts';
+import { getWizardPlan } from './kubernetes/chosen.ts';
 
 /** A refresh starts a dozen talosctl, so the pause doubles while the plan stays blocked. In ms. */
 const pauseMs = { first: 15_000, max: 120_000 };
@@ -21,7 +21,7 @@ export function recheckBlockers(screen: Screen): void {
   function wait(ms: number): void {
     cancel = screen.later(ms, () => {
       const isPower = findPlanPage(screen.view.getState()) === 'power';
-      const plan = isPower ? powerNow(screen)?.plan : wizardPlan(screen);
+      const plan = isPower ? getPowerPageData(screen)?.plan : getWizardPlan(screen);
       const isBlocked = plan?.checks.some(({ status }) => status === 'blocked') ?? false;
       wait(isBlocked ? Math.min(pauseMs.max, 2 * ms) : pauseMs.first);
       // The live view refreshes its own values.

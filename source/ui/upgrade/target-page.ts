@@ -14,13 +14,13 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type WizardPage, wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
-import { pageView } from '../pages/commands.ts';
+import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
-import { findingLines, pathLines, verdictInShort } from '../pages/plan-lines.ts';
+import { findingLines, shortVerdictLabel, upgradePathLines } from '../pages/plan-lines.ts';
 import { getRunProgress } from '../pages/run-view.ts';
-import { hanging, type Line, labelled, lineToText, type Span, span, toLine } from '../text/lines.ts';
-import { chosenKubernetes, wizardPlan } from './kubernetes/chosen.ts';
-import { kubernetesCells, kubernetesPathLines, nodeVersions } from './kubernetes/targets.ts';
+import { type Line, labelledLines, lineToText, type Span, span, toLine, wrapHanging } from '../text/lines.ts';
+import { getKubernetesPlan, getWizardPlan } from './kubernetes/chosen.ts';
+import { getNodeVersions, kubernetesPathLines, kubernetesTargetCells } from './kubernetes/targets.ts';
 
 /** A row offers a target, or lets the user type another one. */
 export interface TargetRow {
@@ -30,7 +30,7 @@ export interface TargetRow {
   readonly kubernetes?: string | null;
 }
 
-function sameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
+function isSameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
   return b !== null && a.version === b.version && a.image === b.image;
 }
 
@@ -49,17 +49,17 @@ export function isReadingVersions(screen: Screen): boolean {
 }
 
 /** Lists Talos suggestions, the chosen target if not among them, Kubernetes versions, and the input rows. */
-export function targetRows(screen: Screen): readonly TargetRow[] {
+export function listTargetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
   const suggested = suggestTargets(listTalosVersions(screen), screen.upgrade.releases).map((suggestion) => ({
     target: { version: suggestion.version, image: null },
     suggestion,
   }));
-  const isGiven = hasTarget(target) && !suggested.some((row) => sameTarget(target, row.target));
+  const isGiven = hasTarget(target) && !suggested.some((row) => isSameTarget(target, row.target));
   return [
     ...suggested,
     ...(isGiven ? [{ target, suggestion: null }] : []),
-    ...[...suggestKubernetesVersions(nodeVersions(screen), screen.upgrade.releases, screen.now()), null].map(
+    ...[...suggestKubernetesVersions(getNodeVersions(screen), screen.upgrade.releases, screen.now()), null].map(
       (kubernetes) => ({
         target: null,
         suggestion: null,
@@ -74,46 +74,46 @@ export function hasTarget({ version, image }: UpgradeTarget): boolean {
   return version !== null || image !== null;
 }
 
-function rowKey({ target, kubernetes }: TargetRow): string {
+function getRowKey({ target, kubernetes }: TargetRow): string {
   if (kubernetes !== undefined) return kubernetes === null ? 'another Kubernetes' : `Kubernetes ${kubernetes}`;
-  return target ? targetText(target) : 'another';
+  return target ? upgradeTargetText(target) : 'another';
 }
 
 /** This placeholder matches the first Kubernetes row, whose real key is unknown while the versions load. */
-export const firstKubernetesKey = 'Kubernetes';
+export const firstKubernetesRowKey = 'Kubernetes';
 
 /** Until the user moves it, the cursor is on the chosen target, or else on the first Talos row. */
-export function targetCursor(screen: Screen): number {
+export function getTargetCursorIndex(screen: Screen): number {
   const { target } = screen.view.getState().upgrade.choices;
-  const rows = targetRows(screen);
-  const { cursor } = pageView(screen, 'target');
+  const rows = listTargetRows(screen);
+  const { cursor } = getPageViewState(screen, 'target');
   const moved = rows.findIndex((row) =>
-    cursor === firstKubernetesKey ? row.kubernetes !== undefined : rowKey(row) === cursor,
+    cursor === firstKubernetesRowKey ? row.kubernetes !== undefined : getRowKey(row) === cursor,
   );
   return moved >= 0
     ? moved
     : Math.max(
         rows.findIndex((row) => row.kubernetes === undefined),
-        rows.findIndex((row) => sameTarget(target, row.target)),
+        rows.findIndex((row) => isSameTarget(target, row.target)),
       );
 }
 
 /** A minor version without a patch number means its latest known patch. */
-export function readTypedTarget(text: string, screen: Screen): UpgradeTarget | { readonly problem: string } {
+export function parseTypedTarget(text: string, screen: Screen): UpgradeTarget | { readonly problem: string } {
   const typed = text.trim();
-  const meant = parseVersionInput(typed, screen.upgrade.releases);
-  if (meant === 'no release') return { problem: `no known release of ${sanitizeLine(typed)}` };
-  if (meant !== 'no version') return { version: meant.version, image: null };
+  const resolved = parseVersionInput(typed, screen.upgrade.releases);
+  if (resolved === 'no release') return { problem: `no known release of ${sanitizeLine(typed)}` };
+  if (resolved !== 'no version') return { version: resolved.version, image: null };
   const image = typed.includes('/') ? parseImage(typed) : null;
   if (!image) return { problem: 'type a version, e.g. v1.13.9, or an image, e.g. ghcr.io/…/installer:v1.13.9' };
   return { version: image.tag !== null && isFullVersion(image.tag) ? image.tag : null, image: typed };
 }
 
-export function targetText({ version, image }: UpgradeTarget): string {
+export function upgradeTargetText({ version, image }: UpgradeTarget): string {
   return image ?? version ?? 'no target yet';
 }
 
-function pathTo(screen: Screen, target: UpgradeTarget): UpgradePath {
+function getUpgradePathTo(screen: Screen, target: UpgradeTarget): UpgradePath {
   const nodes = selectNodes(screen.cluster().nodes);
   return computePathForNodes(nodes, nodes, target.version, screen.upgrade.releases);
 }
@@ -126,60 +126,65 @@ function pathSummaryText({ steps, problems }: UpgradePath, { schematics }: Upgra
 }
 
 /** The first suggestion is the nearest one, and every path leads through it. */
-function suggestionNote({ version, note, isNewestStable }: TargetSuggestion, screen: Screen): string {
+function suggestionNoteText({ version, note, isNewestStable }: TargetSuggestion, screen: Screen): string {
   const all = suggestTargets(listTalosVersions(screen), screen.upgrade.releases);
   const advice = version === all[0]?.version ? [all.length > 1 ? 'recommended first' : 'recommended'] : [];
   return [note, ...advice, ...(isNewestStable ? [] : ['unsupported'])].join(', ');
 }
 
-function rowTexts({ target, suggestion, kubernetes }: TargetRow, screen: Screen): readonly string[] {
+function targetRowCells({ target, suggestion, kubernetes }: TargetRow, screen: Screen): readonly string[] {
   if (kubernetes === null) return ['another Kubernetes version…'];
-  if (kubernetes) return kubernetesCells(screen, kubernetes);
+  if (kubernetes) return kubernetesTargetCells(screen, kubernetes);
   if (!target) return ['another Talos version or image…'];
   const release = target.version === null ? null : findRelease(screen.upgrade.releases, target.version);
   const range = release?.kubernetesRange;
   return [
     target.image ?? `Talos ${target.version}`,
-    pathSummaryText(pathTo(screen, target), target),
-    suggestion ? suggestionNote(suggestion, screen) : 'given',
+    pathSummaryText(getUpgradePathTo(screen, target), target),
+    suggestion ? suggestionNoteText(suggestion, screen) : 'given',
     release?.etcd ? `etcd ${release.etcd}` : '',
     range ? `for Kubernetes ${range.oldest} to ${range.newest}` : '',
   ];
 }
 
-const gap = '   ';
+const cellSeparator = '   ';
 const maxCellWidth = 60;
 /** Any further cells are left out if they do not fit. */
-const keptCells = 3;
+const minCellsPerRow = 3;
 /** The prefix holds the cursor and the mark of the chosen target. */
-const marksWidth = 5;
+const rowPrefixWidth = 5;
 
 function targetListLines(screen: Screen, columns: number): readonly Line[] {
   const { target: chosen } = screen.view.getState().upgrade.choices;
-  const rows = targetRows(screen).map((row) => ({ row, texts: rowTexts(row, screen) }));
-  const upgrade = chosenKubernetes(screen)?.upgrade;
+  const rows = listTargetRows(screen).map((row) => ({ row, texts: targetRowCells(row, screen) }));
+  const upgrade = getKubernetesPlan(screen)?.upgrade;
   const isVersionRow = ({ target, kubernetes }: TargetRow) => Boolean(kubernetes) || target?.image === null;
   const versions = rows.filter(({ row }) => isVersionRow(row));
   const getColumnWidth = (column: number): number =>
     Math.min(maxCellWidth, Math.max(0, ...versions.map(({ texts }) => displayWidth(texts[column] ?? ''))));
   return rows.map(({ row, texts }) => {
-    const isChosen = upgrade ? row.kubernetes === (upgrade.way ?? upgrade).to : sameTarget(chosen, row.target);
+    const isChosen = upgrade ? row.kubernetes === (upgrade.way ?? upgrade).to : isSameTarget(chosen, row.target);
     const box = isChosen ? '●' : ' ';
     const cells = isVersionRow(row)
       ? texts.map((text, column) => fitToWidth(text, getColumnWidth(column)))
       : texts.filter((text) => text !== '');
     const fitting = cells.filter(
-      (_, at) => at < keptCells || displayWidth(cells.slice(0, at + 1).join(gap)) <= columns - marksWidth,
+      (_, at) =>
+        at < minCellsPerRow || displayWidth(cells.slice(0, at + 1).join(cellSeparator)) <= columns - rowPrefixWidth,
     );
-    return toLine(`${box} ${fitting.join(gap)}`.trimEnd());
+    return toLine(`${box} ${fitting.join(cellSeparator)}`.trimEnd());
   });
 }
 
 /** Returns e.g. "Talos v1.13.1 on 2 nodes, v1.12.11 on intel". */
-function runningText(nodes: readonly NodeRecord[], of: (node: NodeRecord) => string | null, program: string): string {
+function runningVersionsText(
+  nodes: readonly NodeRecord[],
+  getVersion: (node: NodeRecord) => string | null,
+  program: string,
+): string {
   const names = new Map<string, readonly string[]>();
   for (const node of nodes) {
-    const version = of(node) ?? 'unknown';
+    const version = getVersion(node) ?? 'unknown';
     names.set(version, [...(names.get(version) ?? []), nodeName(node)]);
   }
   const parts = [...names].map(([version, on]) => {
@@ -195,17 +200,17 @@ function headerLines(screen: Screen, columns: number): readonly Line[] {
   const known = describeReleaseTableAge(screen.upgrade.releases, screen.cluster().clock);
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
   return [
-    ...labelled(
+    ...labelledLines(
       'running now',
-      runningText(nodes, ({ facts }) => getLastValue(facts.version)?.talosVersion ?? null, 'Talos'),
+      runningVersionsText(nodes, ({ facts }) => getLastValue(facts.version)?.talosVersion ?? null, 'Talos'),
       columns,
     ),
-    ...labelled(
+    ...labelledLines(
       '',
-      runningText(nodes, ({ facts }) => getLastValue(facts.kubernetesVersion), 'Kubernetes'),
+      runningVersionsText(nodes, ({ facts }) => getLastValue(facts.kubernetesVersion), 'Kubernetes'),
       columns,
     ),
-    ...labelled(
+    ...labelledLines(
       'upgrade to',
       isLooking ? '… looking for an unfinished run to resume' : `choose a version below · ${known}`,
       columns,
@@ -218,43 +223,43 @@ function headerLines(screen: Screen, columns: number): readonly Line[] {
 function targetDetailLines(screen: Screen, row: TargetRow | undefined, columns: number): readonly Line[] {
   if (row?.kubernetes) return kubernetesPathLines(screen, row.kubernetes, columns);
   if (row?.kubernetes === null)
-    return hanging(' ', 'Type a version, e.g. v1.36.3, or 1.36 for its latest patch.', columns);
+    return wrapHanging(' ', 'Type a version, e.g. v1.36.3, or 1.36 for its latest patch.', columns);
   if (!row?.target) {
-    return hanging(
+    return wrapHanging(
       ' ',
       'Type a version, e.g. v1.13.9, or an installer image, e.g. factory.talos.dev/metal-installer/SCHEMATIC:v1.13.9. A version alone keeps each node’s schematic, platform and secure boot.',
       columns,
     );
   }
-  const path = pathTo(screen, row.target);
-  const image = row.target.image === null ? [] : labelled('image', row.target.image, columns);
+  const path = getUpgradePathTo(screen, row.target);
+  const image = row.target.image === null ? [] : labelledLines('image', row.target.image, columns);
   return [
     ...image,
     ...path.problems.flatMap((one) => findingLines(one, null, columns)),
     ...(row.target.schematics && path.steps.length === 0
-      ? hanging(' ', 'Only the extensions or kernel arguments change.', columns)
-      : pathLines(path, columns)),
+      ? wrapHanging(' ', 'Only the extensions or kernel arguments change.', columns)
+      : upgradePathLines(path, columns)),
     ...(path.steps.length > 1 ? [[span(' You plan and run one step at a time.', 'dim')]] : []),
   ];
 }
 
-export function targetContent(screen: Screen, columns: number): PageContent {
-  const rows = targetRows(screen);
-  const row = rows[targetCursor(screen)];
+export function targetPageContent(screen: Screen, columns: number): PageContent {
+  const rows = listTargetRows(screen);
+  const row = rows[getTargetCursorIndex(screen)];
   return {
     head: headerLines(screen, columns),
     rows: targetListLines(screen, columns),
-    keys: rows.map(rowKey),
-    ...(row && { initial: rowKey(row) }),
-    title: row?.target || row?.kubernetes ? `path to ${rowKey(row)}` : 'another target',
+    keys: rows.map(getRowKey),
+    ...(row && { initial: getRowKey(row) }),
+    title: row?.target || row?.kubernetes ? `path to ${getRowKey(row)}` : 'another target',
     details: targetDetailLines(screen, row, columns),
   };
 }
 
 function verdictSpan(screen: Screen): Span {
   const { target } = screen.view.getState().upgrade.choices;
-  if (!hasTarget(target) && !chosenKubernetes(screen)) return span('no target yet', 'dim');
-  const { text, tone } = verdictInShort(wizardPlan(screen));
+  if (!hasTarget(target) && !getKubernetesPlan(screen)) return span('no target yet', 'dim');
+  const { text, tone } = shortVerdictLabel(getWizardPlan(screen));
   return span(text, tone);
 }
 
@@ -269,7 +274,7 @@ function pageTabSpans(page: WizardPage, isNarrow: boolean): readonly Span[] {
 }
 
 /** Shows the current page and the plan's verdict, e.g. " ▸1 target   2 nodes …   ✖ 2 blocked". */
-export function stepsLine(screen: Screen, columns: number): Line {
+export function wizardStepsLine(screen: Screen, columns: number): Line {
   const { page } = screen.view.getState().upgrade;
   const run = getRunProgress(screen.upgrade.run.getState());
   const plan = run?.state.plan;
@@ -278,9 +283,10 @@ export function stepsLine(screen: Screen, columns: number): Line {
   // On the run page, the plan's verdict would be about a different upgrade.
   if (page === 'run') return pageTabSpans(page, false);
   const verdict = verdictSpan(screen);
-  const roomIn = (steps: Line): number => columns - displayWidth(lineToText(steps)) - displayWidth(verdict.text) - 1;
+  const getFreeWidth = (steps: Line): number =>
+    columns - displayWidth(lineToText(steps)) - displayWidth(verdict.text) - 1;
   const whole = pageTabSpans(page, false);
-  const steps = roomIn(whole) < 1 ? pageTabSpans(page, true) : whole;
-  const room = roomIn(steps);
-  return room < 1 ? steps : [...steps, span(' '.repeat(room)), verdict];
+  const steps = getFreeWidth(whole) < 1 ? pageTabSpans(page, true) : whole;
+  const freeWidth = getFreeWidth(steps);
+  return freeWidth < 1 ? steps : [...steps, span(' '.repeat(freeWidth)), verdict];
 }

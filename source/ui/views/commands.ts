@@ -8,9 +8,9 @@ import { openPage } from '../pages/commands.ts';
 import {
   getFilteredViewTable,
   getViewInput,
+  getViewNodeAtCursor,
   getViewReadings,
-  nodeAtCursor,
-  viewRowAtCursor,
+  getViewRowAtCursor,
 } from '../pages/view-table.ts';
 import { showTabLog } from '../tabs/commands.ts';
 
@@ -24,52 +24,52 @@ export function openView(screen: Screen, name: ViewName): void {
 }
 
 /** This describes what an action would do now. `why` is the blocker, or null if the action is available. */
-interface Outlook {
+interface ActionPreview {
   readonly request: ActionRequest | null;
   readonly plan: ActionPlan | null;
   readonly why: string | null;
 }
 
-export function previewViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): Outlook {
-  const notNow = (reason: string): Outlook => ({ request: null, plan: null, why: reason });
+export function previewViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): ActionPreview {
+  const toBlocked = (reason: string): ActionPreview => ({ request: null, plan: null, why: reason });
   const reason = findPermissionBlocker(screen.cluster(), action.needs);
-  if (reason !== null) return notNow(reason);
-  const row = viewRowAtCursor(screen, name);
+  if (reason !== null) return toBlocked(reason);
+  const row = getViewRowAtCursor(screen, name);
   const request = row === undefined ? getViewDefinition(name).none : action.request(row, screen.cluster());
-  if (typeof request === 'string') return notNow(request);
+  if (typeof request === 'string') return toBlocked(request);
   const plan = screen.sources.actions.plan(request);
   const [first] = plan.steps;
   if (!first) return { request, plan, why: 'nothing to do' };
   // One unblocked step is enough, because each step is checked again before it runs.
-  const isAnyFree = plan.steps.some(({ blocked }) => blocked.length === 0);
-  return { request, plan, why: isAnyFree ? null : (first.blocked[0] ?? null) };
+  const isAnyUnblocked = plan.steps.some(({ blocked }) => blocked.length === 0);
+  return { request, plan, why: isAnyUnblocked ? null : (first.blocked[0] ?? null) };
 }
 
 /** The request is checked again and needs a confirmation before anything runs. */
-export function beginViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): void {
+export function startViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): void {
   const { request, why: reason } = previewViewAction(screen, name, action);
-  const refused = request === null ? (reason ?? 'nothing to do') : screen.sources.actions.begin(request);
-  if (refused === null) openPage(screen, 'action');
-  else screen.showNote(refused);
+  const refusal = request === null ? (reason ?? 'nothing to do') : screen.sources.actions.begin(request);
+  if (refusal === null) openPage(screen, 'action');
+  else screen.showNote(refusal);
 }
 
 export function findViewLogBlocker(screen: Screen, name: ViewName): string | null {
-  if (viewRowAtCursor(screen, name) === undefined) return getViewDefinition(name).none;
-  return nodeAtCursor(screen, name) === null ? 'its node is unknown' : null;
+  if (getViewRowAtCursor(screen, name) === undefined) return getViewDefinition(name).none;
+  return getViewNodeAtCursor(screen, name) === null ? 'its node is unknown' : null;
 }
 
 /** Shows the log that explains the selected row, full screen. */
 export function showViewLog(screen: Screen, name: ViewName, service: string): void {
-  const address = nodeAtCursor(screen, name);
+  const address = getViewNodeAtCursor(screen, name);
   if (address === null) return;
   showTabLog(screen, serviceLogSource(address, service));
 }
 
-export async function copyRow(screen: Screen, name: ViewName): Promise<void> {
+export async function copyViewRow(screen: Screen, name: ViewName): Promise<void> {
   const view = getViewDefinition(name);
-  const row = viewRowAtCursor(screen, name);
-  const shown = getFilteredViewTable(screen, name).rows.find(
+  const row = getViewRowAtCursor(screen, name);
+  const tableRow = getFilteredViewTable(screen, name).rows.find(
     ({ key }) => row !== undefined && key === view.getKey(row),
   );
-  if (shown) screen.showNote(await screen.exporter.copy([shown.key, ...shown.cells].join('  ')));
+  if (tableRow) screen.showNote(await screen.exporter.copy([tableRow.key, ...tableRow.cells].join('  ')));
 }

@@ -1,20 +1,20 @@
 import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth } from '../../text/width.ts';
-import type { Detail } from '../../views/sheet.ts';
+import type { DetailLine } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';
 import { getViewDefinition, type ViewName } from '../../views/views.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { layoutListPage } from '../format/layout.ts';
-import { filterField, pageView } from '../pages/commands.ts';
+import { defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { getFilteredViewTable, getViewInput, getViewReadings, viewRowAtCursor } from '../pages/view-table.ts';
-import { detailLines, rowIndent, sectionLines, tableWidth } from '../tabs/sheet-lines.ts';
-import { exactCommandLines } from '../text/commands.ts';
-import { keyLines } from '../text/key-lines.ts';
-import { blank, hanging, type Line, span, type Tone } from '../text/lines.ts';
+import { getFilteredViewTable, getViewInput, getViewReadings, getViewRowAtCursor } from '../pages/view-table.ts';
+import { cursorIndentSpan, getSectionLines, getSheetTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
+import { fullCommandLines } from '../text/commands.ts';
+import { keyHintLines } from '../text/key-lines.ts';
+import { blankLine, type Line, span, type Tone, wrapHanging } from '../text/lines.ts';
 import { previewViewAction } from './commands.ts';
 
-const gravities = {
+const styleBySeverity = {
   fine: { glyph: '✔', tone: 'passed' },
   warning: { glyph: '▲', tone: 'warning' },
   grave: { glyph: '✖', tone: 'blocked' },
@@ -24,11 +24,11 @@ const gravities = {
 >;
 
 /** These hooks add content that depends on the screen's state, which a view itself cannot see. */
-interface Extras extends Pick<PageDefinition, 'field'> {
+interface ViewPageExtras extends Pick<PageDefinition, 'field'> {
   /** Returns extra lines to show above the rows. */
   head?(screen: Screen, columns: number): readonly Line[];
   /** Returns text that replaces the rows, e.g. for a question, or null to show the rows. */
-  instead?(screen: Screen): readonly Detail[] | null;
+  instead?(screen: Screen): readonly DetailLine[] | null;
   /** Shows the progress of work that the view's keys have started, above the row's details. */
   progress?(screen: Screen, columns: number): readonly Line[];
   /** Shows what the view's keys would do, below the row's details. */
@@ -40,33 +40,33 @@ interface Extras extends Pick<PageDefinition, 'field'> {
 function titleLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
   const view = getViewDefinition(name);
   const { text, gravity } = view.verdict(getViewInput(screen, name));
-  const { filter } = pageView(screen, name);
+  const { filter } = getPageViewState(screen, name);
   const title = [view.title, ...(view.isOfAll ? [] : [clusterTitle(screen)])];
   const end = filter === '' ? [] : [`/ ${filter}`];
   if (gravity === 'plain') {
-    return hanging(' ', [...title, text, ...end].filter(Boolean).join(' · '), columns, 'bold');
+    return wrapHanging(' ', [...title, text, ...end].filter(Boolean).join(' · '), columns, 'bold');
   }
-  const { glyph, tone } = gravities[gravity];
+  const { glyph, tone } = styleBySeverity[gravity];
   const heading = ` ${[...title, ...end].join(' · ')}`;
   return displayWidth(`${heading} · ${glyph} ${text}`) < columns
     ? [[span(`${heading} · `, 'bold'), span(`${glyph} ${text}`, tone)]]
-    : [[span(heading, 'bold')], ...hanging(` ${glyph} `, text, columns, tone)];
+    : [[span(heading, 'bold')], ...wrapHanging(` ${glyph} `, text, columns, tone)];
 }
 
 /** Shows what each key would do to the selected row. Blocked keys come last, grouped by reason. */
-function actionLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
-  const outlooks = getViewDefinition(name).actions.map((action) => ({
+function actionPreviewLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
+  const previews = getViewDefinition(name).actions.map((action) => ({
     key: actionKeyLabel(action.name, action.key),
     words: action.description,
     footer: action.footer,
     ...previewViewAction(screen, name, action),
   }));
-  const { open = [], blocked = [] } = Object.groupBy(outlooks, ({ why: reason }) =>
+  const { open = [], blocked = [] } = Object.groupBy(previews, ({ why: reason }) =>
     reason === null ? 'open' : 'blocked',
   );
   const reasons = [...Map.groupBy(blocked, ({ why: reason }) => reason)].flatMap(([reason, same]) => {
     const keys = same.map(({ key, words, footer }) => `${key} ${same.length === 1 ? words : footer}`);
-    return hanging(' ', `${keys.join(', ')} · not now: ${reason}`, columns, 'dim', 3);
+    return wrapHanging(' ', `${keys.join(', ')} · not now: ${reason}`, columns, 'dim', 3);
   });
   // Identical plans are shown once, e.g. those for "this" and "all" if there is only one member.
   const distinct = [...Map.groupBy(open, ({ key, plan }) => JSON.stringify(plan?.steps ?? key)).values()];
@@ -75,55 +75,55 @@ function actionLines(screen: Screen, name: ViewName, columns: number): readonly 
     .flatMap(({ key, words, plan }) => {
       const [step, ...others] = plan?.steps ?? [];
       if (others.length > 0) {
-        return keyLines(key, `${words} · ${others.length + 1} steps; you confirm each`, columns);
+        return keyHintLines(key, `${words} · ${others.length + 1} steps; you confirm each`, columns);
       }
       return [
-        ...keyLines(key, [words, step?.does[0]].filter(Boolean).join(' · '), columns),
-        ...(step?.command ? exactCommandLines(screen.upgrade.shown(step.command), columns) : []),
+        ...keyHintLines(key, [words, step?.does[0]].filter(Boolean).join(' · '), columns),
+        ...(step?.command ? fullCommandLines(screen.upgrade.shown(step.command), columns) : []),
       ];
     });
   return [...plans, ...reasons];
 }
 
-function waitingFor(screen: Screen, name: ViewName): readonly Detail[] {
-  if (pageView(screen, name).filter === '') return getViewDefinition(name).waiting(getViewInput(screen, name));
+function emptyPageDetails(screen: Screen, name: ViewName): readonly DetailLine[] {
+  if (getPageViewState(screen, name).filter === '') return getViewDefinition(name).waiting(getViewInput(screen, name));
   return [{ label: null, text: 'No rows match the filter. Esc clears it.' }];
 }
 
-const labelledOnce = (details: readonly Detail[]): readonly Detail[] =>
+const withoutRepeatedLabels = (details: readonly DetailLine[]): readonly DetailLine[] =>
   details.map((one, at) => (one.label && one.label === details[at - 1]?.label ? { ...one, label: '' } : one));
 
 /** Pressing `d` shows the details in full. */
 const maxLinesPerDetail = 3;
 
-function viewPageContent(screen: Screen, name: ViewName, extras: Extras, columns: number): PageContent {
+function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras, columns: number): PageContent {
   const view = getViewDefinition(name);
   const question = extras.instead?.(screen) ?? null;
   // A question shows only the first remark, because the others may name keys that would type into the field.
   const remarks = view.remarks(getViewInput(screen, name)).slice(0, question ? 1 : undefined);
   const head = [
     ...titleLines(screen, name, columns),
-    ...labelledOnce(remarks).flatMap((one) => detailLines(one, columns)),
+    ...withoutRepeatedLabels(remarks).flatMap((one) => sheetDetailLines(one, columns)),
     ...(extras.head?.(screen, columns) ?? []),
   ];
   const progress = extras.progress?.(screen, columns) ?? [];
-  const row = viewRowAtCursor(screen, name);
-  const instead = question ?? (row === undefined ? waitingFor(screen, name) : null);
+  const row = getViewRowAtCursor(screen, name);
+  const instead = question ?? (row === undefined ? emptyPageDetails(screen, name) : null);
   if (instead !== null) {
-    const details = [...progress, ...labelledOnce(instead).flatMap((one) => detailLines(one, columns))];
+    const details = [...progress, ...withoutRepeatedLabels(instead).flatMap((one) => sheetDetailLines(one, columns))];
     return { head, gapAfter: head.length, rows: [], keys: [], title: '', details };
   }
   const table = getFilteredViewTable(screen, name);
-  const { titles, rows } = sectionLines(table, tableWidth(columns));
+  const { titles, rows } = getSectionLines(table, getSheetTableWidth(columns));
   const key = view.getKey(row);
   const selected = table.rows.find((one) => one.key === key);
   const rowDetails = selected?.details?.() ?? [];
-  const maxLines = pageView(screen, name).isWhole ? Number.POSITIVE_INFINITY : maxLinesPerDetail;
+  const maxLines = getPageViewState(screen, name).isWhole ? Number.POSITIVE_INFINITY : maxLinesPerDetail;
   const title = selected?.title ?? view.getTitle(row);
   // Both the row and the divider truncate a long title, so the details repeat it in full.
-  const isCut = displayWidth(title) > columns - 4 && rowDetails.every(({ text }) => !text.includes(title));
+  const isTruncated = displayWidth(title) > columns - 4 && rowDetails.every(({ text }) => !text.includes(title));
   const content = {
-    head: [...head, [rowIndent, ...titles]],
+    head: [...head, [cursorIndentSpan, ...titles]],
     gapAfter: head.length,
     rows,
     keys: table.rows.map((one) => one.key),
@@ -131,16 +131,16 @@ function viewPageContent(screen: Screen, name: ViewName, extras: Extras, columns
     title,
     details: [
       ...progress,
-      ...(isCut ? hanging(' ', title, columns) : []),
-      ...labelledOnce(rowDetails).flatMap((detail) => detailLines(detail, columns, undefined, maxLines)),
+      ...(isTruncated ? wrapHanging(' ', title, columns) : []),
+      ...withoutRepeatedLabels(rowDetails).flatMap((detail) => sheetDetailLines(detail, columns, undefined, maxLines)),
       ...(extras.outlook?.(screen, columns) ?? []),
-      ...(view.actions.length === 0 ? [] : [blank, ...actionLines(screen, name, columns)]),
+      ...(view.actions.length === 0 ? [] : [blankLine, ...actionPreviewLines(screen, name, columns)]),
     ],
   };
   return withFiller(screen, content, extras, columns);
 }
 
-function withFiller(screen: Screen, content: PageContent, { filler }: Extras, columns: number): PageContent {
+function withFiller(screen: Screen, content: PageContent, { filler }: ViewPageExtras, columns: number): PageContent {
   if (!filler) return content;
   const spare = layoutListPage({ ...content, cursor: 0 }, screen.layout().page);
   // A longer text would take its lines from the list.
@@ -148,8 +148,8 @@ function withFiller(screen: Screen, content: PageContent, { filler }: Extras, co
   return { ...content, details: [...content.details, ...filler(screen, columns, rest)] };
 }
 
-export const viewPage = (name: ViewName, extras: Extras = {}): PageDefinition => ({
+export const createViewPage = (name: ViewName, extras: ViewPageExtras = {}): PageDefinition => ({
   content: (screen, columns) => viewPageContent(screen, name, extras, columns),
-  field: extras.field ?? filterField(name),
+  field: extras.field ?? defineFilterField(name),
   onClose: (screen) => getViewReadings(screen, name).close?.(),
 });

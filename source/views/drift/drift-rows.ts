@@ -27,13 +27,13 @@ export type DriftFinding =
   | { readonly kind: 'note'; readonly note: FolderNote }
   | { readonly kind: 'unmatched'; readonly file: string };
 
-const fileAndLine = ({ file, line }: FolderFileError): string => (line === null ? file : `${file}:${line}`);
+const formatFileAndLine = ({ file, line }: FolderFileError): string => (line === null ? file : `${file}:${line}`);
 
 /** Returns e.g. "nodes/ryzen.yaml:12: a tab stands where YAML wants spaces". */
-const folderErrorText = (mistake: FolderFileError): string => `${fileAndLine(mistake)}: ${mistake.reason}`;
+const folderErrorText = (mistake: FolderFileError): string => `${formatFileAndLine(mistake)}: ${mistake.reason}`;
 
 /** Returns the location of a difference, or a description of any other finding. */
-export function findingSummary(finding: DriftFinding): string {
+export function driftFindingSummary(finding: DriftFinding): string {
   switch (finding.kind) {
     case 'difference':
       return formatConfigLocation(finding.difference);
@@ -61,14 +61,14 @@ export function findingSummary(finding: DriftFinding): string {
 }
 
 /** Returns the short text of the first column, with its glyph. The details give the reason. */
-export function findingPlace(finding: DriftFinding): string {
+export function driftFindingCell(finding: DriftFinding): string {
   switch (finding.kind) {
     case 'difference':
-      return findingSummary(finding);
+      return driftFindingSummary(finding);
     case 'mistake':
-      return `✖ mistake in ${fileAndLine(finding.mistake)}`;
+      return `✖ mistake in ${formatFileAndLine(finding.mistake)}`;
     case 'note':
-      return `▲ note on ${fileAndLine(finding.note)}`;
+      return `▲ note on ${formatFileAndLine(finding.note)}`;
     case 'unread':
       return '▲ not compared';
     case 'part':
@@ -76,7 +76,7 @@ export function findingPlace(finding: DriftFinding): string {
     case 'ambiguous':
       return `▲ ${finding.files.length} files match`;
     default:
-      return `▲ ${findingSummary(finding)}`;
+      return `▲ ${driftFindingSummary(finding)}`;
   }
 }
 
@@ -177,7 +177,7 @@ const toDriftRow = (finding: DriftFinding, addresses: readonly string[] = []): D
   addresses,
 });
 
-function nodeRows(nodes: DriftState['nodes'], addresses: readonly string[]): readonly DriftRow[] {
+function listNodeFindingRows(nodes: DriftState['nodes'], addresses: readonly string[]): readonly DriftRow[] {
   const entries = addresses.flatMap((address) =>
     listComparisonFindings(nodes[address]).map((finding) => ({ address, ...toDriftRow(finding) })),
   );
@@ -192,18 +192,18 @@ function nodeRows(nodes: DriftState['nodes'], addresses: readonly string[]): rea
 }
 
 /** If every configuration in the folder is for another cluster, one sentence replaces the rows. */
-export function isOtherCluster({ nodes }: DriftState): boolean {
+export function isForOtherCluster({ nodes }: DriftState): boolean {
   const compared = Object.values(nodes).filter(({ kind }) => kind === 'compared');
   return compared.length > 0 && compared.every((one) => getDriftStatus(one) === 'other cluster');
 }
 
 /** Errors in the folder, and the reasons that nodes were not compared, come first. */
-export function driftRows(state: DriftState, addresses: readonly string[]): readonly DriftRow[] {
+export function listDriftRows(state: DriftState, addresses: readonly string[]): readonly DriftRow[] {
   const { folder, nodes } = state;
   if (folder.kind !== 'read') return [];
   return [
     ...folder.mistakes.map((mistake) => toDriftRow({ kind: 'mistake', mistake })),
-    ...nodeRows(nodes, addresses).filter(({ finding }) => !isAlreadyReported(folder, finding)),
+    ...listNodeFindingRows(nodes, addresses).filter(({ finding }) => !isAlreadyReported(folder, finding)),
     ...groupDifferences(nodes, addresses).map(
       ({ key, difference, addresses: own }): DriftRow => ({
         key,
@@ -216,7 +216,7 @@ export function driftRows(state: DriftState, addresses: readonly string[]): read
   ];
 }
 
-const countedAs: Readonly<Record<DriftStatus, string>> = {
+const countLabelByStatus: Readonly<Record<DriftStatus, string>> = {
   'in step': 'in sync',
   'in part': 'compared in part',
   differs: 'differ',
@@ -232,8 +232,8 @@ const countedAs: Readonly<Record<DriftStatus, string>> = {
 export function driftCountsText({ nodes }: DriftState, addresses: readonly string[]): string {
   const labels = addresses.map((address) => {
     const comparison = nodes[address];
-    const isOpen = comparison === undefined || comparison.kind === 'reading';
-    return isOpen ? 'being read' : countedAs[getDriftStatus(comparison)];
+    const isReading = comparison === undefined || comparison.kind === 'reading';
+    return isReading ? 'being read' : countLabelByStatus[getDriftStatus(comparison)];
   });
   const counts = [...Map.groupBy(labels, (label) => label)].map(([label, same]) =>
     same.length === 1 && label === 'differ' ? '1 differs' : `${same.length} ${label}`,

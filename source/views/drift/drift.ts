@@ -21,41 +21,44 @@ import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth } from '../../text/width.ts';
-import type { Detail, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
-import { shortValues, valueLines } from '../value-lines.ts';
-import type { Report, View, ViewInput } from '../view.ts';
-import { clockTime } from '../words.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
+import { configValueLines, shortenValuePair } from '../value-lines.ts';
+import type { CommandReport, ViewDefinition, ViewInput } from '../view.ts';
+import { formatClockTime } from '../words.ts';
 import {
   type DriftRow,
   driftCountsText,
-  driftRows,
-  findingPlace,
-  findingSummary,
+  driftFindingCell,
+  driftFindingSummary,
   getDriftAdvice,
-  isOtherCluster,
+  isForOtherCluster,
+  listDriftRows,
 } from './drift-rows.ts';
 
 type DriftInput = ViewInput<DriftState>;
 
-const textDetail = (text: string, tone: SheetTone = 'plain'): Detail => ({
+const textDetail = (text: string, tone: SheetTone = 'plain'): DetailLine => ({
   label: null,
   text: sanitizeLine(text),
   tone,
 });
 
 /** Invisible characters are escaped, because they could hide part of the command. */
-const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
+const invisibleCharPattern = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 
 /** Returns the command that renders the folder, fully visible, or null if none is waiting to be allowed. */
-export function untrustedCommand(folder: FolderView): string | null {
+export function formatUntrustedCommand(folder: FolderView): string | null {
   const command = getUntrustedCommand(folder);
   if (command === null) return null;
-  return quoteForShell(command).replace(unseen, (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`);
+  return quoteForShell(command).replace(
+    invisibleCharPattern,
+    (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`,
+  );
 }
 
 /** Shows the program that generates the configurations, and warns about the risk of allowing it. */
-export function programDetails(folder: FolderView): readonly Detail[] {
-  const command = untrustedCommand(folder) ?? '';
+export function trustPromptDetails(folder: FolderView): readonly DetailLine[] {
+  const command = formatUntrustedCommand(folder) ?? '';
   const path = 'path' in folder ? folder.path : '';
   return [
     textDetail(`A program is needed to read the configurations in ${path}. talos-tui would run:`),
@@ -73,7 +76,7 @@ export function programDetails(folder: FolderView): readonly Detail[] {
   ];
 }
 
-function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): readonly Detail[] {
+function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read' }>): readonly DetailLine[] {
   switch (folder.kind) {
     case 'reading':
       return [textDetail('… Looking for a folder with machine configurations.', 'dim')];
@@ -91,14 +94,14 @@ function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read
         ...(folder.error.hint === null ? [] : [{ label: null, text: `  → ${sanitizeLine(folder.error.hint)}` }]),
       ];
     case 'untrusted':
-      return [...programDetails(folder), textDetail(`Press ${actionKeyLabel('allow', 't')} to allow it.`)];
+      return [...trustPromptDetails(folder), textDetail(`Press ${actionKeyLabel('allow', 't')} to allow it.`)];
   }
 }
 
-function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detail[] {
+function emptyPageDetails({ own, nodes: addresses, cluster }: DriftInput): readonly DetailLine[] {
   const { folder, nodes } = own;
   if (folder.kind !== 'read') return explainMissingFolder(folder);
-  if (isOtherCluster(own)) {
+  if (isForOtherCluster(own)) {
     return [
       textDetail(
         `▲ ${folder.path} has the configuration of another cluster, so it is not compared. Set the right one with --folder PATH or configDirectory in config.json.`,
@@ -116,31 +119,32 @@ function waiting({ own, nodes: addresses, cluster }: DriftInput): readonly Detai
     return [textDetail(text, 'warning')];
   }
   const [only = ''] = addresses;
-  const who =
+  const subject =
     addresses.length === 1 ? `${selectNodeNameLookup(cluster)(only)} is` : `All ${addresses.length} nodes are`;
-  return [textDetail(`✔ ${who} in sync with the folder.`, 'good')];
+  return [textDetail(`✔ ${subject} in sync with the folder.`, 'good')];
 }
 
 /** Reports how many files a cluster on Talos 1.14 still has to convert. */
-function oldFormText({ oldForm }: DriftState): string | null {
+function oldFormNoticeText({ oldForm }: DriftState): string | null {
   if (!oldForm || oldForm.files + oldForm.byHand === 0) return null;
   const { files, byHand } = oldForm;
-  const how =
+  const hint =
     files === 0
       ? `to see what to write there, run: ${talosTuiLine('convert', '--dry-run')}`
       : `press ${actionKeyLabel('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
-  return `▲ ${pluralize(files || byHand, 'file')} in the pre-1.14 form: ${how}`;
+  return `▲ ${pluralize(files || byHand, 'file')} in the pre-1.14 form: ${hint}`;
 }
 
-function remarks({ own }: DriftInput): readonly Detail[] {
+function headerRemarks({ own }: DriftInput): readonly DetailLine[] {
   const { folder, nodes } = own;
-  if (folder.kind !== 'read' || isOtherCluster(own)) return [];
+  if (folder.kind !== 'read' || isForOtherCluster(own)) return [];
   const { path, comparedAt, given, mistakes, asks } = folder;
   const isPart = Object.values(nodes).some((one) => one.kind === 'compared' && one.isPart);
-  const when = comparedAt === null ? 'comparing' : `compared at ${clockTime(comparedAt)}${isPart ? ' in part' : ''}`;
-  const oldForm = oldFormText(own);
+  const statusText =
+    comparedAt === null ? 'comparing' : `compared at ${formatClockTime(comparedAt)}${isPart ? ' in part' : ''}`;
+  const oldForm = oldFormNoticeText(own);
   return [
-    textDetail(`folder ${path} · ${when}`, 'dim'),
+    textDetail(`folder ${path} · ${statusText}`, 'dim'),
     ...(oldForm === null ? [] : [textDetail(oldForm)]),
     ...(own.proofs ?? []).map(({ text, isSame }) =>
       isSame ? textDetail(`✔ ${text}`, 'good') : textDetail(`▲ ${text}`, 'warning'),
@@ -169,11 +173,11 @@ function remarks({ own }: DriftInput): readonly Detail[] {
 }
 
 const maxListedFiles = 3;
-const filesText = (files: readonly string[]): string =>
+const fileListText = (files: readonly string[]): string =>
   sanitizeLine(formatShortList([...new Set(files)], maxListedFiles));
 
 const comparedFilesText = ({ nodes }: DriftState, addresses: readonly string[]): string =>
-  filesText(
+  fileListText(
     addresses.flatMap((address) => {
       const comparison = nodes[address];
       return comparison?.kind === 'compared' ? comparison.file : [];
@@ -182,17 +186,17 @@ const comparedFilesText = ({ nodes }: DriftState, addresses: readonly string[]):
 
 /** Lists where the folder sets the value, if known. Different nodes may get it from different patches. */
 const sourceLocationsText = ({ nodes }: DriftState, addresses: readonly string[], one: ConfigDifference): string =>
-  filesText(
+  fileListText(
     addresses.flatMap((address) => {
-      const place = findDifferenceLocation(nodes[address], one);
-      return place ? `${place.file}:${place.line}` : [];
+      const location = findDifferenceLocation(nodes[address], one);
+      return location ? `${location.file}:${location.line}` : [];
     }),
   );
 
-const valueDetail = (label: string, value: unknown): Detail =>
+const valueDetail = (label: string, value: unknown): DetailLine =>
   value === undefined
     ? { label, text: 'does not have it', tone: 'dim' }
-    : { label, text: valueLines(value).join('\n'), kind: 'value' };
+    : { label, text: configValueLines(value).join('\n'), kind: 'value' };
 
 const getNodeTalosVersion = (node: NodeRecord | undefined): string | null =>
   node ? (getLastValue(node.facts.version)?.talosVersion ?? null) : null;
@@ -203,20 +207,20 @@ function differenceDetails(
   addresses: readonly string[],
   one: ConfigDifference,
   file: string,
-): readonly Detail[] {
-  const place = sourceLocationsText(own, addresses, one) || file;
+): readonly DetailLine[] {
+  const location = sourceLocationsText(own, addresses, one) || file;
   const meaning = explainDifference(one, getNodeTalosVersion(cluster.nodes.byId[addresses[0] ?? ''])).join('; ');
   return [
     valueDetail('folder', one.folder),
     valueDetail('node', one.node),
-    ...(place === '' ? [] : [{ label: 'file', text: place }]),
+    ...(location === '' ? [] : [{ label: 'file', text: location }]),
     { label: 'meaning', text: meaning },
   ];
 }
 
 const maxListedNodeNames = 6;
 
-function driftRowDetails(input: DriftInput, { finding, addresses }: DriftRow): readonly Detail[] {
+function driftRowDetails(input: DriftInput, { finding, addresses }: DriftRow): readonly DetailLine[] {
   const { roles } = input.cluster;
   const names = addresses.map(selectNodeNameLookup(input.cluster));
   return [
@@ -227,7 +231,7 @@ function driftRowDetails(input: DriftInput, { finding, addresses }: DriftRow): r
           label: at === 0 ? 'why' : 'what to do',
         }))),
     // The names are listed here only if the table does not show them all.
-    ...(nodesText(names) === names.join(', ')
+    ...(nodesCellText(names) === names.join(', ')
       ? []
       : [{ label: 'nodes', text: formatShortList(names, maxListedNodeNames) }]),
   ];
@@ -236,7 +240,7 @@ function driftRowDetails(input: DriftInput, { finding, addresses }: DriftRow): r
 const maxNodesCellWidth = 20;
 const maxValueWidth = 24;
 
-const columns: readonly SheetColumn[] = [
+const driftColumns: readonly SheetColumn[] = [
   { title: 'DIFFERENCE', grows: true, min: 38, isName: true },
   { title: 'NODES', max: maxNodesCellWidth },
   { title: 'IN FOLDER', dropOrder: 1 },
@@ -244,14 +248,14 @@ const columns: readonly SheetColumn[] = [
 ];
 
 /** Returns the names of the nodes, or their count if the names do not fit. */
-function nodesText(names: readonly string[]): string {
+function nodesCellText(names: readonly string[]): string {
   const text = names.slice(0, 3).join(', ');
   return names.length > 1 && (names.length > 3 || displayWidth(text) > maxNodesCellWidth)
     ? `${names.length} nodes`
     : text;
 }
 
-function tableRow(input: DriftInput, row: DriftRow): SheetRow {
+function toSheetRow(input: DriftInput, row: DriftRow): SheetRow {
   const { finding, addresses } = row;
   const names = addresses.map(selectNodeNameLookup(input.cluster));
   const isDifference = finding.kind === 'difference';
@@ -259,12 +263,12 @@ function tableRow(input: DriftInput, row: DriftRow): SheetRow {
   return {
     key: row.key,
     cells: [
-      sanitizeLine(findingPlace(finding)),
-      nodesText(names),
-      ...(isDifference ? shortValues(folder, node, maxValueWidth) : []),
+      sanitizeLine(driftFindingCell(finding)),
+      nodesCellText(names),
+      ...(isDifference ? shortenValuePair(folder, node, maxValueWidth) : []),
     ],
-    words: `${names.join(' ')} ${findingSummary(finding)}`,
-    ...(isDifference || names.length === 0 ? {} : { title: nodesText(names) }),
+    words: `${names.join(' ')} ${driftFindingSummary(finding)}`,
+    ...(isDifference || names.length === 0 ? {} : { title: nodesCellText(names) }),
     details: () => driftRowDetails(input, row),
     ...(isDifference ? {} : { tone: finding.kind === 'mistake' ? 'bad' : 'warning' }),
   };
@@ -274,7 +278,7 @@ const nodeNamesText = ({ cluster }: DriftInput, addresses: readonly string[]): s
   formatShortList(addresses.map(selectNodeNameLookup(cluster)), 30);
 
 /** Groups the differences under the names of the nodes that share them, for the printed report. */
-function groupedRows(input: DriftInput): readonly SheetRow[] {
+function groupedDifferenceRows(input: DriftInput): readonly SheetRow[] {
   const shared = groupDifferences(input.own.nodes, input.nodes);
   return [...Map.groupBy(shared, ({ addresses }) => addresses.join(' '))].flatMap(([key, same]) => {
     const addresses = same[0]?.addresses ?? [];
@@ -291,15 +295,19 @@ function groupedRows(input: DriftInput): readonly SheetRow[] {
   });
 }
 
-const stepText = (step: KeyPathSegment): string => (typeof step === 'string' ? step : step.label);
+const keyStepText = (step: KeyPathSegment): string => (typeof step === 'string' ? step : step.label);
 
-function differenceJson(one: ConfigDifference, talos: string | null, from: FolderLocation | null | undefined): object {
+function differenceToJson(
+  one: ConfigDifference,
+  talos: string | null,
+  from: FolderLocation | null | undefined,
+): object {
   const { kind, name, path, folder, node, isSecret } = one;
   return {
     place: formatConfigLocation(one),
     kind,
     name,
-    path: path.map(stepText),
+    path: path.map(keyStepText),
     folder: folder ?? null,
     node: node ?? null,
     isSecret,
@@ -309,7 +317,7 @@ function differenceJson(one: ConfigDifference, talos: string | null, from: Folde
   };
 }
 
-function nodeJson(node: NodeRecord, { nodes }: DriftState): object {
+function nodeToJson(node: NodeRecord, { nodes }: DriftState): object {
   const comparison = nodes[node.address];
   const isRead = comparison?.kind === 'compared';
   return {
@@ -320,7 +328,7 @@ function nodeJson(node: NodeRecord, { nodes }: DriftState): object {
     reason: comparison?.kind === 'unread' ? comparison.reason : null,
     differences: isRead
       ? comparison.drift.differences.map((one, index) =>
-          differenceJson(one, getNodeTalosVersion(node), comparison.places?.[index]),
+          differenceToJson(one, getNodeTalosVersion(node), comparison.places?.[index]),
         )
       : null,
     ...(isRead && comparison.oldForm && { oldForm: comparison.oldForm }),
@@ -332,7 +340,7 @@ function nodeJson(node: NodeRecord, { nodes }: DriftState): object {
   };
 }
 
-function folderJson(folder: FolderView): object | null {
+function folderToJson(folder: FolderView): object | null {
   if (folder.kind === 'none' || folder.kind === 'reading') return null;
   const { path } = folder;
   const empty = {
@@ -359,10 +367,10 @@ function folderJson(folder: FolderView): object | null {
   };
 }
 
-const howToName = 'set it with --folder PATH, or configDirectory in config.json';
+const setFolderHint = 'set it with --folder PATH, or configDirectory in config.json';
 
 /** A script cannot be prompted, so the warning gives the lines to add to config.json. */
-function unconfirmed(folder: string, assignments: PatchAssignments | undefined): readonly string[] {
+function unconfirmedPatchWarnings(folder: string, assignments: PatchAssignments | undefined): readonly string[] {
   if (!assignments || assignments.isConfirmed) return [];
   const { patches } = assignments;
   const lines = [
@@ -374,14 +382,14 @@ function unconfirmed(folder: string, assignments: PatchAssignments | undefined):
   return [lines.join('\n')];
 }
 
-function warnings({ own: { folder } }: DriftInput): readonly string[] {
+function listFolderWarnings({ own: { folder } }: DriftInput): readonly string[] {
   switch (folder.kind) {
     case 'reading':
       return ['the folder of machine configurations was not read in time'];
     case 'none':
-      return [`no folder with machine configurations found\n→ ${howToName}`];
+      return [`no folder with machine configurations found\n→ ${setFolderHint}`];
     case 'failed':
-      return [`${folder.path}: ${folder.error.message}\n→ ${folder.error.hint ?? howToName}`];
+      return [`${folder.path}: ${folder.error.message}\n→ ${folder.error.hint ?? setFolderHint}`];
     case 'untrusted':
       return [
         `${folder.path}: its configurations are printed by a program that is not allowed yet: ${quoteForShell(folder.command)}\n→ to allow it, run ${talosTuiLine('trust', '--folder')}`,
@@ -398,7 +406,7 @@ function warnings({ own: { folder } }: DriftInput): readonly string[] {
             `${file}${line === null ? '' : `:${line}`}: ${reason}${next === undefined ? '' : `\n→ ${next}`}`,
         ),
         ...folder.unmatched.map((file) => `${file}: matches no node`),
-        ...unconfirmed(folder.path, folder.assignments),
+        ...unconfirmedPatchWarnings(folder.path, folder.assignments),
       ];
   }
 }
@@ -406,7 +414,7 @@ function warnings({ own: { folder } }: DriftInput): readonly string[] {
 const clusterNameText = (cluster: ClusterState): string => getLastValue(cluster.clusterName) ?? cluster.context;
 
 /** As with `diff`, a failure to compare takes precedence over a difference. */
-function exitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): number {
+function getDriftExitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): number {
   const statuses = addresses.map((address) => {
     const comparison = nodes[address];
     // The parts that only the folder's own program can generate were not compared.
@@ -418,35 +426,35 @@ function exitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): num
 }
 
 /** This view shows where the nodes differ from the configuration folder. */
-export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
+export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<DriftState> = {
   title: 'Drift',
   key: 'c',
   keyName: 'compare',
   description: 'show drift: compare the nodes with your config files',
   refresh: 'read the folder and the nodes again',
   filter: 'filter the differences by place or node',
-  rows: ({ own, nodes }) => (isOtherCluster(own) ? [] : driftRows(own, nodes)),
+  rows: ({ own, nodes }) => (isForOtherCluster(own) ? [] : listDriftRows(own, nodes)),
   getKey: ({ key }) => key,
   getNodes: ({ addresses }) => addresses,
-  getTitle: ({ finding }) => sanitizeLine(findingPlace(finding)),
+  getTitle: ({ finding }) => sanitizeLine(driftFindingCell(finding)),
   none: 'no differences',
-  waiting,
+  waiting: emptyPageDetails,
   verdict: ({ own, nodes }) => ({
-    text: own.folder.kind !== 'read' || isOtherCluster(own) ? '' : driftCountsText(own, nodes),
+    text: own.folder.kind !== 'read' || isForOtherCluster(own) ? '' : driftCountsText(own, nodes),
     gravity: 'plain',
   }),
-  remarks,
+  remarks: headerRemarks,
   table(input) {
     const rows = driftView.rows(input);
     const hasValues = rows.some(({ finding }) => finding.kind === 'difference');
     return {
       key: 'drift',
-      columns: hasValues ? columns : columns.slice(0, 2),
-      rows: rows.map((row) => tableRow(input, row)),
+      columns: hasValues ? driftColumns : driftColumns.slice(0, 2),
+      rows: rows.map((row) => toSheetRow(input, row)),
     };
   },
   actions: [],
-  warnings,
+  warnings: listFolderWarnings,
   head({ own: { folder }, cluster }) {
     if (folder.kind !== 'read') return [];
     const given = folder.given.join(', ');
@@ -455,24 +463,24 @@ export const driftView: View<DriftRow, DriftState> & Report<DriftState> = {
       ...(given === '' ? [] : [`Not in the folder, taken from the nodes: ${given}`]),
     ];
   },
-  sections: (input) => [{ key: 'differences', columns: [], rows: groupedRows(input), isList: true }],
+  sections: (input) => [{ key: 'differences', columns: [], rows: groupedDifferenceRows(input), isList: true }],
   foot(input) {
     const { own, nodes } = input;
     if (own.folder.kind !== 'read') return [];
-    const notes = driftRows(own, nodes).flatMap(({ finding, addresses }) =>
+    const notes = listDriftRows(own, nodes).flatMap(({ finding, addresses }) =>
       finding.kind === 'difference' || addresses.length === 0
         ? []
-        : [`${nodeNamesText(input, addresses)}: ${findingSummary(finding)}`],
+        : [`${nodeNamesText(input, addresses)}: ${driftFindingSummary(finding)}`],
     );
     return [...notes, ...(notes.length === 0 ? [] : ['']), driftCountsText(own, nodes)];
   },
   json: ({ own, nodes, cluster }) => ({
     cluster: { name: clusterNameText(cluster), context: cluster.context },
-    folder: folderJson(own.folder),
+    folder: folderToJson(own.folder),
     nodes: nodes.flatMap((address) => {
       const node = cluster.nodes.byId[address];
-      return node ? [nodeJson(node, own)] : [];
+      return node ? [nodeToJson(node, own)] : [];
     }),
   }),
-  exitCode,
+  exitCode: getDriftExitCode,
 };

@@ -7,14 +7,14 @@ import type { ConfigurationText } from '../../domain/tabs/secrets.ts';
 import { pluralize } from '../../domain/words.ts';
 import { memoize } from '../../state/selectors.ts';
 import { createLineFinder } from '../../talosctl/parse/configuration-documents.ts';
-import type { Detail, SheetRow } from '../sheet.ts';
-import { shortValues, valueText } from '../value-lines.ts';
+import type { DetailLine, SheetRow } from '../sheet.ts';
+import { configValueText, shortenValuePair } from '../value-lines.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, partRequest } from './wanted.ts';
 import { yamlRows } from './yaml-rows.ts';
 
 /** Line numbers start at 1. */
-type Marks = ReadonlyMap<number, readonly ConfigDifference[]>;
+type DifferencesByLine = ReadonlyMap<number, readonly ConfigDifference[]>;
 
 /** The text is parsed only once, however often it is marked. */
 const getLineFinder = memoize((lines: readonly string[]) => createLineFinder(lines.join('\n')));
@@ -26,12 +26,12 @@ function toFinderStep(step: KeyPathSegment, isLast: boolean, node: unknown): str
 }
 
 /** A setting that is missing on the node has no line, so its difference goes on its parent's line. */
-function groupDifferencesByLine(lines: readonly string[], differences: readonly ConfigDifference[]): Marks {
+function groupDifferencesByLine(lines: readonly string[], differences: readonly ConfigDifference[]): DifferencesByLine {
   const located = differences.flatMap((difference) => {
     const { kind, path, node } = difference;
     if (kind === 'running') return [];
-    const there = node === undefined ? path.slice(0, -1) : path;
-    const steps = there.map((step, at) => toFinderStep(step, at === there.length - 1, node));
+    const existingPath = node === undefined ? path.slice(0, -1) : path;
+    const steps = existingPath.map((step, at) => toFinderStep(step, at === existingPath.length - 1, node));
     const line = getLineFinder(lines)(difference, steps);
     return line === null ? [] : [{ line, difference }];
   });
@@ -46,23 +46,26 @@ function groupDifferencesByLine(lines: readonly string[], differences: readonly 
 /** The folder's value is truncated to this width, because the configuration line matters more. */
 const maxValueWidth = 20;
 
-function markText(differences: readonly ConfigDifference[]): string {
+function differenceMarkText(differences: readonly ConfigDifference[]): string {
   const [first, ...others] = differences;
   if (!first) return '';
   if (others.length > 0) return `▲ ${differences.length} differ`;
   if (first.folder === undefined) return '▲ not in the folder';
   if (first.node === undefined) return '▲ folder has more';
-  return `▲ folder: ${shortValues(first.folder, first.node, maxValueWidth)[0]}`;
+  return `▲ folder: ${shortenValuePair(first.folder, first.node, maxValueWidth)[0]}`;
 }
 
-function markDetails(differences: readonly ConfigDifference[], talosVersion: string | null): readonly Detail[] {
+function differenceDetails(
+  differences: readonly ConfigDifference[],
+  talosVersion: string | null,
+): readonly DetailLine[] {
   return differences.flatMap((difference) => [
     {
       label: 'folder',
       text:
         difference.folder === undefined
           ? `does not have ${formatKeyPath(difference.path)}`
-          : `${formatKeyPath(difference.path)}: ${valueText(difference.folder)}`,
+          : `${formatKeyPath(difference.path)}: ${configValueText(difference.folder)}`,
       tone: 'warning',
     },
     { label: 'meaning', text: explainDifference(difference, talosVersion).join('; ') },
@@ -80,21 +83,21 @@ function comparisonSuffixText(comparison: NodeComparison | undefined): string {
   return `, ${pluralize(differences.length, 'difference')} from the folder: ${actionKeyLabel('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
 }
 
-const secretsHidden: Detail = {
+const secretsHiddenNote: DetailLine = {
   label: null,
   get text() {
     return `secrets and comments are hidden; ${actionKeyLabel('secrets', 'v')} shows them`;
   },
   tone: 'dim',
 };
-const secretsShown: Detail = {
+const secretsShownNote: DetailLine = {
   label: null,
   get text() {
     return `▲ secrets are visible; ${actionKeyLabel('secrets', 'v')} hides them`;
   },
   tone: 'warning',
 };
-const notReadable: Detail = {
+const unparsableConfigNote: DetailLine = {
   label: null,
   get text() {
     return `▲ hidden, because this is not valid YAML or is too long, so its secrets cannot be found; ${actionKeyLabel('secrets', 'v')} shows everything`;
@@ -102,31 +105,35 @@ const notReadable: Detail = {
   tone: 'warning',
 };
 
-function shownLines({ choices, read }: TabInput): readonly string[] {
+function getVisibleLines({ choices, read }: TabInput): readonly string[] {
   const configuration = getLastValue(read('machineConfiguration').loaded);
   if (configuration === null) return [];
   return choices.configuration.showsSecrets ? configuration.whole : (configuration.hidden ?? []);
 }
 
-function getSecretsNotes(configuration: ConfigurationText | null, isShown: boolean): readonly Detail[] {
+function getSecretsNotes(configuration: ConfigurationText | null, isShown: boolean): readonly DetailLine[] {
   if (configuration === null) return [];
-  if (isShown) return [secretsShown];
-  return [configuration.hidden === null ? notReadable : secretsHidden];
+  if (isShown) return [secretsShownNote];
+  return [configuration.hidden === null ? unparsableConfigNote : secretsHiddenNote];
 }
 
 /** No lines are marked if a configuration is pending, because the comparison then uses the pending one. */
-function marksOfTab({ comparison }: TabInput, lines: readonly string[]): Marks {
+function findDifferingLines({ comparison }: TabInput, lines: readonly string[]): DifferencesByLine {
   if (comparison?.kind !== 'compared' || comparison.drift.pending !== null) return new Map();
   return groupDifferencesByLine(lines, comparison.drift.differences);
 }
 
-function marked(row: SheetRow, differences: readonly ConfigDifference[], talosVersion: string | null): SheetRow {
+function withDifferenceMark(
+  row: SheetRow,
+  differences: readonly ConfigDifference[],
+  talosVersion: string | null,
+): SheetRow {
   if (differences.length === 0) return { ...row, cells: [...row.cells, ''] };
   return {
     ...row,
-    cells: [...row.cells, markText(differences)],
+    cells: [...row.cells, differenceMarkText(differences)],
     tone: 'warning',
-    details: () => [...(row.details?.() ?? []), ...markDetails(differences, talosVersion)],
+    details: () => [...(row.details?.() ?? []), ...differenceDetails(differences, talosVersion)],
   };
 }
 
@@ -135,11 +142,11 @@ export const configurationTab: TabDefinition = {
   title: 'config',
   everyMs: 120_000,
   shouldDiscard: true,
-  parts: () => [want('machineConfiguration')],
+  parts: () => [partRequest('machineConfiguration')],
   sheet(input) {
     const { choices, read, node, comparison } = input;
-    const lines = shownLines(input);
-    const marks = marksOfTab(input, lines);
+    const lines = getVisibleLines(input);
+    const marks = findDifferingLines(input, lines);
     const rows = yamlRows(lines);
     const version = getLastValue(node.facts.version)?.talosVersion ?? null;
     const configuration = getLastValue(read('machineConfiguration').loaded);
@@ -152,8 +159,9 @@ export const configurationTab: TabDefinition = {
         {
           key: 'configuration',
           columns: [{ title: '', grows: true }, ...(marks.size === 0 ? [] : [{ title: '' }])],
-          rows: marks.size === 0 ? rows : rows.map((row, at) => marked(row, marks.get(at + 1) ?? [], version)),
-          from: [wantedKey('machineConfiguration')],
+          rows:
+            marks.size === 0 ? rows : rows.map((row, at) => withDifferenceMark(row, marks.get(at + 1) ?? [], version)),
+          from: [getPartRequestKey('machineConfiguration')],
           none: 'hidden, because its secrets cannot be found',
         },
       ],
@@ -161,7 +169,7 @@ export const configurationTab: TabDefinition = {
     };
   },
   json(input) {
-    const lines = shownLines(input);
+    const lines = getVisibleLines(input);
     return { machineConfiguration: lines.length === 0 ? null : `${lines.join('\n')}\n` };
   },
 };

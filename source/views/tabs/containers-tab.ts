@@ -22,12 +22,12 @@ import {
 } from '../../domain/tabs/pods.ts';
 import { pluralize } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import type { Section, SheetColumn, SheetRow } from '../sheet.ts';
-import { cpuColumn, cpuUseText, getLastTwoReadings, unknown } from '../words.ts';
+import type { SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
+import { cpuColumn, cpuUsageText, getLastTwoReadings, unknownText } from '../words.ts';
 import type { TabDefinition } from './tab.ts';
-import { want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, partRequest } from './wanted.ts';
 
-const containerColumns = (first: string, more: readonly SheetColumn[] = []): readonly SheetColumn[] => [
+const buildContainerColumns = (first: string, more: readonly SheetColumn[] = []): readonly SheetColumn[] => [
   { title: first, grows: true, min: 44, max: 64, isName: true },
   { title: 'STATUS' },
   cpuColumn,
@@ -39,22 +39,22 @@ const containerColumns = (first: string, more: readonly SheetColumn[] = []): rea
 /** Only a wide screen has space for this column. The details always show the image. */
 const imageColumn: SheetColumn = { title: 'IMAGE', max: 72, dropOrder: 4 };
 
-const reportColumns: readonly SheetColumn[] = [
+const kubernetesColumns: readonly SheetColumn[] = [
   { title: 'LIMIT', align: 'right', dropOrder: 2 },
   { title: 'RESTARTS', align: 'right' },
 ];
 
-interface Uses {
+interface UsageIndex {
   readonly byId: ReadonlyMap<string, ContainerUsage>;
   /** CPU shares are in percent of one CPU. */
   readonly shares: ReadonlyMap<string, number>;
 }
 
-function buildUsageIndex(reading: PartReading<readonly ContainerUsage[]>): Uses {
-  const two = getLastTwoReadings(reading);
+function buildUsageIndex(reading: PartReading<readonly ContainerUsage[]>): UsageIndex {
+  const samples = getLastTwoReadings(reading);
   return {
     byId: new Map((getLastValue(reading.loaded) ?? []).map((use) => [use.id, use])),
-    shares: two === null ? new Map() : getContainerCpuPercents(two),
+    shares: samples === null ? new Map() : getContainerCpuPercents(samples),
   };
 }
 
@@ -62,70 +62,76 @@ function buildUsageIndex(reading: PartReading<readonly ContainerUsage[]>): Uses 
  * Under its pod, a container needs only its own name, e.g. "flannel" for
  * `kube-system/kube-flannel-00000:flannel:9241b201a5bb`.
  */
-const shortName = ({ name, isInPod }: Container): string => (isInPod ? `└─ ${name.split(':')[1] ?? name}` : name);
+const containerNameCell = ({ name, isInPod }: Container): string =>
+  isInPod ? `└─ ${name.split(':')[1] ?? name}` : name;
 
-interface Figures {
+interface UsageFigures {
   readonly cpuPercent?: number | null | undefined;
   readonly cpuSeconds?: number;
   readonly memoryBytes?: number;
 }
 
-const getUsageFigures = (id: string, { byId, shares }: Uses): Figures => ({
+const getUsageFigures = (id: string, { byId, shares }: UsageIndex): UsageFigures => ({
   ...byId.get(id),
   cpuPercent: shares.get(id),
 });
 
 /** @param problem - the reason that the container does not work although it is listed as running */
-function containerRow(container: Container, kind: 'pod' | 'talos', use: Figures, problem?: string | null): SheetRow {
+function containerRow(
+  container: Container,
+  kind: 'pod' | 'talos',
+  use: UsageFigures,
+  problem?: string | null,
+): SheetRow {
   const { id, name, isInPod, status, pid, namespace } = container;
   // A pod's own image is only the placeholder that holds its namespaces.
   const isPod = kind === 'pod' && !isInPod;
   const image = isPod ? '' : container.image;
-  const share = use.cpuPercent == null ? unknown : `${use.cpuPercent.toFixed(1)} %`;
-  const memory = use.memoryBytes === undefined ? unknown : formatBytes(use.memoryBytes);
-  const isWell = isContainerRunning(container) && !problem;
+  const share = use.cpuPercent == null ? unknownText : `${use.cpuPercent.toFixed(1)} %`;
+  const memory = use.memoryBytes === undefined ? unknownText : formatBytes(use.memoryBytes);
+  const isHealthy = isContainerRunning(container) && !problem;
   const statusLabel = (isContainerRunning(container) && problem) || formatContainerStatus(status);
   return {
     key: `${kind}:${id}`,
     cells: [
-      shortName(container),
-      isWell ? statusLabel : `▲ ${statusLabel}`,
+      containerNameCell(container),
+      isHealthy ? statusLabel : `▲ ${statusLabel}`,
       share,
       memory,
-      String(pid ?? unknown),
+      String(pid ?? unknownText),
       image,
     ],
     words: name,
     depth: isInPod ? 1 : 0,
     // An exited container is normal if another one has replaced it.
-    ...(isWell ? isPod && { tone: 'bold' } : { tone: isInPod ? 'dim' : 'warning' }),
+    ...(isHealthy ? isPod && { tone: 'bold' } : { tone: isInPod ? 'dim' : 'warning' }),
     details: () => [
       { label: isPod ? 'pod' : 'container', text: name },
       ...(image === '' ? [] : [{ label: 'image', text: image }]),
       { label: 'status', text: `${statusLabel} (${status} in containerd’s namespace ${namespace})` },
-      { label: 'CPU', text: cpuUseText(use.cpuPercent, use.cpuSeconds) },
+      { label: 'CPU', text: cpuUsageText(use.cpuPercent, use.cpuSeconds) },
       { label: 'memory', text: memory },
     ],
   };
 }
 
-function withReport(row: SheetRow, containers: readonly ContainerReport[], message = ''): SheetRow {
-  const { restarts, lastExitReason: lastEnd, memoryLimitBytes, cpuLimitCores } = sumContainerReports(containers);
-  const limit = memoryLimitBytes === null ? unknown : formatBytes(memoryLimitBytes);
-  const wasKilled = lastEnd === 'OOMKilled';
+function withLimitsAndRestarts(row: SheetRow, containers: readonly ContainerReport[], message = ''): SheetRow {
+  const { restarts, lastExitReason, memoryLimitBytes, cpuLimitCores } = sumContainerReports(containers);
+  const limit = memoryLimitBytes === null ? unknownText : formatBytes(memoryLimitBytes);
+  const wasKilled = lastExitReason === 'OOMKilled';
   const isKnown = containers.length > 0;
   const limits = [
     ...(cpuLimitCores === null ? [] : [`CPU ${pluralize(cpuLimitCores, 'core')}`]),
     ...(memoryLimitBytes === null ? [] : [`memory ${limit}`]),
   ];
-  const last = lastEnd === null ? '' : `; last exit: ${lastEnd}`;
+  const last = lastExitReason === null ? '' : `; last exit: ${lastExitReason}`;
   return {
     ...row,
-    cells: row.cells.toSpliced(4, 0, limit, isKnown ? `${wasKilled ? '▲ OOMKilled ' : ''}${restarts}` : unknown),
+    cells: row.cells.toSpliced(4, 0, limit, isKnown ? `${wasKilled ? '▲ OOMKilled ' : ''}${restarts}` : unknownText),
     ...(wasKilled && row.tone !== 'dim' && { tone: 'warning' }),
     details: () => [
       ...(message === '' ? [] : [{ label: 'waiting', text: message, tone: 'warning' as const }]),
-      ...(restarts > 0 || lastEnd !== null ? [{ label: 'restarts', text: `${restarts}${last}` }] : []),
+      ...(restarts > 0 || lastExitReason !== null ? [{ label: 'restarts', text: `${restarts}${last}` }] : []),
       ...(row.details?.() ?? []),
       ...(isKnown ? [{ label: 'limits', text: limits.join(' · ') || 'none' }] : []),
     ],
@@ -133,31 +139,31 @@ function withReport(row: SheetRow, containers: readonly ContainerReport[], messa
 }
 
 /** `hasReports` is true if Kubernetes was read, which adds the columns for limits and restarts. */
-function podRows({ id, rows, use, report }: NodePod, uses: Uses, hasReports: boolean): readonly SheetRow[] {
+function podRows({ id, rows, use, report }: NodePod, usage: UsageIndex, hasReports: boolean): readonly SheetRow[] {
   const reports = report?.containers ?? [];
   const { waiting } = sumContainerReports(reports);
   if (rows.length === 0) {
-    const cells = [id, `▲ ${waiting ?? 'Pending'}`, unknown, unknown, unknown, ''];
+    const cells = [id, `▲ ${waiting ?? 'Pending'}`, unknownText, unknownText, unknownText, ''];
     const details = () => [{ label: 'status', text: 'never started: it has no sandbox on this node' }];
-    return [withReport({ key: `pod:${id}`, cells, tone: 'warning', details }, reports, report?.message)];
+    return [withLimitsAndRestarts({ key: `pod:${id}`, cells, tone: 'warning', details }, reports, report?.message)];
   }
   const problem = findSandboxOnlyPods(rows).size > 0 ? (waiting ?? 'no container is running') : waiting;
   return rows.map((one) => {
     const { container } = parseContainerId(one.id);
     const row = one.isInPod
-      ? containerRow(one, 'pod', getUsageFigures(one.id, uses))
+      ? containerRow(one, 'pod', getUsageFigures(one.id, usage))
       : containerRow(one, 'pod', use ?? {}, problem);
     if (!hasReports) return row;
     const own = reports.filter(({ name }) => container === null || name === container);
-    return withReport(row, own, container === null ? report?.message : '');
+    return withLimitsAndRestarts(row, own, container === null ? report?.message : '');
   });
 }
 
 function staticPodRow({ id, phase, isReady, unmet, restarts }: StaticPod): SheetRow {
-  const ready = isReady === null ? unknown : isReady ? '✔ ready' : '▲ not ready';
+  const ready = isReady === null ? unknownText : isReady ? '✔ ready' : '▲ not ready';
   return {
     key: `static:${id}`,
-    cells: [id, phase ?? unknown, ready, restarts === null ? unknown : String(restarts), unmet.join('; ')],
+    cells: [id, phase ?? unknownText, ready, restarts === null ? unknownText : String(restarts), unmet.join('; ')],
     ...(isReady === false ? { tone: 'warning' as const } : {}),
     details: () => [
       { label: 'pod', text: id },
@@ -167,7 +173,7 @@ function staticPodRow({ id, phase, isReady, unmet, restarts }: StaticPod): Sheet
   };
 }
 
-const noStaticPods = {
+const noStaticPodsTextByRole = {
   controlplane: '▲ its kubelet has not reported any static pods; check its log',
   worker: 'no static pods',
   unknown: 'no static pods reported',
@@ -199,28 +205,34 @@ function summaryText(pods: readonly NodePod[] | null, own: readonly Container[] 
 export const containersTab: TabDefinition = {
   everyMs: 10_000,
   hasRates: true,
-  parts: () => [want('pods'), want('podStats'), want('staticPods'), want('talosContainers'), want('talosStats')],
+  parts: () => [
+    partRequest('pods'),
+    partRequest('podStats'),
+    partRequest('staticPods'),
+    partRequest('talosContainers'),
+    partRequest('talosStats'),
+  ],
   sheet({ read, node, cluster, choices }) {
     const reportedPods = getLastValue(read('pods').loaded);
     const reportedTalos = getLastValue(read('talosContainers').loaded);
     const [pods, own] = [reportedPods ?? [], reportedTalos ?? []];
     const staticPods = getLastValue(read('staticPods').loaded) ?? [];
-    const [uses, ownUses] = [buildUsageIndex(read('podStats')), buildUsageIndex(read('talosStats'))];
+    const [usage, talosUsage] = [buildUsageIndex(read('podStats')), buildUsageIndex(read('talosStats'))];
     const { podReports = loadingState } = cluster;
     const reports = (getLastValue(podReports) ?? []).filter((one) => one.node === getKubernetesName(node));
     const hasReports = getLastValue(podReports) !== null;
     const hasImages = own.some(({ image }) => image !== '');
     const { sort } = choices.containers;
     const all = reportedPods
-      ? buildNodePods(pods, getPodUsages([...uses.byId.values()], uses.shares), reports, sort)
+      ? buildNodePods(pods, getPodUsages([...usage.byId.values()], usage.shares), reports, sort)
       : [];
-    const sections: readonly Section[] = [
+    const sections: readonly SheetSection[] = [
       {
         key: 'pods',
         title: 'Pods',
-        columns: [...containerColumns('POD', hasReports ? reportColumns : []), imageColumn],
-        rows: all.flatMap((pod) => podRows(pod, uses, hasReports)),
-        from: [wantedKey('pods'), wantedKey('podStats')],
+        columns: [...buildContainerColumns('POD', hasReports ? kubernetesColumns : []), imageColumn],
+        rows: all.flatMap((pod) => podRows(pod, usage, hasReports)),
+        from: [getPartRequestKey('pods'), getPartRequestKey('podStats')],
         none: 'no pods run here',
       },
       {
@@ -228,15 +240,15 @@ export const containersTab: TabDefinition = {
         title: 'Static pods',
         columns: staticPodColumns,
         rows: staticPods.map(staticPodRow),
-        from: [wantedKey('staticPods')],
-        none: noStaticPods[getNodeRole(node) ?? 'unknown'],
+        from: [getPartRequestKey('staticPods')],
+        none: noStaticPodsTextByRole[getNodeRole(node) ?? 'unknown'],
       },
       {
         key: 'talos',
         title: 'Talos containers',
-        columns: [...containerColumns('CONTAINER'), { ...imageColumn, title: hasImages ? 'IMAGE' : '' }],
-        rows: own.map((one) => containerRow(one, 'talos', getUsageFigures(one.id, ownUses))),
-        from: [wantedKey('talosContainers'), wantedKey('talosStats')],
+        columns: [...buildContainerColumns('CONTAINER'), { ...imageColumn, title: hasImages ? 'IMAGE' : '' }],
+        rows: own.map((one) => containerRow(one, 'talos', getUsageFigures(one.id, talosUsage))),
+        from: [getPartRequestKey('talosContainers'), getPartRequestKey('talosStats')],
         none: 'no Talos containers',
       },
     ];

@@ -14,14 +14,14 @@ import { isUnresponsive } from '../../domain/node.ts';
 import { pluralize } from '../../domain/words.ts';
 import { selectProblems } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
-import { getFindingStyle, gravestSign } from '../finding-signs.ts';
-import type { Detail, Opens, SheetRow } from '../sheet.ts';
+import { getFindingStyle, getMostSevereStyle } from '../finding-signs.ts';
+import type { DetailLine, LinkTarget, SheetRow } from '../sheet.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, partRequest } from './wanted.ts';
 
-const parts = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
+const diagnosticPartNames = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
 
-const ownChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[] => [
+const listNodeChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck[] => [
   ...runBasicNodeChecks({
     node,
     now,
@@ -35,7 +35,7 @@ const ownChecks = ({ node, cluster, now, read }: TabInput): readonly DoctorCheck
 
 /** Adds the findings about this machine that only cluster-wide checks or the doctor's page produce. */
 function listAllChecks(input: TabInput): readonly DoctorCheck[] {
-  const checks = ownChecks(input);
+  const checks = listNodeChecks(input);
   const known = new Set(collectFindings(checks).map(({ key }) => key));
   const findings = selectProblems(input.cluster).filter(
     ({ node, key, name }) => node === input.node.address && !known.has(key) && name !== 'unknown',
@@ -43,7 +43,7 @@ function listAllChecks(input: TabInput): readonly DoctorCheck[] {
   return [...checks, ...buildCheckIfFound('doctor', '', findings)];
 }
 
-const commandText = (command = ''): string =>
+const fullCommandText = (command = ''): string =>
   command === '' || command.startsWith('kubectl') ? command : `talosctl ${command}`;
 
 /** A condition is hidden if the finding that it maps to, which describes it better, is also present. */
@@ -60,16 +60,19 @@ function listDistinctProblems(checks: readonly DoctorCheck[]): readonly DoctorFi
 }
 
 /** Returns e.g. "kubelet log" or "disks". */
-function opensText(opens: Opens): string {
+function linkTargetText(opens: LinkTarget): string {
   if ('tab' in opens) return opens.tab;
   return 'log' in opens ? `${opens.log} log` : 'the resource';
 }
 
 /** Shows a finding's remedy and evidence. Commands are not wrapped, so that they can be copied. */
-export const findingDetails = ({ next, run, since, ...finding }: DoctorFinding, now: number): readonly Detail[] => [
+export const doctorFindingDetails = (
+  { next, run, since, ...finding }: DoctorFinding,
+  now: number,
+): readonly DetailLine[] => [
   { label: 'what to do', text: next },
   ...listRemedyCommands({ run }).map(
-    (text, at): Detail => ({
+    (text, at): DetailLine => ({
       label: at === 0 ? 'command' : '',
       text,
       kind: 'value',
@@ -87,20 +90,20 @@ function findingRow(found: DoctorFinding, now: number): SheetRow {
   const { glyph, tone } = getFindingStyle(found);
   return {
     key: `problem:${key}`,
-    cells: [`${glyph} ${text}`, opensText(opens), commandText(command)],
+    cells: [`${glyph} ${text}`, linkTargetText(opens), fullCommandText(command)],
     tone,
     opens,
-    details: () => [{ label: null, text: `${glyph} ${text}`, tone }, ...findingDetails(found, now)],
+    details: () => [{ label: null, text: `${glyph} ${text}`, tone }, ...doctorFindingDetails(found, now)],
   };
 }
 
-type CheckResult = Omit<Detail, 'label'> & { readonly glyph: string };
+type CheckResultLabel = Omit<DetailLine, 'label'> & { readonly glyph: string };
 
 /** Describes the result of a check, or the reason that it has none. */
-function describeCheckResult({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResult {
-  const wrong = findings.filter(({ gravity }) => gravity !== 'notice').length;
+function describeCheckResult({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResultLabel {
+  const problemCount = findings.filter(({ gravity }) => gravity !== 'notice').length;
   const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
-  if (wrong > 0) return { ...gravestSign(findings), text: `${pluralize(wrong, 'problem')}${age}` };
+  if (problemCount > 0) return { ...getMostSevereStyle(findings), text: `${pluralize(problemCount, 'problem')}${age}` };
   if (fine !== null)
     return state === 'not read' && error === null
       ? { glyph: '–', text: fine, tone: 'dim' }
@@ -119,7 +122,7 @@ function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
   const text = `${glyph} ${result}`;
   return {
     key: `check:${name}`,
-    cells: [name, text, commandText(command)],
+    cells: [name, text, fullCommandText(command)],
     ...(tone === undefined ? {} : { tone }),
     details: () => [
       { label: 'result', text, ...(tone === undefined ? {} : { tone }) },
@@ -136,27 +139,27 @@ function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
   };
 }
 
-const nothing = 'no problems found';
+const noProblemsText = 'no problems found';
 
 /** Gives the number of problems, and of checks that are still running or could not run. */
 function summaryText(checks: readonly DoctorCheck[], found: readonly DoctorFinding[]): string {
-  const wrong = found.filter(({ gravity }) => gravity !== 'notice').length;
-  const count = (wanted: DoctorCheck['state']): number => checks.filter(({ state }) => state === wanted).length;
+  const problemCount = found.filter(({ gravity }) => gravity !== 'notice').length;
+  const count = (expected: DoctorCheck['state']): number => checks.filter(({ state }) => state === expected).length;
   const all = pluralize(checks.length, 'check');
   const [reading, unread] = [count('reading'), count('not read')];
   const rest = [
     ...(reading === 0 ? [] : [`${reading} of ${all} still running`]),
     ...(unread === 0 ? [] : [`${unread} of ${all} could not run`]),
   ];
-  if (wrong === 0 && count('read') === 0) return ['no data', ...rest].join('; ');
-  const fine = rest.length === 0 ? nothing : `${nothing} in the available data`;
-  return [wrong === 0 ? fine : pluralize(wrong, 'problem'), ...rest].join('; ');
+  if (problemCount === 0 && count('read') === 0) return ['no data', ...rest].join('; ');
+  const fine = rest.length === 0 ? noProblemsText : `${noProblemsText} in the available data`;
+  return [problemCount === 0 ? fine : pluralize(problemCount, 'problem'), ...rest].join('; ');
 }
 
 /** This tab shows the machine's problems from every source, and the checks behind them. */
 export const diagnosticsTab: TabDefinition = {
   everyMs: 30_000,
-  parts: () => parts.map((part) => want(part)),
+  parts: () => diagnosticPartNames.map((part) => partRequest(part)),
   live: () => [['get', 'machinestatus'], ['service'], ['get', 'nodestatus'], ['etcd', 'status'], ['memory']],
   sheet(input) {
     const checks = listAllChecks(input);
@@ -175,7 +178,7 @@ export const diagnosticsTab: TabDefinition = {
           ],
           rows: found.map((one) => findingRow(one, input.now)),
           from: [],
-          none: verdict === nothing ? `✔ ${nothing}` : verdict,
+          none: verdict === noProblemsText ? `✔ ${noProblemsText}` : verdict,
         },
         {
           key: 'checks',
@@ -186,7 +189,7 @@ export const diagnosticsTab: TabDefinition = {
             { title: 'READ FROM', dropOrder: 1, isLabel: true },
           ],
           rows: checks.map((check) => checkRow(check, input)),
-          from: parts.map((part) => wantedKey(part)),
+          from: diagnosticPartNames.map((part) => getPartRequestKey(part)),
           none: '',
         },
       ],

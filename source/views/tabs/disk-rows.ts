@@ -9,41 +9,41 @@ import {
 } from '../../domain/disks.ts';
 import type { FileSystem, FullnessLevel } from '../../domain/file-systems.ts';
 import { joinFirst } from '../../domain/words.ts';
-import type { Detail, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
-import { shortHashes, unknown } from '../words.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
+import { shortenHashes, unknownText } from '../words.ts';
 
-export const sizeText = (bytes: number | null): string => (bytes === null ? unknown : formatBytes(bytes));
+export const diskSizeText = (bytes: number | null): string => (bytes === null ? unknownText : formatBytes(bytes));
 
-interface Mark {
+interface FullnessStyle {
   readonly glyph: string;
   readonly words: string;
   readonly tone: SheetTone;
 }
 
-export const marksOfFullness: Readonly<Record<NonNullable<FullnessLevel>, Mark>> = {
+export const styleByFullness: Readonly<Record<NonNullable<FullnessLevel>, FullnessStyle>> = {
   filling: { glyph: '▲', words: 'is filling up', tone: 'warning' },
   full: { glyph: '✖', words: 'is nearly full', tone: 'bad' },
 };
 
-export const percentText = ({ usedPercent }: FileSystem): string =>
-  usedPercent === null ? unknown : `${Math.round(usedPercent)} %`;
+export const usedPercentText = ({ usedPercent }: FileSystem): string =>
+  usedPercent === null ? unknownText : `${Math.round(usedPercent)} %`;
 
 /** Returns e.g. "50 %", or "▲ 87 %" if the file system is filling up. */
-export function usedText(fileSystem: FileSystem): string {
+export function usedPercentCell(fileSystem: FileSystem): string {
   const { fullness } = fileSystem;
-  return `${fullness === null ? '' : `${marksOfFullness[fullness].glyph} `}${percentText(fileSystem)}`;
+  return `${fullness === null ? '' : `${styleByFullness[fullness].glyph} `}${usedPercentText(fileSystem)}`;
 }
 
 /** Returns e.g. "/var", or "/var +12" if there are twelve more mount points. */
-export function placesText([first = unknown, ...more]: readonly string[]): string {
-  return more.length === 0 ? shortHashes(first) : `${shortHashes(first)} +${more.length}`;
+export function mountPointsText([first = unknownText, ...more]: readonly string[]): string {
+  return more.length === 0 ? shortenHashes(first) : `${shortenHashes(first)} +${more.length}`;
 }
 
-export const roomText = ({ totalBytes, availableBytes }: FileSystem): string =>
-  `${sizeText(availableBytes)} of ${sizeText(totalBytes)} free`;
+export const freeSpaceText = ({ totalBytes, availableBytes }: FileSystem): string =>
+  `${diskSizeText(availableBytes)} of ${diskSizeText(totalBytes)} free`;
 
 /** The result is meant to be spread into a `SheetRow`. */
-export function mountPath(fileSystem: FileSystem | null): { readonly path?: string } {
+export function getMountPathProps(fileSystem: FileSystem | null): { readonly path?: string } {
   const path = fileSystem?.places[0];
   return path === undefined ? {} : { path };
 }
@@ -58,22 +58,22 @@ export const diskColumns: readonly SheetColumn[] = [
 ];
 
 /** Returns e.g. "nvme, system", "sata hdd, read-only" or "of sda and 3 more". */
-function typeText({ transport, rotational, isCdrom, isSystem, readOnly, madeOf }: DiskView): string {
+function diskTypeText({ transport, rotational, isCdrom, isSystem, readOnly, madeOf }: DiskView): string {
   const medium = isCdrom ? 'cd-rom' : rotational === true ? 'hdd' : null;
   const own = [transport, medium].filter((word) => word !== null).join(' ');
   const kind = madeOf.length === 0 ? own : `of ${joinFirst(madeOf, 1)}`;
   const labels = [kind, isSystem ? 'system' : '', readOnly ? 'read-only' : ''].filter((word) => word !== '');
-  return labels.join(', ') || unknown;
+  return labels.join(', ') || unknownText;
 }
 
-const optionalDetail = (label: string, text: string | null): readonly Detail[] =>
+const optionalDetail = (label: string, text: string | null): readonly DetailLine[] =>
   text === null ? [] : [{ label, text }];
 
 /** Less unpartitioned space is not reported, because aligning partitions leaves small gaps. */
-const worthTelling = 1e9;
+const minUnpartitionedBytes = 1e9;
 
 /** Returns e.g. "healthy, 38 °C, 12 % worn, on for 410 d". */
-function healthText({ isHealthy, message, temperature, wornPercent, hoursOn }: DiskHealth): string {
+function diskHealthText({ isHealthy, message, temperature, wornPercent, hoursOn }: DiskHealth): string {
   return [
     isHealthy ? 'healthy' : '✖ failing',
     ...(message === null ? [] : [message]),
@@ -83,25 +83,27 @@ function healthText({ isHealthy, message, temperature, wornPercent, hoursOn }: D
   ].join(', ');
 }
 
-function diskDetails(disk: DiskView, noVolumesReason: string): readonly Detail[] {
+function diskDetails(disk: DiskView, noVolumesReason: string): readonly DetailLine[] {
   const { path, bytes, model, serial, wwid, busPath, volumes } = disk;
   const free = getUnpartitionedBytes(disk);
   return [
-    { label: 'disk', text: `${path}, ${sizeText(bytes)}, ${typeText(disk)}` },
-    ...optionalDetail('health', disk.health ? healthText(disk.health) : null),
+    { label: 'disk', text: `${path}, ${diskSizeText(bytes)}, ${diskTypeText(disk)}` },
+    ...optionalDetail('health', disk.health ? diskHealthText(disk.health) : null),
     ...optionalDetail('model', model),
     ...optionalDetail('serial', serial),
     ...optionalDetail('WWID', wwid),
     ...optionalDetail('bus', busPath),
     ...optionalDetail('made of', disk.madeOf.join(', ') || null),
-    ...(free === null || free < worthTelling ? [] : [{ label: 'left', text: `${sizeText(free)} not partitioned` }]),
+    ...(free === null || free < minUnpartitionedBytes
+      ? []
+      : [{ label: 'left', text: `${diskSizeText(free)} not partitioned` }]),
     ...optionalDetail('on it', volumes === null ? noVolumesReason : null),
   ];
 }
 
-function volumeDetails({ path, name, phase, content, bytes, fileSystem }: DiskVolume): readonly Detail[] {
+function partitionDetails({ path, name, phase, content, bytes, fileSystem }: DiskVolume): readonly DetailLine[] {
   return [
-    { label: 'partition', text: `${path}, ${sizeText(bytes)}` },
+    { label: 'partition', text: `${path}, ${diskSizeText(bytes)}` },
     ...optionalDetail('label', name),
     ...optionalDetail('holds', content),
     ...optionalDetail('volume', phase === null ? null : `${phase}, as reported by Talos`),
@@ -109,31 +111,31 @@ function volumeDetails({ path, name, phase, content, bytes, fileSystem }: DiskVo
       ? [{ label: 'mounted', text: 'no' }]
       : [
           { label: 'mounted', text: fileSystem.places.join(' ') },
-          { label: 'used', text: `${usedText(fileSystem)}, ${roomText(fileSystem)}` },
+          { label: 'used', text: `${usedPercentCell(fileSystem)}, ${freeSpaceText(fileSystem)}` },
         ]),
   ];
 }
 
-function volumeRow(volume: DiskVolume, disk: DiskView, isLast: boolean): SheetRow {
+function partitionRow(volume: DiskVolume, disk: DiskView, isLast: boolean): SheetRow {
   const { path, name, phase, content, bytes, fileSystem } = volume;
   const { fullness = null, places = [] } = fileSystem ?? {};
   const isReady = phase === null || phase === 'ready';
-  const tone = fullness !== null ? marksOfFullness[fullness].tone : isReady ? null : 'warning';
+  const tone = fullness !== null ? styleByFullness[fullness].tone : isReady ? null : 'warning';
   return {
     key: `partition ${path}`,
     cells: [
       `${isLast ? '└─' : '├─'} ${path === disk.path ? 'whole disk' : path.replace(/^\/dev\//, '')}`,
-      sizeText(bytes),
-      fileSystem === null ? '' : usedText(fileSystem),
-      content ?? unknown,
-      `${name ?? unknown}${isReady ? '' : ` ▲ ${phase}`}`,
-      fileSystem === null ? '' : placesText(places),
+      diskSizeText(bytes),
+      fileSystem === null ? '' : usedPercentCell(fileSystem),
+      content ?? unknownText,
+      `${name ?? unknownText}${isReady ? '' : ` ▲ ${phase}`}`,
+      fileSystem === null ? '' : mountPointsText(places),
     ],
     depth: 1,
     words: places.join(' '),
-    ...mountPath(fileSystem),
+    ...getMountPathProps(fileSystem),
     ...(tone === null ? {} : { tone }),
-    details: () => volumeDetails(volume),
+    details: () => partitionDetails(volume),
   };
 }
 
@@ -151,12 +153,12 @@ export function diskRows(disks: readonly DiskView[], noVolumesReason: string): r
     return [
       {
         key: `disk ${path}`,
-        cells: [id, sizeText(bytes), '', typeText(disk), model ?? unknown, ''],
+        cells: [id, diskSizeText(bytes), '', diskTypeText(disk), model ?? unknownText, ''],
         tone: disk.health?.isHealthy === false ? 'bad' : 'bold',
-        ...mountPath(findFullestFileSystem(on)),
+        ...getMountPathProps(findFullestFileSystem(on)),
         details: () => diskDetails(disk, noVolumesReason),
       },
-      ...on.map((volume, at) => volumeRow(volume, disk, at === on.length - 1)),
+      ...on.map((volume, at) => partitionRow(volume, disk, at === on.length - 1)),
     ];
   });
 }
@@ -171,12 +173,12 @@ export const volumeColumns: readonly SheetColumn[] = [
 ];
 
 /** Directories and volumes in memory cannot be encrypted by Talos. */
-const encryptable: readonly (string | null)[] = ['partition', 'disk', null];
+const encryptableVolumeTypes: readonly (string | null)[] = ['partition', 'disk', null];
 
 /** Returns e.g. "luks2" or "no", or a placeholder if the volume does not exist or cannot be encrypted. */
 function encryptionText({ encryption, phase, type }: VolumeStatus): string {
   if (encryption !== null) return encryption;
-  return phase === 'ready' && encryptable.includes(type) ? 'no' : unknown;
+  return phase === 'ready' && encryptableVolumeTypes.includes(type) ? 'no' : unknownText;
 }
 
 export const volumeProblemGlyph = ({ phase, error }: VolumeStatus): '✖' | '▲' =>
@@ -185,9 +187,9 @@ export const volumeProblemGlyph = ({ phase, error }: VolumeStatus): '✖' | '▲
 export const volumeProblemTone = (volume: VolumeStatus): 'bad' | 'warning' =>
   volumeProblemGlyph(volume) === '✖' ? 'bad' : 'warning';
 
-function volumeStatusDetails(volume: VolumeStatus): readonly Detail[] {
+function volumeStatusDetails(volume: VolumeStatus): readonly DetailLine[] {
   const { name, phase, type, path, device, bytes, error } = volume;
-  const size = bytes === null ? '' : `, ${sizeText(bytes)}`;
+  const size = bytes === null ? '' : `, ${diskSizeText(bytes)}`;
   return [
     { label: 'volume', text: `${name}${type === null ? '' : `, a ${type}`}${size}` },
     { label: 'phase', text: phase },
@@ -200,18 +202,18 @@ function volumeStatusDetails(volume: VolumeStatus): readonly Detail[] {
 
 function volumeStatusRow(volume: VolumeStatus): SheetRow {
   const { name, phase, type, path, bytes, error } = volume;
-  const isWell = !hasVolumeProblem(volume);
+  const isHealthy = !hasVolumeProblem(volume);
   return {
     key: `volume ${name}`,
     cells: [
       name,
-      isWell ? phase : `${volumeProblemGlyph(volume)} ${phase}`,
-      sizeText(bytes),
+      isHealthy ? phase : `${volumeProblemGlyph(volume)} ${phase}`,
+      diskSizeText(bytes),
       encryptionText(volume),
-      type ?? unknown,
-      error ?? path ?? unknown,
+      type ?? unknownText,
+      error ?? path ?? unknownText,
     ],
-    ...(isWell ? {} : { tone: volumeProblemTone(volume) }),
+    ...(isHealthy ? {} : { tone: volumeProblemTone(volume) }),
     details: () => volumeStatusDetails(volume),
   };
 }

@@ -10,25 +10,25 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { isAtLeastMinor } from '../../domain/minors.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { pluralize } from '../../domain/words.ts';
-import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import { explainMissingValue } from '../words.ts';
 import {
   diskColumns,
   diskRows,
-  marksOfFullness,
-  mountPath,
-  percentText,
-  placesText,
-  roomText,
-  sizeText,
-  usedText,
+  diskSizeText,
+  freeSpaceText,
+  getMountPathProps,
+  mountPointsText,
+  styleByFullness,
+  usedPercentCell,
+  usedPercentText,
   volumeColumns,
   volumeProblemGlyph,
   volumeProblemTone,
   volumeRows,
 } from './disk-rows.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { type PartRequest, want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 
 const mountColumns: readonly SheetColumn[] = [
   { title: 'MOUNTED ON', grows: true, max: 44, isName: true },
@@ -46,17 +46,23 @@ const unassessedReasonTexts = {
 function mountRow(fileSystem: FileSystem): SheetRow {
   const { device, places, totalBytes, availableBytes, fullness } = fileSystem;
   const reason = getFullnessExemption(fileSystem);
-  const tone = fullness !== null ? marksOfFullness[fullness].tone : reason === null ? null : 'dim';
+  const tone = fullness !== null ? styleByFullness[fullness].tone : reason === null ? null : 'dim';
   return {
     key: `mount ${device} ${places[0] ?? ''}`,
-    cells: [placesText(places), usedText(fileSystem), sizeText(totalBytes), sizeText(availableBytes), device],
+    cells: [
+      mountPointsText(places),
+      usedPercentCell(fileSystem),
+      diskSizeText(totalBytes),
+      diskSizeText(availableBytes),
+      device,
+    ],
     words: places.join(' '),
-    ...mountPath(fileSystem),
+    ...getMountPathProps(fileSystem),
     ...(tone === null ? {} : { tone }),
     details: () => [
       { label: 'mounted', text: places.join(' ') },
       { label: 'device', text: device },
-      { label: 'used', text: `${usedText(fileSystem)}, ${roomText(fileSystem)}` },
+      { label: 'used', text: `${usedPercentCell(fileSystem)}, ${freeSpaceText(fileSystem)}` },
       ...(reason === null ? [] : [{ label: null, text: unassessedReasonTexts[reason] }]),
     ],
   };
@@ -90,47 +96,52 @@ function getStorageData({ read, node }: TabInput): StorageData {
   };
 }
 
-const asResources = [want('disks'), want('systemDisk'), want('partitions'), want('volumes')];
-const asTable = [want('diskTable')];
+const diskResourceParts = [
+  partRequest('disks'),
+  partRequest('systemDisk'),
+  partRequest('partitions'),
+  partRequest('volumes'),
+];
+const legacyDiskTableParts = [partRequest('diskTable')];
 
 /** Talos before 1.8 only has a simple table of disks. If the version is unknown, request both. */
-function diskParts(node: NodeRecord | null): readonly PartRequest[] {
+function selectDiskParts(node: NodeRecord | null): readonly PartRequest[] {
   const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
   const hasResources = isAtLeastMinor('1.8', version);
-  if (hasResources === null) return [...asResources, ...asTable];
-  if (isAtLeastMinor('1.15', version)) return [...asResources, want('diskHealth')];
-  return hasResources ? asResources : asTable;
+  if (hasResources === null) return [...diskResourceParts, ...legacyDiskTableParts];
+  if (isAtLeastMinor('1.15', version)) return [...diskResourceParts, partRequest('diskHealth')];
+  return hasResources ? diskResourceParts : legacyDiskTableParts;
 }
 
 /** Returns e.g. "1 disk, 1 TB · /var 50 % used, 500 GB of 998 GB free". */
 function summaryText({ disks, fileSystems }: StorageData): string {
   // Skip composed devices, which have no space of their own, and drives without a medium.
-  const real = disks?.filter(({ madeOf, bytes }) => madeOf.length === 0 && bytes !== 0) ?? [];
-  const total = real.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
-  const own = disks === null ? [] : [`${pluralize(real.length, 'disk')}, ${sizeText(total)}`];
+  const physical = disks?.filter(({ madeOf, bytes }) => madeOf.length === 0 && bytes !== 0) ?? [];
+  const total = physical.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
+  const own = disks === null ? [] : [`${pluralize(physical.length, 'disk')}, ${diskSizeText(total)}`];
   const ephemeral = fileSystems?.find(({ places }) => places[0] === '/var');
-  const room = ephemeral ? [`/var ${percentText(ephemeral)} used, ${roomText(ephemeral)}`] : [];
-  return [...own, ...room].join(' · ') || 'disks';
+  const spaceText = ephemeral ? [`/var ${usedPercentText(ephemeral)} used, ${freeSpaceText(ephemeral)}`] : [];
+  return [...own, ...spaceText].join(' · ') || 'disks';
 }
 
 /** Further problems appear only at the top of their tables. */
 const maxNotesPerKind = 3;
 
-function fillingNote(fileSystem: FileSystem): readonly Detail[] {
+function fullnessNotes(fileSystem: FileSystem): readonly DetailLine[] {
   const { fullness, places, usedPercent } = fileSystem;
   if (fullness === null) return [];
-  const { glyph, words, tone } = marksOfFullness[fullness];
-  const room = `${percentText(fileSystem)} used, ${roomText(fileSystem)}`;
+  const { glyph, words, tone } = styleByFullness[fullness];
+  const spaceText = `${usedPercentText(fileSystem)} used, ${freeSpaceText(fileSystem)}`;
   const state = Math.round(usedPercent ?? 0) < 100 ? words : 'is full';
-  return [{ label: null, text: `${glyph} ${places[0]} ${state}: ${room}`, tone }];
+  return [{ label: null, text: `${glyph} ${places[0]} ${state}: ${spaceText}`, tone }];
 }
 
-function failingNote({ id, health }: DiskView): Detail {
+function failingDiskNote({ id, health }: DiskView): DetailLine {
   const reason = health?.message ? `: ${health.message}` : '';
   return { label: null, text: `✖ disk ${id} reports that it is failing (SMART)${reason}`, tone: 'bad' };
 }
 
-function volumeProblemNote(volume: VolumeStatus): Detail {
+function volumeProblemNote(volume: VolumeStatus): DetailLine {
   const { name, phase, error } = volume;
   const reason = error === null ? '' : `, ${error}`;
   return {
@@ -141,30 +152,33 @@ function volumeProblemNote(volume: VolumeStatus): Detail {
 }
 
 /** Warns about failing disks, file systems that are filling up, and volumes that are not ready. */
-function storageProblemNotes({ disks, fileSystems, volumes }: StorageData): readonly Detail[] {
-  const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingNote);
-  const filling = (fileSystems ?? []).flatMap(fillingNote);
-  const troubled = (volumes ?? []).filter(hasVolumeProblem).map(volumeProblemNote);
+function storageProblemNotes({ disks, fileSystems, volumes }: StorageData): readonly DetailLine[] {
+  const failing = (disks ?? []).filter(({ health }) => health?.isHealthy === false).map(failingDiskNote);
+  const filling = (fileSystems ?? []).flatMap(fullnessNotes);
+  const unhealthy = (volumes ?? []).filter(hasVolumeProblem).map(volumeProblemNote);
   return [
     ...failing.slice(0, maxNotesPerKind),
     ...filling.slice(0, maxNotesPerKind),
-    ...troubled.slice(0, maxNotesPerKind),
+    ...unhealthy.slice(0, maxNotesPerKind),
   ];
 }
 
-const volumeSection = (volumes: readonly VolumeStatus[]): Section => ({
+const volumeSection = (volumes: readonly VolumeStatus[]): SheetSection => ({
   key: 'volumes',
   title: 'Talos volumes',
   columns: volumeColumns,
   rows: volumeRows(volumes),
-  from: [wantedKey('volumes')],
+  from: [getPartRequestKey('volumes')],
   none: 'no volumes',
 });
 
-function buildSections({ disks, volumes, fileSystems }: StorageData, { node, read }: TabInput): readonly Section[] {
-  const parts = diskParts(node);
+function buildSections(
+  { disks, volumes, fileSystems }: StorageData,
+  { node, read }: TabInput,
+): readonly SheetSection[] {
+  const parts = selectDiskParts(node);
   const noVolumesReason =
-    parts === asTable
+    parts === legacyDiskTableParts
       ? 'not reported before Talos 1.8; see the mounts below'
       : explainMissingValue(read('partitions').loaded, node).text;
   return [
@@ -173,7 +187,7 @@ function buildSections({ disks, volumes, fileSystems }: StorageData, { node, rea
       title: 'Disks',
       columns: diskColumns,
       rows: diskRows(disks ?? [], noVolumesReason),
-      from: parts.map(({ part }) => wantedKey(part)),
+      from: parts.map(({ part }) => getPartRequestKey(part)),
       none: 'no disks',
     },
     {
@@ -181,17 +195,17 @@ function buildSections({ disks, volumes, fileSystems }: StorageData, { node, rea
       title: 'Mounts',
       columns: mountColumns,
       rows: mountRows(fileSystems ?? []),
-      from: [wantedKey('mounts')],
+      from: [getPartRequestKey('mounts')],
       none: 'nothing is mounted',
     },
-    ...(parts === asTable ? [] : [volumeSection(volumes ?? [])]),
+    ...(parts === legacyDiskTableParts ? [] : [volumeSection(volumes ?? [])]),
   ];
 }
 
 /** This tab shows disks with their contents, mounted file systems with their usage, and Talos volumes. */
 export const disksTab: TabDefinition = {
   everyMs: 30_000,
-  parts: (_, node) => [want('mounts'), ...diskParts(node)],
+  parts: (_, node) => [partRequest('mounts'), ...selectDiskParts(node)],
   sheet(input) {
     const storage = getStorageData(input);
     return {

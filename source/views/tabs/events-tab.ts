@@ -1,31 +1,31 @@
 import { getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { formatEventKind, getEventSeverity, type MachineEvent } from '../../domain/tabs/events.ts';
 import type { SheetColumn, SheetRow } from '../sheet.ts';
-import { momentText } from '../words.ts';
+import { formatMoment } from '../words.ts';
 import type { TabDefinition } from './tab.ts';
-import { want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, partRequest } from './wanted.ts';
 
-const columns: readonly SheetColumn[] = [
+const eventColumns: readonly SheetColumn[] = [
   { title: 'TIME' },
   { title: 'TYPE', dropOrder: 1 },
   { title: 'SUBJECT', max: 24 },
   { title: 'DETAILS', grows: true },
 ];
 
-const glyphs = { bad: '✖ ', warning: '▲ ', plain: '' } as const;
+const glyphBySeverity = { bad: '✖ ', warning: '▲ ', plain: '' } as const;
 
 function eventRow(event: MachineEvent, now: number): SheetRow {
   const { id, at, kind, subject, message } = event;
-  const weight = getEventSeverity(event);
+  const severity = getEventSeverity(event);
   return {
     key: id,
     title: `${formatEventKind(event)} ${subject}`,
-    cells: [momentText(at, now), formatEventKind(event), subject, glyphs[weight] + message],
-    tone: weight,
+    cells: [formatMoment(at, now), formatEventKind(event), subject, glyphBySeverity[severity] + message],
+    tone: severity,
     words: kind,
     details: () => [
-      { label: 'message', text: message, tone: weight },
-      { label: 'event', text: `${kind} ${id}, sent ${momentText(at, now)} (node clock)` },
+      { label: 'message', text: message, tone: severity },
+      { label: 'event', text: `${kind} ${id}, sent ${formatMoment(at, now)} (node clock)` },
     ],
   };
 }
@@ -33,7 +33,7 @@ function eventRow(event: MachineEvent, now: number): SheetRow {
 /** This tab shows the node's last hundred events, plus new ones while it is open. */
 export const eventsTab: TabDefinition = {
   everyMs: null,
-  parts: () => [want('events')],
+  parts: () => [partRequest('events')],
   sheet({ read, now }) {
     const { loaded } = read('events');
     const reported = getLastValue(loaded);
@@ -45,9 +45,9 @@ export const eventsTab: TabDefinition = {
       sections: [
         {
           key: 'events',
-          columns,
+          columns: eventColumns,
           rows: events.map((event) => eventRow(event, now)).toReversed(),
-          from: [wantedKey('events')],
+          from: [getPartRequestKey('events')],
           none: reported?.notUnderstood
             ? `talosctl printed unreadable output: ${reported.notUnderstood}`
             : 'no events since boot',

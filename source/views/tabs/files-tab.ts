@@ -9,35 +9,35 @@ import {
   joinFolderPath,
   type SizedEntry,
 } from '../../domain/tabs/files.ts';
-import type { Detail, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
-import { unknown } from '../words.ts';
-import { marksOfFullness } from './disk-rows.ts';
+import type { DetailLine, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
+import { unknownText } from '../words.ts';
+import { styleByFullness } from './disk-rows.ts';
 import {
-  entryDetails,
+  entryNameText,
+  fileEntryDetails,
   fileKindLabels,
-  keyOfEntry,
-  modifiedText,
-  nameText,
-  shownUsage,
-  sizedEntries,
+  getEntryRowKey,
+  getLoadedUsage,
+  listSizedEntries,
+  modifiedTimeText,
 } from './file-entries.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { type PartRequest, want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 
-function entryJson({ entry, bytes }: SizedEntry): unknown {
+function entryToJson({ entry, bytes }: SizedEntry): unknown {
   const { isWhole: _, modifiedAt, ...rest } = entry;
   return { ...rest, bytes, modifiedAt: modifiedAt === null ? null : new Date(modifiedAt).toISOString() };
 }
 
 /** Builds the output of `talos-tui files --json` and `usage --json`. */
-function filesJson(input: TabInput): unknown {
+function filesToJson(input: TabInput): unknown {
   const { choices, read } = input;
   const { path, mode } = choices.files;
   const isRead = getLastValue(read('list', [path]).loaded) !== null;
-  const listing = { path, entries: isRead ? sizedEntries(input).map(entryJson) : null };
+  const listing = { path, entries: isRead ? listSizedEntries(input).map(entryToJson) : null };
   if (mode === 'list') return listing;
   const disk = findMountForPath(path, getLastValue(read('mounts').loaded) ?? []);
-  return { ...listing, totalBytes: shownUsage(input)?.totalBytes ?? null, disk };
+  return { ...listing, totalBytes: getLoadedUsage(input)?.totalBytes ?? null, disk };
 }
 
 const folderColumns: readonly SheetColumn[] = [
@@ -55,26 +55,26 @@ const sortLabels: Readonly<Record<FileSortKey, string>> = {
   time: 'newest first',
 };
 
-function folderRow(path: string, { entry, bytes }: SizedEntry, at: number): SheetRow {
+function fileEntryRow(path: string, { entry, bytes }: SizedEntry, at: number): SheetRow {
   const { kind, mode, userId, groupId, modifiedAt, label } = entry;
   return {
-    key: keyOfEntry(entry, at),
+    key: getEntryRowKey(entry, at),
     cells: [
-      nameText(entry),
-      bytes === null ? unknown : formatBytes(bytes),
-      modifiedText(modifiedAt),
+      entryNameText(entry),
+      bytes === null ? unknownText : formatBytes(bytes),
+      modifiedTimeText(modifiedAt),
       mode,
       String(userId),
       String(groupId),
     ],
     ...(label === null ? {} : { words: label }),
     ...(kind === 'folder' ? { tone: 'bold' as const } : {}),
-    details: () => entryDetails(path, entry, bytes),
+    details: () => fileEntryDetails(path, entry, bytes),
   };
 }
 
 /** Files can disappear while a directory is being read. */
-const notAll: Detail = {
+const incompleteListNote: DetailLine = {
   label: null,
   text: '▲ incomplete; files that disappeared while reading are skipped',
   tone: 'warning',
@@ -101,12 +101,12 @@ function folderSheet(input: TabInput): Sheet {
       {
         key: 'folder',
         columns: folderColumns,
-        rows: sizedEntries(input).map((one, at) => folderRow(getEntryPath(one.entry), one, at)),
-        from: [wantedKey('list', path)],
+        rows: listSizedEntries(input).map((one, at) => fileEntryRow(getEntryPath(one.entry), one, at)),
+        from: [getPartRequestKey('list', path)],
         none: 'the directory is empty',
       },
     ],
-    notes: folder?.mayBeIncomplete ? [notAll] : [],
+    notes: folder?.mayBeIncomplete ? [incompleteListNote] : [],
   };
 }
 
@@ -123,14 +123,14 @@ const barWidth = 12;
 const toPercent = (part: number | null, whole: number | null | undefined): number | null =>
   part === null || !whole ? null : (100 * part) / whole;
 
-const percentText = (percent: number | null): string => (percent === null ? unknown : `${percent.toFixed(1)} %`);
+const percentText = (percent: number | null): string => (percent === null ? unknownText : `${percent.toFixed(1)} %`);
 
-function bar(percent: number | null): string {
+function usageBarText(percent: number | null): string {
   const filled = Math.min(barWidth, Math.round(((percent ?? 0) * barWidth) / 100));
   return percent === null ? '' : `${'█'.repeat(filled)}${'░'.repeat(barWidth - filled)}`;
 }
 
-interface Shown {
+interface UsageContext {
   readonly usage: FolderUsage | null;
   readonly mount: Mount | null;
 }
@@ -138,8 +138,8 @@ interface Shown {
 const maxListedSubfolders = 6;
 
 /** Lists the largest subdirectories, so that users can see what takes the space without opening them. */
-function insideDetails(input: TabInput, path: string): readonly Detail[] {
-  const inside = shownUsage(input, path);
+function subfolderDetails(input: TabInput, path: string): readonly DetailLine[] {
+  const inside = getLoadedUsage(input, path);
   if (inside === null) return [];
   if (inside.totalBytes === null) return [{ label: 'holds', text: 'Talos does not report the size of this directory' }];
   const largest = [...inside.folders].toSorted(([, a], [, b]) => b - a).slice(0, maxListedSubfolders);
@@ -149,36 +149,36 @@ function insideDetails(input: TabInput, path: string): readonly Detail[] {
   }));
 }
 
-function usageRow(input: TabInput, { entry, bytes }: SizedEntry, at: number, { usage, mount }: Shown): SheetRow {
+function usageRow(input: TabInput, { entry, bytes }: SizedEntry, at: number, { usage, mount }: UsageContext): SheetRow {
   const share = toPercent(bytes, usage?.totalBytes);
   const isFolder = entry.kind === 'folder';
   const path = joinFolderPath(input.choices.files.path, entry.name);
   return {
-    key: keyOfEntry(entry, at),
+    key: getEntryRowKey(entry, at),
     cells: [
-      nameText(entry),
-      bytes !== null ? formatBytes(bytes) : isFolder && usage === null ? '…' : unknown,
+      entryNameText(entry),
+      bytes !== null ? formatBytes(bytes) : isFolder && usage === null ? '…' : unknownText,
       percentText(share),
-      bar(share),
+      usageBarText(share),
       percentText(toPercent(bytes, mount?.totalBytes)),
     ],
-    details: () => entryDetails(path, entry, bytes, isFolder ? insideDetails(input, path) : []),
+    details: () => fileEntryDetails(path, entry, bytes, isFolder ? subfolderDetails(input, path) : []),
   };
 }
 
 /** Shows how full the directory's file system is. */
-function mountNote(mount: Mount | null): readonly Detail[] {
+function mountUsageNotes(mount: Mount | null): readonly DetailLine[] {
   const [fileSystem] = mount ? listFileSystems([mount]) : [];
   const { totalBytes, availableBytes, usedPercent, fullness } = fileSystem ?? {};
   if (!totalBytes || typeof availableBytes !== 'number' || typeof usedPercent !== 'number') return [];
-  const taken = `${mount?.place}: ${percentText(usedPercent)} of ${formatBytes(totalBytes)} used`;
-  const mark = fullness ? marksOfFullness[fullness] : null;
-  const text = `${mark ? `${mark.glyph} ` : ''}${taken}, ${formatBytes(availableBytes)} free`;
+  const usedSummary = `${mount?.place}: ${percentText(usedPercent)} of ${formatBytes(totalBytes)} used`;
+  const mark = fullness ? styleByFullness[fullness] : null;
+  const text = `${mark ? `${mark.glyph} ` : ''}${usedSummary}, ${formatBytes(availableBytes)} free`;
   return [{ label: 'disk', text, tone: mark?.tone ?? 'plain' }];
 }
 
 /** Reports whether the slow usage reading is still running, has failed or is incomplete. */
-function usageNotes({ read }: TabInput, path: string): readonly Detail[] {
+function usageStatusNotes({ read }: TabInput, path: string): readonly DetailLine[] {
   const { loaded } = read('usage', [path]);
   if (loaded.status === 'loading') {
     const text = `… Talos is adding up all files below ${path}; a large directory takes minutes`;
@@ -189,13 +189,13 @@ function usageNotes({ read }: TabInput, path: string): readonly Detail[] {
     const reason = kind === 'permission' ? 'not allowed' : 'could not be calculated';
     return [{ label: null, text: `✖ ${reason}: ${message}`, tone: 'bad' }];
   }
-  return getLastValue(loaded)?.mayBeIncomplete ? [notAll] : [];
+  return getLastValue(loaded)?.mayBeIncomplete ? [incompleteListNote] : [];
 }
 
 function usageSheet(input: TabInput): Sheet {
   const { read, choices } = input;
   const { path, sort, measured } = choices.files;
-  const usage = shownUsage(input);
+  const usage = getLoadedUsage(input);
   const mount = findMountForPath(path, getLastValue(read('mounts').loaded) ?? []);
   const total = usage?.totalBytes ?? null;
   const words = [path, ...(total === null ? [] : [`${formatBytes(total)} total`]), sortLabels[sort]];
@@ -205,43 +205,43 @@ function usageSheet(input: TabInput): Sheet {
       {
         key: 'usage',
         columns: usageColumns,
-        rows: sizedEntries(input).map((one, at) => usageRow(input, one, at, { usage, mount })),
-        from: [wantedKey('list', path), wantedKey('usage', measured ?? path)],
+        rows: listSizedEntries(input).map((one, at) => usageRow(input, one, at, { usage, mount })),
+        from: [getPartRequestKey('list', path), getPartRequestKey('usage', measured ?? path)],
         none: 'the directory is empty',
       },
     ],
-    notes: [...mountNote(mount), ...usageNotes(input, measured ?? path)],
+    notes: [...mountUsageNotes(mount), ...usageStatusNotes(input, measured ?? path)],
   };
 }
 
-const confirmSecretFileNote = (path: string): Detail => ({
+const confirmSecretFileNote = (path: string): DetailLine => ({
   label: null,
   text: `▲ ${path} may hold secrets. It is copied to this machine for the pager; only you can read the copy, and it is deleted afterwards. Press ↵ again to open it`,
   tone: 'warning',
 });
 
 function listRequiredParts({ files: { path, mode, measured } }: TabChoices): readonly PartRequest[] {
-  if (mode === 'list') return [want('list', path)];
-  return [want('usage', measured ?? path), want('list', path), want('mounts')];
+  if (mode === 'list') return [partRequest('list', path)];
+  return [partRequest('usage', measured ?? path), partRequest('list', path), partRequest('mounts')];
 }
 
-function makeSheet(input: TabInput): Sheet {
+function buildSheet(input: TabInput): Sheet {
   const { path, mode, asked } = input.choices.files;
   const isFile = getLastValue(input.read('list', [path]).loaded)?.isFolder === false;
   const sheet = mode === 'usage' && !isFile ? usageSheet(input) : folderSheet(input);
   return asked === null ? sheet : { ...sheet, notes: [confirmSecretFileNote(asked), ...sheet.notes] };
 }
 
-let made: { readonly of: readonly unknown[]; readonly sheet: Sheet } | null = null;
+let sheetCache: { readonly of: readonly unknown[]; readonly sheet: Sheet } | null = null;
 
 /** A directory may have 20,000 entries, so the sheet is rebuilt only if its own data changes. */
 function getCachedSheet(input: TabInput): Sheet {
   const { choices, read } = input;
   const of = [choices.files, ...listRequiredParts(choices).map(({ part, words }) => read(part, words).loaded)];
-  if (made?.of.length !== of.length || !made.of.every((one, at) => one === of[at])) {
-    made = { of, sheet: makeSheet(input) };
+  if (sheetCache?.of.length !== of.length || !sheetCache.of.every((one, at) => one === of[at])) {
+    sheetCache = { of, sheet: buildSheet(input) };
   }
-  return made.sheet;
+  return sheetCache.sheet;
 }
 
 export const filesTab: TabDefinition = {
@@ -249,5 +249,5 @@ export const filesTab: TabDefinition = {
   everyMs: null,
   parts: listRequiredParts,
   sheet: getCachedSheet,
-  json: filesJson,
+  json: filesToJson,
 };

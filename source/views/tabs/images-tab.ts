@@ -8,12 +8,12 @@ import {
   sortImages,
 } from '../../domain/tabs/containers.ts';
 import { pluralize } from '../../domain/words.ts';
-import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
-import { formatLocalDate, shortHashes, unknown } from '../words.ts';
+import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
+import { formatLocalDate, shortenHashes, unknownText } from '../words.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, partRequest } from './wanted.ts';
 
-const columns: readonly SheetColumn[] = [
+const imageColumns: readonly SheetColumn[] = [
   { title: 'IMAGE', grows: true, min: 44 },
   { title: 'SIZE', align: 'right' },
   { title: 'CONTAINERS', align: 'right', dropOrder: 1 },
@@ -21,19 +21,19 @@ const columns: readonly SheetColumn[] = [
 ];
 
 /** `containers` names the part of the tab that lists the namespace's containers. */
-const namespaces = {
+const infoByImageNamespace = {
   cri: { of: 'Kubernetes', containers: 'pods' },
   system: { of: 'Talos', containers: 'talosContainers' },
 } as const;
 
 const sortLabels: Readonly<Record<ImageSortKey, string>> = { size: 'largest first', name: 'by name' };
 
-function imageDetails(image: ContainerImage): readonly Detail[] {
+function imageDetails(image: ContainerImage): readonly DetailLine[] {
   const { names, digest, bytes, createdAt, labels, usedBy } = image;
   return [
     ...names.map((text, at) => ({ label: at === 0 ? 'image' : 'also', text })),
-    { label: 'digest', text: digest || unknown },
-    { label: 'size', text: `${bytes === null ? unknown : formatBytes(bytes)}, compressed` },
+    { label: 'digest', text: digest || unknownText },
+    { label: 'size', text: `${bytes === null ? unknownText : formatBytes(bytes)}, compressed` },
     { label: 'pulled', text: formatLocalDate(createdAt) },
     ...(labels === null ? [] : [{ label: 'labels', text: labels }]),
     ...(usedBy.length === 0 ? [] : [{ label: 'used by', text: usedBy.join(', ') }]),
@@ -45,8 +45,8 @@ function imageRow(image: ContainerImage): SheetRow {
   return {
     key: digest || getImageName(image),
     cells: [
-      shortHashes(getImageName(image)),
-      bytes === null ? unknown : formatBytes(bytes),
+      shortenHashes(getImageName(image)),
+      bytes === null ? unknownText : formatBytes(bytes),
       usedBy.length === 0 ? '' : String(usedBy.length),
       formatLocalDate(createdAt),
     ],
@@ -58,12 +58,12 @@ function imageRow(image: ContainerImage): SheetRow {
 function getSortedImages({ read, choices }: TabInput): readonly ContainerImage[] | null {
   const { namespace, sort } = choices.images;
   const listed = getLastValue(read('images', [namespace]).loaded);
-  const containers = getLastValue(read(namespaces[namespace].containers).loaded) ?? [];
+  const containers = getLastValue(read(infoByImageNamespace[namespace].containers).loaded) ?? [];
   return listed && sortImages(groupImages(listed, containers), sort);
 }
 
 function summaryText(images: readonly ContainerImage[] | null, { namespace, sort }: TabChoices['images']): string {
-  const { of } = namespaces[namespace];
+  const { of } = infoByImageNamespace[namespace];
   if (images === null) return `images of ${of}, ${sortLabels[sort]}`;
   const total = images.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
   return `${pluralize(images.length, 'image')} of ${of}, ${formatBytes(total)}, ${sortLabels[sort]}`;
@@ -72,15 +72,18 @@ function summaryText(images: readonly ContainerImage[] | null, { namespace, sort
 /** This tab shows the images pulled for Kubernetes or for Talos itself, and the containers that use them. */
 export const imagesTab: TabDefinition = {
   everyMs: 30_000,
-  parts: ({ images: { namespace } }) => [want('images', namespace), want(namespaces[namespace].containers)],
+  parts: ({ images: { namespace } }) => [
+    partRequest('images', namespace),
+    partRequest(infoByImageNamespace[namespace].containers),
+  ],
   sheet(input) {
     const { images: chosen } = input.choices;
     const sortedImages = getSortedImages(input);
     const section = {
       key: 'images',
-      columns,
+      columns: imageColumns,
       rows: (sortedImages ?? []).map(imageRow),
-      from: [wantedKey('images', chosen.namespace)],
+      from: [getPartRequestKey('images', chosen.namespace)],
       none: 'no images',
     };
     return { summary: summaryText(sortedImages, chosen), sections: [section], notes: [] };

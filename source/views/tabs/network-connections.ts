@@ -17,18 +17,18 @@ import {
 } from '../../domain/tabs/connections.ts';
 import { formatNameList, joinFirst } from '../../domain/words.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
-import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
-import { unknown } from '../words.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
+import { unknownText } from '../words.ts';
 import type { TabChoices, TabInput } from './tab.ts';
-import { type PartRequest, want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 
 /** Returns e.g. "88 ESTABLISHED, 12 LISTEN". */
-export const statesText = (connections: readonly Connection[]): string =>
+export const connectionStatesText = (connections: readonly Connection[]): string =>
   countSocketStates(connections)
     .map(([state, count]) => `${count} ${state}`)
     .join(', ');
 
-const endText = ({ address, port }: SocketEndpoint): string => `${address}:${port ?? '*'}`;
+const endpointText = ({ address, port }: SocketEndpoint): string => `${address}:${port ?? '*'}`;
 const isLoopback = (address: string): boolean => /^(127\.|::1$)/.test(address);
 
 const listProgramNames = (connections: readonly Connection[]): readonly string[] => [
@@ -36,9 +36,9 @@ const listProgramNames = (connections: readonly Connection[]): readonly string[]
 ];
 
 /** Maps an address to its node's name if the address belongs to the cluster. */
-type Naming = (address: string) => string;
+type NameResolver = (address: string) => string;
 
-function createNameResolver({ cluster, node }: TabInput): Naming {
+function createNameResolver({ cluster, node }: TabInput): NameResolver {
   const getNodeName = selectNodeNameLookup(cluster);
   return (address) => (isLoopback(address) || address === node.address ? 'this node' : getNodeName(address));
 }
@@ -49,8 +49,8 @@ const unansweredText = ({ unanswered }: ConnectionGroup): string =>
 /** A machine may have thousands of peers, so show only a few. */
 const maxListedPeers = 12;
 
-function peersText(connections: readonly Connection[], naming: Naming): string {
-  const peers = [...Map.groupBy(connections, ({ remote }) => naming(remote.address))].toSorted(
+function peerCountsText(connections: readonly Connection[], resolveName: NameResolver): string {
+  const peers = [...Map.groupBy(connections, ({ remote }) => resolveName(remote.address))].toSorted(
     ([, some], [, others]) => others.length - some.length,
   );
   return joinFirst(
@@ -59,19 +59,22 @@ function peersText(connections: readonly Connection[], naming: Naming): string {
   );
 }
 
-function groupDetails({ connections, listeners, unanswered }: ConnectionGroup, naming: Naming): readonly Detail[] {
+function connectionGroupDetails(
+  { connections, listeners, unanswered }: ConnectionGroup,
+  resolveName: NameResolver,
+): readonly DetailLine[] {
   const programs = listProgramNames([...listeners, ...connections]);
-  const silent = peersText(connections.filter(isConnecting), naming);
-  const facts: readonly Detail[] = [
-    { label: 'unanswered', text: unanswered === 0 ? '' : `▲ by ${silent}`, tone: 'warning' },
-    { label: 'listens on', text: listeners.map(({ local }) => endText(local)).join(', ') },
-    { label: 'states', text: statesText(connections) },
+  const unresponsivePeers = peerCountsText(connections.filter(isConnecting), resolveName);
+  const facts: readonly DetailLine[] = [
+    { label: 'unanswered', text: unanswered === 0 ? '' : `▲ by ${unresponsivePeers}`, tone: 'warning' },
+    { label: 'listens on', text: listeners.map(({ local }) => endpointText(local)).join(', ') },
+    { label: 'states', text: connectionStatesText(connections) },
     { label: 'programs', text: programs.join(', ') },
   ];
   return facts.filter(({ text }) => text !== '');
 }
 
-const purposeText = ({ purpose, protocol, port }: ServerPort): string =>
+const portPurposeText = ({ purpose, protocol, port }: ServerPort): string =>
   purpose ?? `${protocol} ${port ?? 'without a port'}`;
 
 const getToneProps = ({ unanswered }: ConnectionGroup) => (unanswered === 0 ? {} : { tone: 'warning' as const });
@@ -85,64 +88,64 @@ function peersCell({ connections, listeners }: PortGroup, names: readonly string
 }
 
 /** Shows who connects to a port, or where its outgoing connections go. */
-function portRow(group: PortGroup, naming: Naming): SheetRow {
+function portGroupRow(group: PortGroup, resolveName: NameResolver): SheetRow {
   const { key, way, purpose, connections, listeners } = group;
   const addresses = [...new Set(connections.map(({ remote }) => remote.address))];
-  const names = [...new Set(addresses.map(naming))];
-  const who = way === 'in' ? 'incoming' : 'outgoing';
+  const names = [...new Set(addresses.map(resolveName))];
+  const directionText = way === 'in' ? 'incoming' : 'outgoing';
   return {
     key: `port:${key}`,
     cells: [
       portText(group),
       way,
       String(connections.length),
-      purpose ?? unknown,
+      purpose ?? unknownText,
       `${unansweredText(group)}${peersCell(group, names)}`,
-      listProgramNames([...listeners, ...connections]).join(', ') || unknown,
+      listProgramNames([...listeners, ...connections]).join(', ') || unknownText,
     ],
     words: [...addresses, ...names].join(' '),
     ...getToneProps(group),
     details: () => [
-      { label: portText(group), text: `${purpose ?? 'purpose unknown'}: ${who}` },
-      ...(connections.length === 0 ? [] : [{ label: 'with', text: peersText(connections, naming) }]),
-      ...groupDetails(group, naming),
+      { label: portText(group), text: `${purpose ?? 'purpose unknown'}: ${directionText}` },
+      ...(connections.length === 0 ? [] : [{ label: 'with', text: peerCountsText(connections, resolveName) }]),
+      ...connectionGroupDetails(group, resolveName),
     ],
   };
 }
 
-function peerRow(group: PeerGroup, naming: Naming): SheetRow {
+function peerGroupRow(group: PeerGroup, resolveName: NameResolver): SheetRow {
   const { key, address, ports, connections } = group;
-  const name = naming(address);
+  const name = resolveName(address);
   const machine = name === address ? address : `${name} (${address})`;
   return {
     key: `machine:${key}`,
     cells: [
       machine,
       String(connections.length),
-      `${unansweredText(group)}${[...new Set(ports.map(purposeText))].join(' · ')}`,
-      statesText(connections),
-      listProgramNames(connections).join(', ') || unknown,
+      `${unansweredText(group)}${[...new Set(ports.map(portPurposeText))].join(' · ')}`,
+      connectionStatesText(connections),
+      listProgramNames(connections).join(', ') || unknownText,
     ],
     words: ports.map(portText).join(' '),
     ...getToneProps(group),
     details: () => [
       { label: 'machine', text: machine },
       { label: 'ports', text: ports.map((port) => `${port.way} ${portText(port)}`).join(', ') },
-      ...groupDetails(group, naming),
+      ...connectionGroupDetails(group, resolveName),
     ],
   };
 }
 
-function eachDetails(one: Connection, purpose: string | null, naming: Naming): readonly Detail[] {
+function connectionDetails(one: Connection, purpose: string | null, resolveName: NameResolver): readonly DetailLine[] {
   const { protocol, local, remote, state, receiveQueue, sendQueue, program } = one;
-  const end = ({ address, port }: Connection['local']): string => {
-    const name = naming(address);
-    return `${endText({ address, port })}${name === address ? '' : `, ${name}`}`;
+  const describeEndpoint = ({ address, port }: Connection['local']): string => {
+    const name = resolveName(address);
+    return `${endpointText({ address, port })}${name === address ? '' : `, ${name}`}`;
   };
   return [
-    { label: 'from', text: end(local) },
-    { label: 'to', text: isListening(one) ? 'listens' : end(remote) },
-    { label: protocol, text: [state, purpose].filter(Boolean).join(', ') || unknown },
+    { label: 'from', text: describeEndpoint(local) },
+    { label: 'to', text: isListening(one) ? 'listens' : describeEndpoint(remote) },
+    { label: protocol, text: [state, purpose].filter(Boolean).join(', ') || unknownText },
     {
       label: 'waiting',
       text: `${receiveQueue} bytes received but not read, ${sendQueue} bytes sent but not acknowledged`,
@@ -151,7 +154,7 @@ function eachDetails(one: Connection, purpose: string | null, naming: Naming): r
   ];
 }
 
-function eachRow(one: Connection, key: string, { purpose }: ServerPort, naming: Naming): SheetRow {
+function connectionRow(one: Connection, key: string, { purpose }: ServerPort, resolveName: NameResolver): SheetRow {
   const { protocol, local, remote, state, receiveQueue, sendQueue, program } = one;
   return {
     key,
@@ -159,40 +162,40 @@ function eachRow(one: Connection, key: string, { purpose }: ServerPort, naming: 
       protocol,
       String(receiveQueue),
       String(sendQueue),
-      endText(local),
-      endText(remote),
+      endpointText(local),
+      endpointText(remote),
       state ?? '',
-      purpose ?? unknown,
-      program === null ? unknown : `${program.pid}/${program.name}`,
+      purpose ?? unknownText,
+      program === null ? unknownText : `${program.pid}/${program.name}`,
     ],
     ...(isConnecting(one) ? { tone: 'warning' as const } : {}),
-    details: () => eachDetails(one, purpose, naming),
+    details: () => connectionDetails(one, purpose, resolveName),
   };
 }
 
 /** Several sockets can listen on the same port, so each row's key includes a counter. */
-function connectionRows(connections: readonly Connection[], naming: Naming): readonly SheetRow[] {
+function connectionRows(connections: readonly Connection[], resolveName: NameResolver): readonly SheetRow[] {
   const listened = getListeningPorts(connections);
   const counts = new Map<string, number>();
   return connections.map((one) => {
-    const ends = `${one.protocol} ${endText(one.local)} ${endText(one.remote)}`;
+    const ends = `${one.protocol} ${endpointText(one.local)} ${endpointText(one.remote)}`;
     const count = counts.get(ends) ?? 0;
     counts.set(ends, count + 1);
-    return eachRow(one, `connection:${ends} ${count}`, findServerPort(one, listened), naming);
+    return connectionRow(one, `connection:${ends} ${count}`, findServerPort(one, listened), resolveName);
   });
 }
 
-type Choice = TabChoices['network'];
+type NetworkChoices = TabChoices['network'];
 
-const getNetstatArgs = ({ hasPrograms }: Choice): readonly string[] => (hasPrograms ? ['--programs'] : []);
+const getNetstatArgs = ({ hasPrograms }: NetworkChoices): readonly string[] => (hasPrograms ? ['--programs'] : []);
 
 /**
  * Reads connections with and without programs, because talosctl may crash if a node does not name a process
  * (cmd/talosctl/cmd/talos/netstat.go).
  */
-export const connectionParts = (choice: Choice): readonly PartRequest[] => [
-  want('connections'),
-  ...(choice.hasPrograms ? [want('connections', ...getNetstatArgs(choice))] : []),
+export const listConnectionParts = (choice: NetworkChoices): readonly PartRequest[] => [
+  partRequest('connections'),
+  ...(choice.hasPrograms ? [partRequest('connections', ...getNetstatArgs(choice))] : []),
 ];
 
 /** Returns the connections without their programs until the programs are known. */
@@ -202,23 +205,23 @@ export function getConnections({ read, choices }: TabInput): readonly Connection
 }
 
 /** This column comes last, because it is dropped unless programs were requested. */
-const program: SheetColumn = { title: 'PROGRAM', max: 24, dropOrder: 4 };
+const programColumn: SheetColumn = { title: 'PROGRAM', max: 24, dropOrder: 4 };
 
-const columns: Readonly<Record<Choice['connections'], readonly SheetColumn[]>> = {
+const columnsByGrouping: Readonly<Record<NetworkChoices['connections'], readonly SheetColumn[]>> = {
   port: [
     { title: 'PORT' },
     { title: 'WAY', dropOrder: 2 },
     { title: 'COUNT', align: 'right' },
     { title: 'FOR', max: 24 },
     { title: 'WITH', grows: true, dropOrder: 1 },
-    program,
+    programColumn,
   ],
   machine: [
     { title: 'MACHINE', max: 48 },
     { title: 'COUNT', align: 'right' },
     { title: 'FOR', grows: true },
     { title: 'STATES', dropOrder: 1, max: 40 },
-    program,
+    programColumn,
   ],
   each: [
     { title: 'PROTO', dropOrder: 3 },
@@ -228,11 +231,11 @@ const columns: Readonly<Record<Choice['connections'], readonly SheetColumn[]>> =
     { title: 'FOREIGN ADDRESS', grows: true },
     { title: 'STATE', dropOrder: 1 },
     { title: 'FOR', dropOrder: 2, max: 24 },
-    program,
+    programColumn,
   ],
 };
 
-const titles: Readonly<Record<Choice['connections'], string>> = {
+const titleByGrouping: Readonly<Record<NetworkChoices['connections'], string>> = {
   port: 'Connections by port',
   machine: 'Connections by machine',
   each: 'Connections',
@@ -241,23 +244,23 @@ const titles: Readonly<Record<Choice['connections'], string>> = {
 function sectionRows(input: TabInput): readonly SheetRow[] {
   const connections = getConnections(input);
   const kind = input.choices.network.connections;
-  const naming = createNameResolver(input);
-  if (kind === 'each') return connectionRows(sortConnections(connections), naming);
+  const resolveName = createNameResolver(input);
+  if (kind === 'each') return connectionRows(sortConnections(connections), resolveName);
   return kind === 'port'
-    ? groupByPort(connections).map((group) => portRow(group, naming))
-    : groupByPeer(connections).map((group) => peerRow(group, naming));
+    ? groupByPort(connections).map((group) => portGroupRow(group, resolveName))
+    : groupByPeer(connections).map((group) => peerGroupRow(group, resolveName));
 }
 
 /** A machine may have thousands of connections, so they can be grouped by port or by machine. */
-export function connectionsSection(input: TabInput): Section {
+export function connectionsSection(input: TabInput): SheetSection {
   const { network } = input.choices;
-  const shown = columns[network.connections].slice(0, network.hasPrograms ? undefined : -1);
+  const visibleColumns = columnsByGrouping[network.connections].slice(0, network.hasPrograms ? undefined : -1);
   return {
     key: 'connections',
-    title: titles[network.connections],
-    columns: shown,
-    rows: sectionRows(input).map((row) => ({ ...row, cells: row.cells.slice(0, shown.length) })),
-    from: connectionParts(network).map(({ part, words }) => wantedKey(part, ...words)),
+    title: titleByGrouping[network.connections],
+    columns: visibleColumns,
+    rows: sectionRows(input).map((row) => ({ ...row, cells: row.cells.slice(0, visibleColumns.length) })),
+    from: listConnectionParts(network).map(({ part, words }) => getPartRequestKey(part, ...words)),
     none: 'no connections',
   };
 }

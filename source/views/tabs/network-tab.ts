@@ -23,13 +23,18 @@ import {
 } from '../../domain/tabs/network.ts';
 import { pluralize } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
-import { explainMissingValue, linkStateText, rateText, speedText, unknown } from '../words.ts';
-import { connectionParts, connectionsSection, getConnections, statesText } from './network-connections.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
+import { byteRateText, explainMissingValue, linkSpeedText, linkStateText, unknownText } from '../words.ts';
+import {
+  connectionStatesText,
+  connectionsSection,
+  getConnections,
+  listConnectionParts,
+} from './network-connections.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, partRequest } from './wanted.ts';
 
-const columns: readonly SheetColumn[] = [
+const linkColumns: readonly SheetColumn[] = [
   { title: 'LINK' },
   { title: 'STATE' },
   { title: 'SPEED', align: 'right', dropOrder: 2 },
@@ -43,7 +48,7 @@ const columns: readonly SheetColumn[] = [
 ];
 
 /** This holds a link's total traffic, current rate and neighbours. */
-interface Moved {
+interface LinkActivity {
   readonly counters: DeviceCounters | undefined;
   readonly rate: DeviceRate | undefined;
   /** These are the devices at the other end of the link's cable. */
@@ -51,8 +56,8 @@ interface Moved {
 }
 
 /** Returns e.g. "▲ +3 of 120" if the counter has just grown, and otherwise only the total. */
-function countText(all: number | undefined, added: number | null | undefined): string {
-  if (all === undefined) return unknown;
+function counterCell(all: number | undefined, added: number | null | undefined): string {
+  if (all === undefined) return unknownText;
   return added ? `▲ +${added} of ${all}` : String(all);
 }
 
@@ -61,15 +66,22 @@ const linkKindText = ({ kind, product, driver, type }: NetworkLink): string => p
 const listMemberLinks = (link: NetworkLink, all: readonly NetworkLink[]): readonly string[] =>
   all.filter(({ masterIndex }) => masterIndex !== null && masterIndex === link.index).map(({ name }) => name);
 
-function movedDetails({ counters, rate }: Moved): readonly Detail[] {
+function trafficDetails({ counters, rate }: LinkActivity): readonly DetailLine[] {
   if (!counters) return [];
-  const side = (label: string, { bytes, packets, errors, drops }: DeviceCounters['sent'], now: string) => ({
+  const describeDirection = (
+    label: string,
+    { bytes, packets, errors, drops }: DeviceCounters['sent'],
+    now: string,
+  ) => ({
     label,
     text: `${now} · total ${formatBytes(bytes)}, ${packets.toLocaleString('en', { notation: 'compact' })} packets, ${pluralize(errors, 'error')}, ${drops} dropped`,
   });
   const now = (bytes: number | null | undefined): string =>
-    rate === undefined ? 'rate known after the next refresh' : rateText(bytes);
-  return [side('received', counters.received, now(rate?.received)), side('sent', counters.sent, now(rate?.sent))];
+    rate === undefined ? 'rate known after the next refresh' : byteRateText(bytes);
+  return [
+    describeDirection('received', counters.received, now(rate?.received)),
+    describeDirection('sent', counters.sent, now(rate?.sent)),
+  ];
 }
 
 /** Returns e.g. "sw-1, port Ethernet12, VLANs 30, 40". */
@@ -78,12 +90,12 @@ function neighborText({ name, port, vlans }: LldpNeighbor): string {
   return [name, ...(port === '' ? [] : [`port ${port}`]), ...tagged].join(', ');
 }
 
-function linkDetails(link: NetworkLink, all: readonly NetworkLink[], moved: Moved): readonly Detail[] {
+function linkDetails(link: NetworkLink, all: readonly NetworkLink[], activity: LinkActivity): readonly DetailLine[] {
   const { operationalState, hasCarrier, duplex, mtu, mac, driver, masterIndex } = link;
   const master = all.find(({ index }) => masterIndex !== null && index === masterIndex);
   const parts = listMemberLinks(link, all);
   const carrier = hasCarrier === null ? '' : `, ${hasCarrier ? 'carrier' : 'no carrier'}`;
-  const speed = speedText(link);
+  const speed = linkSpeedText(link);
   const phrases = [speed && duplex ? `${speed} ${duplex}` : speed, mtu === null ? '' : `MTU ${mtu}`, mac ?? ''];
   return [
     { label: 'kind', text: [linkKindText(link), driver].filter(Boolean).join(', driver ') },
@@ -91,34 +103,34 @@ function linkDetails(link: NetworkLink, all: readonly NetworkLink[], moved: Move
       label: 'state',
       text: `${operationalState || 'unknown'}${carrier}`,
     },
-    { label: 'link', text: phrases.filter(Boolean).join(' · ') || unknown },
-    ...moved.neighbors.map((neighbor) => ({ label: 'switch', text: neighborText(neighbor) })),
+    { label: 'link', text: phrases.filter(Boolean).join(' · ') || unknownText },
+    ...activity.neighbors.map((neighbor) => ({ label: 'switch', text: neighborText(neighbor) })),
     ...(master ? [{ label: 'part of', text: master.name }] : []),
     ...(parts.length === 0 ? [] : [{ label: 'made of', text: parts.join(', ') }]),
-    ...movedDetails(moved),
+    ...trafficDetails(activity),
   ];
 }
 
-function linkRow({ link, depth }: LinkTreeRow, all: readonly NetworkLink[], moved: Moved): SheetRow {
-  const { counters, rate } = moved;
-  const isLosing = Boolean(rate?.newErrors || rate?.newDrops);
+function linkRow({ link, depth }: LinkTreeRow, all: readonly NetworkLink[], activity: LinkActivity): SheetRow {
+  const { counters, rate } = activity;
+  const isLosingPackets = Boolean(rate?.newErrors || rate?.newDrops);
   return {
     key: `link:${link.name}`,
     cells: [
       `${depth === 0 ? '' : `${'  '.repeat(depth - 1)}└─ `}${link.name}`,
       linkStateText(link),
-      speedText(link) || unknown,
-      rateText(rate?.received),
-      rateText(rate?.sent),
-      countText(counters && countDeviceErrors(counters), rate?.newErrors),
-      countText(counters && countDeviceDrops(counters), rate?.newDrops),
-      link.mtu === null ? unknown : String(link.mtu),
-      link.mac ?? unknown,
+      linkSpeedText(link) || unknownText,
+      byteRateText(rate?.received),
+      byteRateText(rate?.sent),
+      counterCell(counters && countDeviceErrors(counters), rate?.newErrors),
+      counterCell(counters && countDeviceDrops(counters), rate?.newDrops),
+      link.mtu === null ? unknownText : String(link.mtu),
+      link.mac ?? unknownText,
       linkKindText(link),
     ],
     depth,
-    ...(isLosing || isLinkUp(link) === false ? { tone: 'warning' as const } : {}),
-    details: () => linkDetails(link, all, moved),
+    ...(isLosingPackets || isLinkUp(link) === false ? { tone: 'warning' as const } : {}),
+    details: () => linkDetails(link, all, activity),
   };
 }
 
@@ -127,7 +139,7 @@ function getDeviceRates({ loaded, at, previous }: PartReading<readonly DeviceCou
   return value === null || at === null ? new Map<string, DeviceRate>() : computeDeviceRates({ value, at }, previous);
 }
 
-function linksSection({ read }: TabInput, shown: readonly NetworkLink[]): Section {
+function linksSection({ read }: TabInput, visible: readonly NetworkLink[]): SheetSection {
   const reading = read('deviceCounters');
   const rates = getDeviceRates(reading);
   const neighbors = getLastValue(read('neighbors').loaded) ?? [];
@@ -136,16 +148,16 @@ function linksSection({ read }: TabInput, shown: readonly NetworkLink[]): Sectio
     key: 'links',
     title: 'Links',
     countsNested: true,
-    columns,
-    rows: buildLinkTree(shown).map((placed) => {
+    columns: linkColumns,
+    rows: buildLinkTree(visible).map((placed) => {
       const { name } = placed.link;
-      return linkRow(placed, shown, {
+      return linkRow(placed, visible, {
         counters: counters.get(name),
         rate: rates.get(name),
         neighbors: neighbors.filter(({ link }) => link === name),
       });
     }),
-    from: [wantedKey('links'), wantedKey('deviceCounters')],
+    from: [getPartRequestKey('links'), getPartRequestKey('deviceCounters')],
     none: 'no links',
   };
 }
@@ -153,7 +165,7 @@ function linksSection({ read }: TabInput, shown: readonly NetworkLink[]): Sectio
 function addressRow({ address, link, scope, family, flags }: LinkAddress): SheetRow {
   return {
     key: `address:${link}:${address}`,
-    cells: [address, link, scope || unknown, flags.join(', ')],
+    cells: [address, link, scope || unknownText, flags.join(', ')],
     details: () => [
       { label: address, text: `on ${link}` },
       { label: 'scope', text: [scope, family, ...flags].filter(Boolean).join(', ') },
@@ -161,7 +173,7 @@ function addressRow({ address, link, scope, family, flags }: LinkAddress): Sheet
   };
 }
 
-function addressesSection({ read }: TabInput, isShown: (link: string) => boolean): Section {
+function addressesSection({ read }: TabInput, isShown: (link: string) => boolean): SheetSection {
   const addresses = getLastValue(read('addresses').loaded) ?? [];
   return {
     key: 'addresses',
@@ -173,28 +185,28 @@ function addressesSection({ read }: TabInput, isShown: (link: string) => boolean
       { title: 'FLAGS', grows: true, dropOrder: 2 },
     ],
     rows: sortAddresses(addresses.filter(({ link }) => isShown(link))).map(addressRow),
-    from: [wantedKey('addresses')],
+    from: [getPartRequestKey('addresses')],
     none: 'no addresses',
   };
 }
 
 /** Returns e.g. "default", "default, IPv6" or "10.244.0.0/24". */
-const destinationText = ({ destination, family }: NetworkRoute): string =>
+const routeDestinationText = ({ destination, family }: NetworkRoute): string =>
   destination ?? (family === 'inet6' ? 'default, IPv6' : 'default');
 
 function routeRow(route: NetworkRoute): SheetRow {
   const { id, gateway, link, metric, table, source, protocol, scope, type } = route;
-  const destination = destinationText(route);
+  const destination = routeDestinationText(route);
   const hops = [gateway === null ? '' : `through ${gateway}`, link === null ? 'no link' : `over ${link}`];
   return {
     key: `route:${id}`,
     cells: [
       destination,
-      gateway ?? unknown,
-      link ?? unknown,
-      metric === null ? unknown : String(metric),
+      gateway ?? unknownText,
+      link ?? unknownText,
+      metric === null ? unknownText : String(metric),
       table,
-      source ?? unknown,
+      source ?? unknownText,
       protocol,
     ],
     details: () => [
@@ -205,7 +217,7 @@ function routeRow(route: NetworkRoute): SheetRow {
   };
 }
 
-function routesSection({ read }: TabInput, isShown: (route: NetworkRoute) => boolean): Section {
+function routesSection({ read }: TabInput, isShown: (route: NetworkRoute) => boolean): SheetSection {
   const routes = getLastValue(read('routes').loaded) ?? [];
   return {
     key: 'routes',
@@ -220,13 +232,13 @@ function routesSection({ read }: TabInput, isShown: (route: NetworkRoute) => boo
       { title: 'PROTOCOL', dropOrder: 4 },
     ],
     rows: sortRoutes(routes.filter(isShown)).map(routeRow),
-    from: [wantedKey('routes')],
+    from: [getPartRequestKey('routes')],
     none: 'no routes',
   };
 }
 
 /** Lists the machine's DNS and time servers. */
-function resolversSection({ read }: TabInput): Section {
+function resolversSection({ read }: TabInput): SheetSection {
   const { servers, searchDomains } = getLastValue(read('resolvers').loaded) ?? {
     servers: [],
     searchDomains: [],
@@ -242,19 +254,19 @@ function resolversSection({ read }: TabInput): Section {
       ...searchDomains.map((domain) => row('search domain', domain)),
       ...timeServers.map((server) => row('time server (NTP)', server)),
     ],
-    from: [wantedKey('resolvers'), wantedKey('timeServers')],
+    from: [getPartRequestKey('resolvers'), getPartRequestKey('timeServers')],
     none: 'no servers',
   };
 }
 
 /** The tab shows either all links or only the machine's own. */
-interface Shown {
+interface VisibleLinks {
   readonly links: readonly NetworkLink[];
   readonly hidden: number;
   isShown(link: string): boolean;
 }
 
-function getVisibleLinks({ read, choices }: TabInput): Shown {
+function getVisibleLinks({ read, choices }: TabInput): VisibleLinks {
   const all = getLastValue(read('links').loaded) ?? [];
   if (choices.network.isWhole) return { links: all, hidden: 0, isShown: () => true };
   const links = all.filter((link) => !isVirtualLink(link));
@@ -267,7 +279,7 @@ function getVisibleLinks({ read, choices }: TabInput): Shown {
 }
 
 /** Explains what is hidden or missing. Rates need the role os:admin, because only it may read files. */
-function buildNotes({ read, node, choices }: TabInput, { hidden }: Shown): readonly Detail[] {
+function buildNotes({ read, node, choices }: TabInput, { hidden }: VisibleLinks): readonly DetailLine[] {
   const programs = read('connections', ['--programs']).loaded;
   const isNameless = choices.network.hasPrograms && programs.status === 'failed';
   const { loaded } = read('deviceCounters');
@@ -291,12 +303,14 @@ function buildNotes({ read, node, choices }: TabInput, { hidden }: Shown): reado
   ];
 }
 
-function summaryText(input: TabInput, { links }: Shown): string {
+function summaryText(input: TabInput, { links }: VisibleLinks): string {
   const connections = getConnections(input);
   const up = links.filter((link) => isLinkUp(link) !== false).length;
   const phrases = [
     links.length === 0 ? 'network' : `${up} of ${pluralize(links.length, 'link')} up`,
-    ...(connections.length === 0 ? [] : [`${pluralize(connections.length, 'socket')}: ${statesText(connections)}`]),
+    ...(connections.length === 0
+      ? []
+      : [`${pluralize(connections.length, 'socket')}: ${connectionStatesText(connections)}`]),
   ];
   return phrases.join(', ');
 }
@@ -306,31 +320,31 @@ export const networkTab: TabDefinition = {
   everyMs: 10_000,
   hasRates: true,
   parts: ({ network }, node) => [
-    want('links'),
-    want('deviceCounters'),
+    partRequest('links'),
+    partRequest('deviceCounters'),
     ...(isAtLeastMinor('1.15', (node && getLastValue(node.facts.version)?.talosVersion) ?? null)
-      ? [want('neighbors')]
+      ? [partRequest('neighbors')]
       : []),
-    want('addresses'),
-    want('routes'),
-    want('resolvers'),
-    want('timeServers'),
-    ...connectionParts(network),
+    partRequest('addresses'),
+    partRequest('routes'),
+    partRequest('resolvers'),
+    partRequest('timeServers'),
+    ...listConnectionParts(network),
   ],
   sheet(input) {
-    const shown = getVisibleLinks(input);
+    const visible = getVisibleLinks(input);
     const isRouteShown = ({ link, table }: NetworkRoute): boolean =>
-      input.choices.network.isWhole || (table !== 'local' && (link === null || shown.isShown(link)));
+      input.choices.network.isWhole || (table !== 'local' && (link === null || visible.isShown(link)));
     return {
-      summary: summaryText(input, shown),
+      summary: summaryText(input, visible),
       sections: [
-        linksSection(input, shown.links),
-        addressesSection(input, shown.isShown),
+        linksSection(input, visible.links),
+        addressesSection(input, visible.isShown),
         routesSection(input, isRouteShown),
         resolversSection(input),
         connectionsSection(input),
       ],
-      notes: buildNotes(input, shown),
+      notes: buildNotes(input, visible),
     };
   },
 };

@@ -16,10 +16,17 @@ import { pluralize } from '../../domain/words.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { renderGraphColumn } from '../../text/blocks.ts';
-import type { Section, SheetRow, SheetTone } from '../sheet.ts';
-import { describeLoadedValue, explainMissingValue, factRow, labelColumn, pairs, type TonedText } from '../words.ts';
+import type { SheetRow, SheetSection, SheetTone } from '../sheet.ts';
+import {
+  describeLoadedValue,
+  explainMissingValue,
+  labelColumn,
+  labelValueColumns,
+  labelValueRow,
+  type TonedText,
+} from '../words.ts';
 import type { TabInput } from './tab.ts';
-import { wantedKey } from './wanted.ts';
+import { getPartRequestKey } from './wanted.ts';
 
 const percentText = (value: number): string => `${Math.round(value)} %`;
 
@@ -40,14 +47,14 @@ function formatSparkline({ values, minutes }: LoadGraph): { line: string; span: 
   };
 }
 
-interface Use {
+interface ResourceUsage {
   readonly label: string;
   readonly now: string;
   readonly graph?: LoadGraph;
   readonly tone?: SheetTone;
 }
 
-function percentRow({ label, now, graph = { values: [], minutes: 0 }, tone }: Use): SheetRow {
+function usageRow({ label, now, graph = { values: [], minutes: 0 }, tone }: ResourceUsage): SheetRow {
   const { line, span } = formatSparkline(graph);
   return {
     key: `load:${label}`,
@@ -57,38 +64,38 @@ function percentRow({ label, now, graph = { values: [], minutes: 0 }, tone }: Us
   };
 }
 
-function unread(label: string, node: NodeRecord, name: 'cpu' | 'memory'): Use {
+function getUnreadUsage(label: string, node: NodeRecord, name: 'cpu' | 'memory'): ResourceUsage {
   const { text, tone } = explainMissingValue(node.facts[name], node);
   return { label, now: text, ...(tone === undefined ? {} : { tone }) };
 }
 
-function memoryUse(input: TabInput): Use {
+function getMemoryUsage(input: TabInput): ResourceUsage {
   const { node } = input;
   const { memory } = node.shown;
-  if (!memory || memory.totalBytes === 0) return unread('memory', node, 'memory');
+  if (!memory || memory.totalBytes === 0) return getUnreadUsage('memory', node, 'memory');
   const share = percentText((100 * memory.usedBytes) / memory.totalBytes);
   const now = `${share}, ${formatGibibytes(memory.usedBytes)} of ${formatGibibytes(memory.totalBytes)}`;
   return { label: 'memory', now, graph: getLastHourGraph(input, 'memory') };
 }
 
-function cpuUse(input: TabInput): Use {
+function getCpuUsage(input: TabInput): ResourceUsage {
   const { node } = input;
   const figure = node.shown.cpuPercent !== null || node.contact.state === 'answering' ? getDisplayedCpu(node) : null;
-  if (figure === null) return unread('CPU', node, 'cpu');
+  if (figure === null) return getUnreadUsage('CPU', node, 'cpu');
   const now = `${percentText(figure.percent)}${figure.isRough ? ' since boot' : ''}`;
   return { label: 'CPU', now, graph: getLastHourGraph(input, 'cpu') };
 }
 
-const averages = ({ one, five, fifteen }: LoadAverage): string =>
+const loadAveragesText = ({ one, five, fifteen }: LoadAverage): string =>
   [one, five, fifteen].map((value) => value.toFixed(2)).join(' · ');
 
 /** Shows the load average with the number of CPU threads, or the reason that it could not be read. */
-function loadRow({ read, node }: TabInput): SheetRow {
+function loadAverageRow({ read, node }: TabInput): SheetRow {
   const { loaded } = read('loadAverage');
   const processors = getLastValue(read('processors').loaded) ?? [];
   const threads = processors.reduce((sum, one) => sum + (one.threads ?? one.cores ?? 0), 0);
   const hasValue = getLastValue(loaded) !== null;
-  const { text, tone } = describeLoadedValue(loaded, node, (value) => ({ text: averages(value) }));
+  const { text, tone } = describeLoadedValue(loaded, node, (value) => ({ text: loadAveragesText(value) }));
   const span = '1, 5, 15 min';
   const capacity = threads === 0 ? '' : `on ${pluralize(threads, 'thread')}`;
   return {
@@ -106,7 +113,7 @@ function loadRow({ read, node }: TabInput): SheetRow {
 }
 
 /** Shows recent CPU and memory usage, and the load average. */
-export function loadSection(input: TabInput): Section {
+export function loadSection(input: TabInput): SheetSection {
   return {
     key: 'load',
     title: 'Load',
@@ -116,8 +123,8 @@ export function loadSection(input: TabInput): Section {
       { title: '', dropOrder: 1 },
       { title: '', grows: true },
     ],
-    rows: [percentRow(cpuUse(input)), percentRow(memoryUse(input)), loadRow(input)],
-    from: [wantedKey('loadAverage')],
+    rows: [usageRow(getCpuUsage(input)), usageRow(getMemoryUsage(input)), loadAverageRow(input)],
+    from: [getPartRequestKey('loadAverage')],
   };
 }
 
@@ -132,31 +139,31 @@ function processorText({ product, cores, threads, maxMegahertz }: Processor): st
   return [product ?? 'unknown model', ...counts, speed].filter(Boolean).join(' · ');
 }
 
-function moduleText({ bytes, product, manufacturer, megatransfers }: MemoryModule): string {
+function memoryModuleText({ bytes, product, manufacturer, megatransfers }: MemoryModule): string {
   if (bytes === null) return 'empty';
   const speed = megatransfers === null ? '' : `${megatransfers} MT/s`;
   return [formatGibibytes(bytes), manufacturer, product, speed].filter(Boolean).join(' · ');
 }
 
-interface Item {
+interface HardwareItem {
   /** This is the slot or socket that holds the item. */
   readonly place: string;
   readonly text: string;
 }
 
 /** Identical components are shown once, e.g. "2 × 32 GiB". */
-function sameRows<T>(
+function groupedHardwareRows<T>(
   node: NodeRecord,
   label: string,
   { loaded }: PartReading<readonly T[]>,
-  item: (one: T) => Item,
+  toItem: (one: T) => HardwareItem,
 ): readonly SheetRow[] {
   const all = getLastValue(loaded);
-  if (all === null) return [factRow(label, explainMissingValue(loaded, node))];
-  if (all.length === 0) return [factRow(label, { text: '– not reported by the firmware', tone: 'dim' })];
-  const groups = [...Map.groupBy(all.map(item), ({ text }) => text)];
+  if (all === null) return [labelValueRow(label, explainMissingValue(loaded, node))];
+  if (all.length === 0) return [labelValueRow(label, { text: '– not reported by the firmware', tone: 'dim' })];
+  const groups = [...Map.groupBy(all.map(toItem), ({ text }) => text)];
   return groups.map(([text, same], at) =>
-    factRow(
+    labelValueRow(
       at === 0 ? label : '',
       { text: same.length === 1 ? text : `${same.length} × ${text}` },
       `${label}:${text}`,
@@ -182,31 +189,31 @@ function getClockCheck({ read }: Pick<TabInput, 'read'>): Loaded<TimeCheck> | nu
   return isSyncOff && loaded.status === 'failed' ? null : loaded;
 }
 
-export function hardwareSection({ read, node }: TabInput): Section {
+export function hardwareSection({ read, node }: TabInput): SheetSection {
   const clock = getClockCheck({ read });
   return {
     key: 'hardware',
     title: 'Hardware and time',
-    columns: pairs,
+    columns: labelValueColumns,
     rows: [
-      factRow('machine', describeLoadedValue(read('systemInformation').loaded, node, describeMachine)),
-      ...sameRows(node, 'processor', read('processors'), (one) => ({
+      labelValueRow('machine', describeLoadedValue(read('systemInformation').loaded, node, describeMachine)),
+      ...groupedHardwareRows(node, 'processor', read('processors'), (one) => ({
         place: one.socket,
         text: processorText(one),
       })),
-      ...sameRows(node, 'memory', read('memoryModules'), (one) => ({
+      ...groupedHardwareRows(node, 'memory', read('memoryModules'), (one) => ({
         place: one.slot,
-        text: moduleText(one),
+        text: memoryModuleText(one),
       })),
-      factRow('time', describeLoadedValue(read('timeStatus').loaded, node, describeTimeSync)),
-      ...(clock === null ? [] : [factRow('clock', describeLoadedValue(clock, node, describeClockCheck))]),
+      labelValueRow('time', describeLoadedValue(read('timeStatus').loaded, node, describeTimeSync)),
+      ...(clock === null ? [] : [labelValueRow('clock', describeLoadedValue(clock, node, describeClockCheck))]),
     ],
     from: [
-      wantedKey('systemInformation'),
-      wantedKey('processors'),
-      wantedKey('memoryModules'),
-      wantedKey('timeStatus'),
-      wantedKey('timeCheck'),
+      getPartRequestKey('systemInformation'),
+      getPartRequestKey('processors'),
+      getPartRequestKey('memoryModules'),
+      getPartRequestKey('timeStatus'),
+      getPartRequestKey('timeCheck'),
     ],
   };
 }

@@ -16,26 +16,26 @@ import type { DeviceRate, NetworkLink } from '../../domain/tabs/network.ts';
 import { computeDeviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
-import type { Detail, Section, SheetRow } from '../sheet.ts';
+import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
 import {
-  clockTime,
-  contactText,
+  byteRateText,
+  contactProblemText,
   explainMissingValue,
-  factRow,
+  formatClockTime,
+  formatMoment,
+  getUnresponsiveAdvice,
+  labelValueColumns,
+  labelValueRow,
+  linkSpeedText,
   linkStateText,
-  momentText,
-  pairs,
-  rateText,
-  speedText,
-  stepOfSilence,
   type TonedText,
-  unknown,
+  unknownText,
 } from '../words.ts';
 import { hardwareSection, loadSection } from './overview-load.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, partRequest } from './wanted.ts';
 
-const sourceTexts: Readonly<Record<NodeSource, string>> = {
+const nodeSourceLabels: Readonly<Record<NodeSource, string>> = {
   configuration: 'config.json or the command line',
   talosconfig: 'the talosconfig’s nodes',
   endpoint: 'the talosconfig’s endpoints',
@@ -44,31 +44,31 @@ const sourceTexts: Readonly<Record<NodeSource, string>> = {
   kubernetes: 'the Kubernetes nodes',
 };
 
-const tones = { healthy: 'good', degraded: 'warning', unhealthy: 'bad', unknown: 'dim' } as const;
-const glyphs = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '○' } as const;
+const toneByHealth = { healthy: 'good', degraded: 'warning', unhealthy: 'bad', unknown: 'dim' } as const;
+const glyphByHealth = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '○' } as const;
 
 /** Shows the node's health with one reason per row, problems first. */
-function conditionRows(node: NodeRecord): readonly SheetRow[] {
+function healthRows(node: NodeRecord): readonly SheetRow[] {
   const { health, reasons } = selectNodeVerdict(node);
-  const contact = contactText(node);
+  const contact = contactProblemText(node);
   const cordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   const words = contact === null ? reasons : [contact];
-  const next = stepOfSilence(node);
-  const lines = (words.length === 0 ? [health] : words).map((text) => `${glyphs[health]} ${text}`);
-  const tone = tones[health];
-  const details = (): readonly Detail[] => [
+  const next = getUnresponsiveAdvice(node);
+  const lines = (words.length === 0 ? [health] : words).map((text) => `${glyphByHealth[health]} ${text}`);
+  const tone = toneByHealth[health];
+  const details = (): readonly DetailLine[] => [
     ...lines.map((text) => ({ label: null, text, tone })),
     ...(next === null ? [] : [{ label: 'what to do', text: next }]),
   ];
   return [
     ...lines.map((text, at) => ({
-      ...factRow(at === 0 ? 'health' : '', { text, tone }, `health:${at}`),
+      ...labelValueRow(at === 0 ? 'health' : '', { text, tone }, `health:${at}`),
       title: 'health',
       details,
     })),
     ...(cordoned
       ? [
-          factRow('scheduling', {
+          labelValueRow('scheduling', {
             text: '▲ cordoned; no new pods are scheduled here',
             tone: 'warning',
           }),
@@ -82,13 +82,13 @@ function describeFact<K extends FactName>(
   facts: NodeFacts,
   name: K,
   words: (value: NonNullable<FactValues[K]>) => TonedText | string,
-  none: string = unknown,
+  none: string = unknownText,
 ): TonedText {
   const loaded = facts[name];
   const value = getLastValue(loaded);
   if (value === null || value === undefined) {
     if (isNotAllowed(loaded)) return { text: '– not allowed', tone: 'dim' };
-    return { text: loaded.status === 'ok' || loaded.status === 'stale' ? none : unknown };
+    return { text: loaded.status === 'ok' || loaded.status === 'stale' ? none : unknownText };
   }
   const described = words(value);
   return typeof described === 'string' ? { text: described } : described;
@@ -121,27 +121,27 @@ function describeEtcdMember({ facts }: NodeRecord, id: string): TonedText {
     ...(status.dbBytes === null ? [] : [`database ${formatBytes(status.dbBytes)}`]),
     `ID ${id}`,
   ];
-  const isWrong = alarms.length > 0 || status.leaderId === null;
-  return { text: words.join(' · '), ...(isWrong ? { tone: 'warning' as const } : {}) };
+  const hasProblem = alarms.length > 0 || status.leaderId === null;
+  return { text: words.join(' · '), ...(hasProblem ? { tone: 'warning' as const } : {}) };
 }
 
 function uptimeText(marker: string | null, clock: number): string {
   const bootedAt = parseBootTime(marker);
   const up = formatUptime(bootedAt, clock);
-  return up === null ? unknown : `${up}, since ${momentText(bootedAt, clock)}`;
+  return up === null ? unknownText : `${up}, since ${formatMoment(bootedAt, clock)}`;
 }
 
 function roleText(node: NodeRecord): string {
   const role = getNodeRole(node);
-  return role === null ? unknown : role === 'controlplane' ? 'control plane' : 'worker';
+  return role === null ? unknownText : role === 'controlplane' ? 'control plane' : 'worker';
 }
 
 /** Shows what discovery reports about a node that has not responded yet. */
-function announcedRows({ announced, facts }: NodeRecord): readonly SheetRow[] {
+function discoveryRows({ announced, facts }: NodeRecord): readonly SheetRow[] {
   const { hostname, addresses } = announced;
   const words = [hostname, ...addresses].filter((word) => word !== null);
   if (getLastValue(facts.version) !== null || words.length === 0) return [];
-  return [factRow('announced', { text: words.join(', ') })];
+  return [labelValueRow('announced', { text: words.join(', ') })];
 }
 
 /** Shows everything that the live view knows about the node. */
@@ -155,27 +155,27 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
     list.length === 0 ? 'none' : list.map(({ name, version }) => `${name} ${version}`).join(', '),
   );
   return [
-    factRow('last seen', {
-      text: at === undefined ? 'never' : `${clockTime(at)}, ${formatTimeSince(at, clock)} ago`,
+    labelValueRow('last seen', {
+      text: at === undefined ? 'never' : `${formatClockTime(at)}, ${formatTimeSince(at, clock)} ago`,
     }),
-    factRow('role', { text: roleText(node) }),
-    factRow(
+    labelValueRow('role', { text: roleText(node) }),
+    labelValueRow(
       'stage',
       describeFact(facts, 'machineStatus', ({ stage, ready }) =>
         ready ? `${stage}, ready` : { text: `▲ ${stage}, not ready`, tone: 'warning' },
       ),
     ),
-    factRow(
+    labelValueRow(
       'uptime',
       describeFact(facts, 'machineStatus', ({ bootMarker }) => uptimeText(bootMarker, clock)),
     ),
-    factRow('Talos', talos),
-    factRow('services', describeFact(facts, 'services', describeServices)),
-    factRow(
+    labelValueRow('Talos', talos),
+    labelValueRow('services', describeFact(facts, 'services', describeServices)),
+    labelValueRow(
       'kubelet',
       describeFact(facts, 'kubernetesVersion', (version) => version),
     ),
-    factRow(
+    labelValueRow(
       'Kubernetes',
       describeFact(
         facts,
@@ -184,21 +184,21 @@ function factRows(node: NodeRecord, { answeredAt, clock }: ClusterState): readon
         'not registered',
       ),
     ),
-    factRow(
+    labelValueRow(
       'etcd',
       describeFact(facts, 'etcdMemberId', (id) => describeEtcdMember(node, id), 'no member on this node'),
     ),
-    factRow(
+    labelValueRow(
       'schematic',
       describeFact(facts, 'extensions', ({ schematic }) => schematic ?? 'none; not an Image Factory image'),
     ),
-    factRow('extensions', extensions),
-    ...announcedRows(node),
-    factRow('listed by', { text: node.sources.map((source) => sourceTexts[source]).join(', ') }),
+    labelValueRow('extensions', extensions),
+    ...discoveryRows(node),
+    labelValueRow('listed by', { text: node.sources.map((source) => nodeSourceLabels[source]).join(', ') }),
   ];
 }
 
-interface Known {
+interface LinkSummary {
   readonly link: NetworkLink;
   readonly addresses: readonly string[];
   readonly rate: DeviceRate | undefined;
@@ -206,9 +206,9 @@ interface Known {
   readonly noRateReason: string | null;
 }
 
-function linkDetails({ link, addresses, rate, noRateReason }: Known): readonly Detail[] {
+function linkDetails({ link, addresses, rate, noRateReason }: LinkSummary): readonly DetailLine[] {
   const { duplex, mtu, mac, product } = link;
-  const speed = speedText(link);
+  const speed = linkSpeedText(link);
   const words = [
     linkStateText(link),
     speed === '' || duplex === null ? speed : `${speed} ${duplex}`,
@@ -216,7 +216,7 @@ function linkDetails({ link, addresses, rate, noRateReason }: Known): readonly D
     mac ?? '',
     product ?? '',
   ];
-  const rates = `receives ${rateText(rate?.received)}, sends ${rateText(rate?.sent)}`;
+  const rates = `receives ${byteRateText(rate?.received)}, sends ${byteRateText(rate?.sent)}`;
   return [
     { label: link.name, text: words.filter((word) => word !== '').join(' · ') },
     { label: 'addresses', text: addresses.join(', ') || 'none' },
@@ -224,13 +224,19 @@ function linkDetails({ link, addresses, rate, noRateReason }: Known): readonly D
   ];
 }
 
-function linkRow(known: Known): SheetRow {
-  const { link, addresses, rate } = known;
+function linkRow(summary: LinkSummary): SheetRow {
+  const { link, addresses, rate } = summary;
   return {
     key: `link:${link.name}`,
-    cells: [link.name, linkStateText(link), rateText(rate?.received), rateText(rate?.sent), addresses.join(', ')],
+    cells: [
+      link.name,
+      linkStateText(link),
+      byteRateText(rate?.received),
+      byteRateText(rate?.sent),
+      addresses.join(', '),
+    ],
     ...(isLinkUp(link) === false ? { tone: 'warning' as const } : {}),
-    details: () => linkDetails(known),
+    details: () => linkDetails(summary),
   };
 }
 
@@ -242,7 +248,7 @@ function listLinkAddresses(link: NetworkLink, sorted: readonly LinkAddress[]): r
 }
 
 /** Summarizes the machine's own links. The network tab has the details. */
-function linksSection({ read, node }: TabInput): Section {
+function linksSection({ read, node }: TabInput): SheetSection {
   const own = sortLinks((getLastValue(read('links').loaded) ?? []).filter((link) => !isVirtualLink(link)));
   const sorted = sortAddresses(getLastValue(read('addresses').loaded) ?? []);
   const { loaded, at, previous } = read('deviceCounters');
@@ -262,31 +268,31 @@ function linksSection({ read, node }: TabInput): Section {
     rows: own.map((link) =>
       linkRow({ link, addresses: listLinkAddresses(link, sorted), rate: rates?.get(link.name), noRateReason }),
     ),
-    from: [wantedKey('links'), wantedKey('addresses'), wantedKey('deviceCounters')],
+    from: [getPartRequestKey('links'), getPartRequestKey('addresses'), getPartRequestKey('deviceCounters')],
     none: 'no physical links',
   };
 }
 
-const stateSection = ({ node, cluster }: TabInput): Section => ({
+const stateSection = ({ node, cluster }: TabInput): SheetSection => ({
   key: 'state',
   title: 'State',
-  columns: pairs,
-  rows: [...conditionRows(node), ...factRows(node, cluster)],
+  columns: labelValueColumns,
+  rows: [...healthRows(node), ...factRows(node, cluster)],
 });
 
 export const overviewTab: TabDefinition = {
   everyMs: 15_000,
   hasRates: true,
   parts: () => [
-    want('systemInformation'),
-    want('processors'),
-    want('memoryModules'),
-    want('timeStatus'),
-    want('timeCheck'),
-    want('loadAverage'),
-    want('links'),
-    want('addresses'),
-    want('deviceCounters'),
+    partRequest('systemInformation'),
+    partRequest('processors'),
+    partRequest('memoryModules'),
+    partRequest('timeStatus'),
+    partRequest('timeCheck'),
+    partRequest('loadAverage'),
+    partRequest('links'),
+    partRequest('addresses'),
+    partRequest('deviceCounters'),
   ],
   live: () => [
     ['version'],

@@ -11,10 +11,10 @@ import {
 } from '../../domain/tabs/processes.ts';
 import { pluralize } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import type { Detail, SheetColumn, SheetRow } from '../sheet.ts';
-import { cpuColumn, cpuUseText, getLastTwoReadings, unknown } from '../words.ts';
+import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
+import { cpuColumn, cpuUsageText, getLastTwoReadings, unknownText } from '../words.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, partRequest } from './wanted.ts';
 
 const buildColumns = (hasLabels: boolean): readonly SheetColumn[] => [
   { title: 'PID', align: 'right' },
@@ -47,39 +47,39 @@ const sortLabels: Readonly<Record<ProcessSortKey, string>> = {
   command: 'by command',
 };
 
-const optionalBytesText = (bytes: number | null): string => (bytes === null ? unknown : formatBytes(bytes));
+const optionalBytesText = (bytes: number | null): string => (bytes === null ? unknownText : formatBytes(bytes));
 
-interface Rest {
+interface ProcessRowContext {
   readonly shares: ReadonlyMap<number, number>;
   readonly totalBytes: number | null;
   readonly hasLabels: boolean;
 }
 
-const memoryShare = ({ residentBytes }: Process, { totalBytes }: Rest): string =>
-  residentBytes === null || !totalBytes ? unknown : `${((100 * residentBytes) / totalBytes).toFixed(1)} %`;
+const memoryShareText = ({ residentBytes }: Process, { totalBytes }: ProcessRowContext): string =>
+  residentBytes === null || !totalBytes ? unknownText : `${((100 * residentBytes) / totalBytes).toFixed(1)} %`;
 
-function shareText(pid: number, { shares }: Rest): string {
+function cpuShareText(pid: number, { shares }: ProcessRowContext): string {
   const share = shares.get(pid);
-  return share === undefined ? unknown : `${share.toFixed(1)} %`;
+  return share === undefined ? unknownText : `${share.toFixed(1)} %`;
 }
 
-function processDetails(process: Process, rest: Rest): readonly Detail[] {
+function processDetails(process: Process, context: ProcessRowContext): readonly DetailLine[] {
   const { pid, state, threads, cpuSeconds, virtualBytes, residentBytes, label, command } = process;
   const stateLabel = processStateLabels[state];
   return [
     { label: 'command', text: command },
     { label: 'PID', text: `${pid} · ${pluralize(threads, 'thread')}` },
     { label: 'state', text: stateLabel === undefined ? state : `${state}: ${stateLabel}` },
-    { label: 'CPU', text: cpuUseText(rest.shares.get(pid), cpuSeconds) },
+    { label: 'CPU', text: cpuUsageText(context.shares.get(pid), cpuSeconds) },
     {
       label: 'memory',
-      text: `${optionalBytesText(residentBytes)} resident (${memoryShare(process, rest)} of the node), ${optionalBytesText(virtualBytes)} virtual`,
+      text: `${optionalBytesText(residentBytes)} resident (${memoryShareText(process, context)} of the node), ${optionalBytesText(virtualBytes)} virtual`,
     },
     ...(label === null ? [] : [{ label: 'label', text: label }]),
   ];
 }
 
-function processRow({ process, depth }: ProcessTreeRow, rest: Rest): SheetRow {
+function processRow({ process, depth }: ProcessTreeRow, context: ProcessRowContext): SheetRow {
   const { pid, state, threads, cpuSeconds, residentBytes, virtualBytes, label, command } = process;
   // Hanging and zombie processes deserve attention.
   const tone = state === 'D' || state === 'Z' ? 'warning' : null;
@@ -90,17 +90,17 @@ function processRow({ process, depth }: ProcessTreeRow, rest: Rest): SheetRow {
       String(pid),
       state === 'D' || state === 'Z' ? `▲ ${state}` : state,
       String(threads),
-      shareText(pid, rest),
+      cpuShareText(pid, context),
       formatDuration(cpuSeconds * 1000),
-      memoryShare(process, rest),
+      memoryShareText(process, context),
       optionalBytesText(residentBytes),
       optionalBytesText(virtualBytes),
-      ...(rest.hasLabels ? [label ?? ''] : []),
+      ...(context.hasLabels ? [label ?? ''] : []),
       `${depth === 0 ? '' : `${'  '.repeat(depth - 1)}└─ `}${command}`,
     ],
     depth,
     ...(tone === null ? {} : { tone }),
-    details: () => processDetails(process, rest),
+    details: () => processDetails(process, context),
   };
 }
 
@@ -120,14 +120,14 @@ function arrangeProcesses(sorted: readonly Process[], { choices, read }: TabInpu
 }
 
 function getCpuShares(reading: PartReading<readonly Process[]>): ReadonlyMap<number, number> {
-  const two = getLastTwoReadings(reading);
-  return two === null ? new Map() : getProcessCpuPercents(two);
+  const samples = getLastTwoReadings(reading);
+  return samples === null ? new Map() : getProcessCpuPercents(samples);
 }
 
 export const processesTab: TabDefinition = {
   everyMs: 5000,
   hasRates: true,
-  parts: ({ processes }) => [want('processes'), ...(processes.isTree ? [want('processParents')] : [])],
+  parts: ({ processes }) => [partRequest('processes'), ...(processes.isTree ? [partRequest('processParents')] : [])],
   sheet(input) {
     const { read, choices, node } = input;
     const reading = read('processes');
@@ -135,16 +135,18 @@ export const processesTab: TabDefinition = {
     const processes = reported ?? [];
     const { sort, isTree } = choices.processes;
     const shares = getCpuShares(reading);
-    const rest: Rest = {
+    const context: ProcessRowContext = {
       shares,
       totalBytes: getLastValue(node.facts.memory)?.totalBytes ?? null,
       hasLabels: processes.some(({ label }) => label !== null),
     };
     const section = {
       key: 'processes',
-      columns: buildColumns(rest.hasLabels),
-      rows: arrangeProcesses(sortProcesses(processes, sort, shares), input).map((placed) => processRow(placed, rest)),
-      from: [wantedKey('processes')],
+      columns: buildColumns(context.hasLabels),
+      rows: arrangeProcesses(sortProcesses(processes, sort, shares), input).map((placed) =>
+        processRow(placed, context),
+      ),
+      from: [getPartRequestKey('processes')],
       none: 'no processes',
     };
     const phrases = [

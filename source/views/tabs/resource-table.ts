@@ -9,12 +9,12 @@ import {
   type ResourceType,
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
-import type { Detail, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
+import type { DetailLine, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import type { TabInput } from './tab.ts';
-import { wantedKey } from './wanted.ts';
+import { getPartRequestKey } from './wanted.ts';
 
 /** Returns null if only the type's name is known, and not its definition. */
-export function shownType({ read, choices }: TabInput): ResourceType | null {
+export function findShownResourceType({ read, choices }: TabInput): ResourceType | null {
   const types = getLastValue(read('resourceTypes').loaded) ?? [];
   const { type } = choices.resources;
   if (type === null) return null;
@@ -26,26 +26,26 @@ export function shownType({ read, choices }: TabInput): ResourceType | null {
 }
 
 /** A sensitive type's values stay hidden until the user reveals them. `reported` is the type in the YAML. */
-export function isSensitive(input: TabInput, reported: string | null = null): boolean {
+export function isShownTypeSensitive(input: TabInput, reported: string | null = null): boolean {
   const { type } = input.choices.resources;
   return (
-    shownType(input)?.isSensitive === true ||
+    findShownResourceType(input)?.isSensitive === true ||
     [type, reported].some((name) => name !== null && isSensitiveTypeName(name))
   );
 }
 
 /** Every type has these columns. They are of little use, so they are dropped first if space is short. */
-const common: Readonly<Record<string, number>> = { NAMESPACE: 98, TYPE: 99, VERSION: 97 };
-const commonColumns = 4;
+const dropOrderByCommonColumn: Readonly<Record<string, number>> = { NAMESPACE: 98, TYPE: 99, VERSION: 97 };
+const commonColumnCount = 4;
 
-export const secretsShown: Detail = {
+export const secretsVisibleNote: DetailLine = {
   label: null,
   get text() {
     return `▲ secrets are visible; ${actionKeyLabel('secrets', 'v')} hides them`;
   },
   tone: 'warning',
 };
-export const secretsHidden: Detail = {
+export const secretsMaskedNote: DetailLine = {
   label: null,
   get text() {
     return `secrets are hidden; ${actionKeyLabel('secrets', 'v')} shows them`;
@@ -54,10 +54,10 @@ export const secretsHidden: Detail = {
 };
 
 /** The titles are talosctl's, starting at NAMESPACE. The last column grows. */
-function tableColumns(titles: readonly string[]): readonly SheetColumn[] {
+function toSheetColumns(titles: readonly string[]): readonly SheetColumn[] {
   return titles.map((title, at): SheetColumn => {
-    const isOwn = at >= commonColumns;
-    const dropOrder = isOwn ? (at > commonColumns ? at : undefined) : common[title];
+    const isOwn = at >= commonColumnCount;
+    const dropOrder = isOwn ? (at > commonColumnCount ? at : undefined) : dropOrderByCommonColumn[title];
     return {
       title,
       ...(dropOrder === undefined ? {} : { dropOrder }),
@@ -66,38 +66,38 @@ function tableColumns(titles: readonly string[]): readonly SheetColumn[] {
   });
 }
 
-function idFirst<T>(cells: readonly T[], id: number): readonly T[] {
+function moveIdFirst<T>(cells: readonly T[], id: number): readonly T[] {
   const [own] = cells.slice(id, id + 1);
   return own === undefined || id === -1 ? cells : [own, ...cells.toSpliced(id, 1)];
 }
 
 /** The key contains the unmodified ID, so that the row can be opened. */
-export const rowKey = (id: string): string => `id:${id}`;
+export const toResourceRowKey = (id: string): string => `id:${id}`;
 
 /** The key includes the resource's own key if possible, so that the row opens the changed resource. */
-export const changeKey = (number: number, id: string): string =>
-  isSafeArgument(id) ? `change:${number}:${rowKey(id)}` : `change:${number}`;
+export const toChangeRowKey = (number: number, id: string): string =>
+  isSafeArgument(id) ? `change:${number}:${toResourceRowKey(id)}` : `change:${number}`;
 
 /** Returns the resource ID in a row's key, or null if the key has none. */
-export const idOfRow = (key: string): string | null => /^(?:change:\d+:)?id:(.*)$/s.exec(key)?.[1] ?? null;
+export const parseResourceRowKey = (key: string): string | null => /^(?:change:\d+:)?id:(.*)$/s.exec(key)?.[1] ?? null;
 
 /** A row whose ID is a duplicate or is not a valid argument gets a key that cannot be opened. */
-export function rowKeys(ids: readonly string[]): readonly string[] {
+export function toUniqueRowKeys(ids: readonly string[]): readonly string[] {
   const seen = new Set<string>();
   return ids.map((id, at) => {
     const isOwn = isSafeArgument(id) && !seen.has(id);
     seen.add(id);
-    return isOwn ? rowKey(id) : `row:${at}`;
+    return isOwn ? toResourceRowKey(id) : `row:${at}`;
   });
 }
 
 /** Masks the secrets unless the user has revealed them, and reports whether the table has any. */
-export function shownTable(
+export function maskTableSecrets(
   input: TabInput,
   { columns, rows }: ResourceTable,
 ): ResourceTable & { readonly hasSecrets: boolean } {
-  const isWhole = isSensitive(input);
-  const isSecret = columns.map((title, at) => at >= commonColumns && (isWhole || isSecretKey(title)));
+  const isAllSecret = isShownTypeSensitive(input);
+  const isSecret = columns.map((title, at) => at >= commonColumnCount && (isAllSecret || isSecretKey(title)));
   const hidden = rows.map((cells) =>
     cells.map((cell, at) => ((isSecret[at] && cell !== '') || isSecretText(cell) ? hiddenSecretText : cell)),
   );
@@ -105,31 +105,31 @@ export function shownTable(
   return { columns, rows: input.choices.resources.showsSecrets ? rows : hidden, hasSecrets };
 }
 
-function resourceRowDetails(columns: readonly string[], cells: readonly string[]): readonly Detail[] {
+function resourceRowDetails(columns: readonly string[], cells: readonly string[]): readonly DetailLine[] {
   return columns.map((title, at) => ({ label: title.toLowerCase(), text: cells[at] || '–' }));
 }
 
 /** Shows the output of `get TYPE` with talosctl's own columns. */
 export function resourceTableSheet(input: TabInput, type: string): Sheet {
   const reported = getLastValue(input.read('resourceTable', [type]).loaded);
-  const { columns, rows, hasSecrets } = shownTable(input, reported ?? { columns: [], rows: [] });
+  const { columns, rows, hasSecrets } = maskTableSecrets(input, reported ?? { columns: [], rows: [] });
   const id = columns.indexOf('ID');
-  const keys = rowKeys(rows.map((cells) => cells[id] ?? ''));
-  const note = input.choices.resources.showsSecrets ? secretsShown : secretsHidden;
+  const keys = toUniqueRowKeys(rows.map((cells) => cells[id] ?? ''));
+  const note = input.choices.resources.showsSecrets ? secretsVisibleNote : secretsMaskedNote;
   return {
     summary: reported === null ? type : `${type}: ${rows.length}`,
     sections: [
       {
         key: 'resources',
-        columns: idFirst(tableColumns(columns), id),
+        columns: moveIdFirst(toSheetColumns(columns), id),
         rows: rows.map(
           (cells, at): SheetRow => ({
             key: keys[at] ?? '',
-            cells: idFirst(cells, id),
+            cells: moveIdFirst(cells, id),
             details: () => resourceRowDetails(columns, cells),
           }),
         ),
-        from: [wantedKey('resourceTable', type)],
+        from: [getPartRequestKey('resourceTable', type)],
         none: `this node has no ${type}`,
       },
     ],

@@ -12,11 +12,18 @@ import {
   type WatchedResource,
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
-import type { Detail, Section, Sheet, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
-import { momentText } from '../words.ts';
-import { changeKey, isSensitive, rowKeys, secretsHidden, secretsShown, shownType } from './resource-table.ts';
+import type { DetailLine, Sheet, SheetColumn, SheetRow, SheetSection, SheetTone } from '../sheet.ts';
+import { formatMoment } from '../words.ts';
+import {
+  findShownResourceType,
+  isShownTypeSensitive,
+  secretsMaskedNote,
+  secretsVisibleNote,
+  toChangeRowKey,
+  toUniqueRowKeys,
+} from './resource-table.ts';
 import type { TabInput } from './tab.ts';
-import { wantedKey } from './wanted.ts';
+import { getPartRequestKey } from './wanted.ts';
 
 const changeColumns: readonly SheetColumn[] = [
   { title: 'TIME' },
@@ -25,7 +32,7 @@ const changeColumns: readonly SheetColumn[] = [
   { title: 'CHANGE', grows: true },
 ];
 
-const eventTones: Readonly<Record<ResourceChange['event'], SheetTone>> = {
+const toneByEvent: Readonly<Record<ResourceChange['event'], SheetTone>> = {
   created: 'good',
   updated: 'warning',
   destroyed: 'bad',
@@ -38,52 +45,52 @@ const eventLabels: Readonly<Record<ResourceChange['event'], string>> = {
 };
 
 /** Returns a field's value for display, masking it if it is a hidden secret. */
-type Show = (field: ResourceField) => string;
+type FieldFormatter = (field: ResourceField) => string;
 
-function changeText({ path, before, after }: FieldChange, show: Show): string {
-  const shown = (text: string | null): string => (text === null ? '–' : show({ path, text }));
-  return `${path || 'value'}: ${shown(before)} → ${shown(after)}`;
+function fieldChangeText({ path, before, after }: FieldChange, show: FieldFormatter): string {
+  const formatValue = (text: string | null): string => (text === null ? '–' : show({ path, text }));
+  return `${path || 'value'}: ${formatValue(before)} → ${formatValue(after)}`;
 }
 
-const changeSummaryText = ({ changes }: ResourceChange, show: Show): string =>
-  changes.map((change) => changeText(change, show)).join(', ');
+const changeSummaryText = ({ changes }: ResourceChange, show: FieldFormatter): string =>
+  changes.map((change) => fieldChangeText(change, show)).join(', ');
 
-function changeRow(change: ResourceChange, show: Show, now: number): SheetRow {
+function changeRow(change: ResourceChange, show: FieldFormatter, now: number): SheetRow {
   const { number, event, id, version, at, changes } = change;
   return {
-    key: changeKey(number, id),
-    cells: [momentText(at, now), eventLabels[event], id, changeSummaryText(change, show)],
-    tone: eventTones[event],
+    key: toChangeRowKey(number, id),
+    cells: [formatMoment(at, now), eventLabels[event], id, changeSummaryText(change, show)],
+    tone: toneByEvent[event],
     details: () => [
-      { label: event, text: `${id}, version ${version}, ${momentText(at, now)} (node clock)` },
-      ...changes.map((one): Detail => ({ label: null, text: changeText(one, show) })),
+      { label: event, text: `${id}, version ${version}, ${formatMoment(at, now)} (node clock)` },
+      ...changes.map((one): DetailLine => ({ label: null, text: fieldChangeText(one, show) })),
     ],
   };
 }
 
 /** Returns the cell for one of talosctl's own columns. */
-function printColumnCell({ fields }: WatchedResource, { path }: PrintColumn, show: Show): string {
+function printColumnCell({ fields }: WatchedResource, { path }: PrintColumn, show: FieldFormatter): string {
   if (path === null) return '–';
   const field = fields.find((one) => one.path === path);
   return field === undefined ? '' : show(field);
 }
 
 /** A type without columns of its own shows its first fields instead. */
-const specText = ({ fields }: WatchedResource, show: Show): string =>
+const specPreviewText = ({ fields }: WatchedResource, show: FieldFormatter): string =>
   fields
     .slice(0, 8)
     .map((field) => `${field.path || 'value'}: ${show(field)}`)
     .join(', ');
 
-interface Rows {
+interface ResourceRowOptions {
   readonly own: readonly PrintColumn[];
-  readonly show: Show;
+  readonly show: FieldFormatter;
   readonly changes: readonly ResourceChange[];
 }
 
-function resourceRows({ resources }: ResourceWatch, { own, show, changes }: Rows): readonly SheetRow[] {
+function resourceRows({ resources }: ResourceWatch, { own, show, changes }: ResourceRowOptions): readonly SheetRow[] {
   const all = [...resources.values()].toSorted((a, b) => compareNames(a.id, b.id));
-  const keys = rowKeys(all.map(({ id }) => id));
+  const keys = toUniqueRowKeys(all.map(({ id }) => id));
   const last = new Map(changes.toReversed().map((change) => [change.id, change]));
   return all.map((resource, at): SheetRow => {
     const { id, version, fields, namespace, phase } = resource;
@@ -95,16 +102,16 @@ function resourceRows({ resources }: ResourceWatch, { own, show, changes }: Rows
         version,
         change === undefined ? '' : eventLabels[change.event],
         ...(own.length === 0
-          ? [specText(resource, show)]
+          ? [specPreviewText(resource, show)]
           : own.map((column) => printColumnCell(resource, column, show))),
       ],
-      ...(change === undefined ? {} : { tone: eventTones[change.event] }),
+      ...(change === undefined ? {} : { tone: toneByEvent[change.event] }),
       details: () => [
         {
           label: 'resource',
           text: `${id}, version ${version}, phase ${phase || '–'}, namespace ${namespace || '–'}`,
         },
-        ...fields.map((field): Detail => ({ label: null, text: `${field.path || 'value'}: ${show(field)}` })),
+        ...fields.map((field): DetailLine => ({ label: null, text: `${field.path || 'value'}: ${show(field)}` })),
       ],
     };
   });
@@ -126,12 +133,12 @@ function resourceColumns(own: readonly PrintColumn[]): readonly SheetColumn[] {
   ];
 }
 
-function shower(input: TabInput): {
-  readonly show: Show;
+function createSecretMasker(input: TabInput): {
+  readonly show: FieldFormatter;
   readonly isHidden: (field: ResourceField) => boolean;
 } {
-  const isWhole = isSensitive(input);
-  const isHidden = (field: ResourceField): boolean => isWhole || isSecretField(field);
+  const isAllSecret = isShownTypeSensitive(input);
+  const isHidden = (field: ResourceField): boolean => isAllSecret || isSecretField(field);
   const { showsSecrets } = input.choices.resources;
   return { isHidden, show: (field) => (isHidden(field) && !showsSecrets ? hiddenSecretText : field.text) };
 }
@@ -139,15 +146,19 @@ function shower(input: TabInput): {
 /** Shows the changes since `get TYPE --watch` started, and all existing resources. */
 export function resourceWatchSheet(input: TabInput, type: string): Sheet {
   const { watch = emptyResourceWatch, hasGaps } = getLastValue(input.read('resourceWatch', [type]).loaded) ?? {};
-  const { show, isHidden } = shower(input);
+  const { show, isHidden } = createSecretMasker(input);
   const table = getLastValue(input.read('resourceTable', [type]).loaded);
   const [id, version] = ['ID', 'VERSION'].map((title) => table?.columns.indexOf(title) ?? -1);
   const known = table && new Set(table.rows.map((cells) => `${cells[id ?? -1]} ${cells[version ?? -1]}`));
   const changes = listNewChanges(watch, known);
-  const own = shownType(input)?.columns ?? [];
+  const own = findShownResourceType(input)?.columns ?? [];
   const hasSecrets = [...watch.resources.values()].some(({ fields }) => fields.some(isHidden));
-  const from = [wantedKey('resourceWatch', type)];
-  const section = (key: string, title: string, rest: Pick<Section, 'columns' | 'rows' | 'none'>): Section => ({
+  const from = [getPartRequestKey('resourceWatch', type)];
+  const section = (
+    key: string,
+    title: string,
+    rest: Pick<SheetSection, 'columns' | 'rows' | 'none'>,
+  ): SheetSection => ({
     key,
     title,
     from,
@@ -170,7 +181,7 @@ export function resourceWatchSheet(input: TabInput, type: string): Sheet {
     notes: [
       ...(hasGaps ? [{ label: null, text: '▲ talosctl printed unreadable output; this list may be incomplete' }] : []),
       ...(watch.isCut ? [{ label: null, text: '▲ more than 2,000; only the first 2,000 are shown' }] : []),
-      ...(hasSecrets ? [input.choices.resources.showsSecrets ? secretsShown : secretsHidden] : []),
+      ...(hasSecrets ? [input.choices.resources.showsSecrets ? secretsVisibleNote : secretsMaskedNote] : []),
     ],
   };
 }

@@ -13,14 +13,20 @@ import {
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import { pluralize } from '../../domain/words.ts';
-import type { Section, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
-import { isSensitive, resourceTableSheet, secretsHidden, secretsShown, shownTable } from './resource-table.ts';
+import type { Sheet, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
+import {
+  isShownTypeSensitive,
+  maskTableSecrets,
+  resourceTableSheet,
+  secretsMaskedNote,
+  secretsVisibleNote,
+} from './resource-table.ts';
 import { resourceWatchSheet } from './resource-watch.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { type PartRequest, want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 import { yamlRows } from './yaml-rows.ts';
 
-const columns: readonly SheetColumn[] = [
+const typeColumns: readonly SheetColumn[] = [
   { title: 'TYPE', max: 50 },
   { title: 'NAMESPACE', dropOrder: 2 },
   { title: 'SECRET', dropOrder: 1 },
@@ -28,7 +34,7 @@ const columns: readonly SheetColumn[] = [
 ];
 
 /** These types are listed first, in this order. Older nodes do not have all of them. */
-const often = [
+const commonResourceTypes = [
   'machinestatuses.runtime.talos.dev',
   'members.cluster.talos.dev',
   'nodestatuses.kubernetes.talos.dev',
@@ -39,7 +45,7 @@ const often = [
   'kernelparamstatuses.runtime.talos.dev',
 ];
 
-function typeRow({ name, title, aliases, namespace, isSensitive, columns: own }: ResourceType): SheetRow {
+function resourceTypeRow({ name, title, aliases, namespace, isSensitive, columns: own }: ResourceType): SheetRow {
   return {
     key: name,
     cells: [name, namespace, isSensitive ? 'secret' : '', aliases.join(' ')],
@@ -63,16 +69,16 @@ function typeRow({ name, title, aliases, namespace, isSensitive, columns: own }:
 function resourceTypesSheet({ read }: TabInput): Sheet {
   const types = getLastValue(read('resourceTypes').loaded);
   const byName = new Map((types ?? []).map((type) => [type.name, type]));
-  const first = often.flatMap((name) => byName.get(name) ?? []);
+  const first = commonResourceTypes.flatMap((name) => byName.get(name) ?? []);
   const others = [...byName.values()]
-    .filter(({ name }) => !often.includes(name))
+    .filter(({ name }) => !commonResourceTypes.includes(name))
     .toSorted((a, b) => compareNames(a.name, b.name));
-  const section = (key: string, title: string, rows: readonly ResourceType[]): Section => ({
+  const section = (key: string, title: string, rows: readonly ResourceType[]): SheetSection => ({
     key,
     title,
-    columns,
-    rows: rows.map(typeRow),
-    from: [wantedKey('resourceTypes')],
+    columns: typeColumns,
+    rows: rows.map(resourceTypeRow),
+    from: [getPartRequestKey('resourceTypes')],
     none: 'no types',
   });
   return {
@@ -86,125 +92,133 @@ function resourceTypesSheet({ read }: TabInput): Sheet {
 }
 
 /** Returns true if the value at this path of keys must be hidden. */
-type HidesValue = (keys: readonly string[], value: unknown) => boolean;
+type HidePredicate = (keys: readonly string[], value: unknown) => boolean;
 
 /** Hides values that are secret by name or appearance, in resources of any type. */
-export const hidesSecret: HidesValue = (keys, value) =>
+export const shouldHideSecret: HidePredicate = (keys, value) =>
   keys.some(isSecretKey) || (typeof value === 'string' && isSecretText(value));
 
 /** Hides every value of the spec except booleans. */
-export const hidesSpec: HidesValue = ([first], value) => first === 'spec' && typeof value !== 'boolean';
+export const shouldHideSpecValue: HidePredicate = ([first], value) => first === 'spec' && typeof value !== 'boolean';
 
 /** Returns true if the list item follows a flag such as `--token`. */
-function isBehindSecretFlag(at: unknown, list: unknown): boolean {
+function isAfterSecretFlag(at: unknown, list: unknown): boolean {
   const before = isSeq(list) && typeof at === 'number' ? list.items[at - 1] : null;
   return isScalar(before) && isSecretFlag(before.value);
 }
 
-interface Cut {
+interface TextRange {
   readonly from: number;
   readonly to: number;
 }
 
 /** Returns null if the YAML is too unusual to be sure of finding every secret. */
-function findRangesToHide(text: string, hides: HidesValue): readonly Cut[] | null {
+function findRangesToHide(text: string, shouldHide: HidePredicate): readonly TextRange[] | null {
   // With the `silent` level, several documents would not be an error and only the first would be checked.
   const document = parseDocument(text, { logLevel: 'error', prettyErrors: false });
-  const cuts: Cut[] = [];
-  let isSure = document.errors.length === 0 && document.comment === null && document.commentBefore === null;
+  const ranges: TextRange[] = [];
+  let isCertain = document.errors.length === 0 && document.comment === null && document.commentBefore === null;
   visit(document, {
     // An alias repeats a value under other keys, and a comment may repeat anything.
     Alias() {
-      isSure = false;
+      isCertain = false;
       return visit.BREAK;
     },
     Scalar(role, node: Scalar, path) {
-      if (node.comment || node.commentBefore || node.anchor) isSure = false;
+      if (node.comment || node.commentBefore || node.anchor) isCertain = false;
       if (role === 'key' || node.value === null || node.value === '' || !node.range) return;
       const keys = path.flatMap((one) => (isPair(one) && isScalar(one.key) ? [String(one.key.value)] : []));
-      if (hides(keys, node.value) || isBehindSecretFlag(role, path.at(-1)))
-        cuts.push({ from: node.range[0], to: node.range[1] });
+      if (shouldHide(keys, node.value) || isAfterSecretFlag(role, path.at(-1)))
+        ranges.push({ from: node.range[0], to: node.range[1] });
     },
     Collection(_, node) {
-      if (node.comment || node.commentBefore || node.anchor) isSure = false;
+      if (node.comment || node.commentBefore || node.anchor) isCertain = false;
     },
   });
-  return isSure ? cuts : null;
+  return isCertain ? ranges : null;
 }
 
-function without(text: string, cuts: readonly Cut[]): string {
-  let left = '';
+function maskRanges(text: string, ranges: readonly TextRange[]): string {
+  let masked = '';
   let at = 0;
-  for (const { from, to } of cuts) {
+  for (const { from, to } of ranges) {
     // The range of a multi-line value includes its final newline.
-    left += text.slice(at, from) + hiddenSecretText + (text.slice(from, to).endsWith('\n') ? '\n' : '');
+    masked += text.slice(at, from) + hiddenSecretText + (text.slice(from, to).endsWith('\n') ? '\n' : '');
     at = to;
   }
-  return left + text.slice(at);
+  return masked + text.slice(at);
 }
 
 /** Masks the secrets in a resource's YAML, or the whole spec if the YAML is not as expected. */
-export function hideValues(text: string, hides: HidesValue): string {
-  let cuts: readonly Cut[] | null = null;
+export function maskYamlValues(text: string, shouldHide: HidePredicate): string {
+  let ranges: readonly TextRange[] | null = null;
   try {
-    cuts = findRangesToHide(text, hides);
+    ranges = findRangesToHide(text, shouldHide);
   } catch {
     // The YAML is nested too deeply to parse.
   }
-  if (cuts !== null) return without(text, cuts);
+  if (ranges !== null) return maskRanges(text, ranges);
   const at = text.search(/^spec:/m);
   return at === -1 ? hiddenSecretText : `${text.slice(0, at)}spec: ${hiddenSecretText}`;
 }
 
 /** talosctl prints a text spec as a YAML block, so indent it the same way. */
-const indent = '    ';
+const specIndent = '    ';
 
 const getTextBeforeSpec = (text: string): string => text.slice(0, Math.max(0, text.search(/^spec:/m)));
 
-const unfolded = (head: string, spec: string): string => `${head}spec: |\n${spec.replaceAll(/^(?=.)/gm, indent)}`;
+const appendSpecBlock = (head: string, spec: string): string =>
+  `${head}spec: |\n${spec.replaceAll(/^(?=.)/gm, specIndent)}`;
 
-function hiddenText({ text, hiddenSpecText }: ResourceYaml, isWhole: boolean): string {
-  if (hiddenSpecText !== null) return unfolded(hideValues(getTextBeforeSpec(text), hidesSecret), hiddenSpecText);
-  return hideValues(text, isWhole ? (keys, value) => hidesSpec(keys, value) || hidesSecret(keys, value) : hidesSecret);
+function maskResourceText({ text, hiddenSpecText }: ResourceYaml, isAllSecret: boolean): string {
+  if (hiddenSpecText !== null)
+    return appendSpecBlock(maskYamlValues(getTextBeforeSpec(text), shouldHideSecret), hiddenSpecText);
+  return maskYamlValues(
+    text,
+    isAllSecret ? (keys, value) => shouldHideSpecValue(keys, value) || shouldHideSecret(keys, value) : shouldHideSecret,
+  );
 }
 
-interface Shown {
+interface TextVariants {
   readonly hidden: string;
   readonly whole: string;
 }
 
 /** The variants are cached per resource, because parsing is expensive. */
-const made = new WeakMap<ResourceYaml, Map<boolean, Shown>>();
+const textVariantsCache = new WeakMap<ResourceYaml, Map<boolean, TextVariants>>();
 
 /** Returns the resource's text both with its secrets and with them masked. */
-function getTextVariants(resource: ResourceYaml, isWhole: boolean): Shown {
-  const known = made.get(resource) ?? new Map<boolean, Shown>();
-  made.set(resource, known);
+function getTextVariants(resource: ResourceYaml, isAllSecret: boolean): TextVariants {
+  const known = textVariantsCache.get(resource) ?? new Map<boolean, TextVariants>();
+  textVariantsCache.set(resource, known);
   const { text, specText } = resource;
-  const shown = known.get(isWhole) ?? {
-    hidden: hiddenText(resource, isWhole),
-    whole: specText === null ? text : unfolded(getTextBeforeSpec(text), specText),
+  const shown = known.get(isAllSecret) ?? {
+    hidden: maskResourceText(resource, isAllSecret),
+    whole: specText === null ? text : appendSpecBlock(getTextBeforeSpec(text), specText),
   };
-  known.set(isWhole, shown);
+  known.set(isAllSecret, shown);
   return shown;
 }
 
-function shownLines(
+function getVisibleLines(
   input: TabInput,
   resource: ResourceYaml,
 ): { readonly lines: readonly string[]; readonly hasSecrets: boolean } {
-  const { hidden, whole } = getTextVariants(resource, isSensitive(input, resource.type) && !resource.isRedacted);
+  const { hidden, whole } = getTextVariants(
+    resource,
+    isShownTypeSensitive(input, resource.type) && !resource.isRedacted,
+  );
   const text = input.choices.resources.showsSecrets ? whole : hidden;
   return { lines: text.split('\n'), hasSecrets: hidden !== whole };
 }
 
-const notAllowed = 'secrets are hidden by Talos; they need the role os:admin';
+const redactedByTalosText = 'secrets are hidden by Talos; they need the role os:admin';
 
 /** Shows the output of `get TYPE ID -o yaml`, one row per line. */
-function resourceTextSheet(input: TabInput, type: string, id: string): Sheet {
+function resourceYamlSheet(input: TabInput, type: string, id: string): Sheet {
   const resource = getLastValue(input.read('resource', [type, id]).loaded);
-  const { lines, hasSecrets } = resource === null ? { lines: [], hasSecrets: false } : shownLines(input, resource);
-  const note = input.choices.resources.showsSecrets ? secretsShown : secretsHidden;
+  const { lines, hasSecrets } = resource === null ? { lines: [], hasSecrets: false } : getVisibleLines(input, resource);
+  const note = input.choices.resources.showsSecrets ? secretsVisibleNote : secretsMaskedNote;
   return {
     summary: `${type} ${id}${resource === null ? '' : `: ${pluralize(lines.length, 'line')}`}`,
     sections: [
@@ -212,22 +226,22 @@ function resourceTextSheet(input: TabInput, type: string, id: string): Sheet {
         key: 'lines',
         columns: [{ title: '', grows: true }],
         rows: yamlRows(lines),
-        from: [wantedKey('resource', type, id)],
+        from: [getPartRequestKey('resource', type, id)],
         none: 'nothing',
       },
     ],
     notes: [
-      ...(resource?.isRedacted ? [{ label: null, text: notAllowed, tone: 'dim' } as const] : []),
+      ...(resource?.isRedacted ? [{ label: null, text: redactedByTalosText, tone: 'dim' } as const] : []),
       ...(hasSecrets ? [note] : []),
     ],
   };
 }
 
 /** A name that talosctl could mistake for a flag is never requested. */
-const isRefused = ({ type, id }: TabChoices['resources']): boolean =>
+const hasInvalidName = ({ type, id }: TabChoices['resources']): boolean =>
   [type, id].some((word) => word !== null && !isSafeArgument(word));
 
-const refused: Sheet = {
+const invalidNameSheet: Sheet = {
   summary: 'resources',
   sections: [],
   notes: [{ label: null, text: '✖ this is not a valid name', tone: 'bad' }],
@@ -235,32 +249,34 @@ const refused: Sheet = {
 
 function listRequiredParts({ resources }: TabChoices): readonly PartRequest[] {
   const { type, id, isWatched } = resources;
-  if (isRefused(resources)) return [];
-  if (type === null) return [want('resourceTypes')];
-  if (id !== null) return [want('resource', type, id)];
+  if (hasInvalidName(resources)) return [];
+  if (type === null) return [partRequest('resourceTypes')];
+  if (id !== null) return [partRequest('resource', type, id)];
   // Watching reads JSON, which has no column titles, so get them from the type's definition.
-  return isWatched ? [want('resourceWatch', type), want('resourceTypes')] : [want('resourceTable', type)];
+  return isWatched
+    ? [partRequest('resourceWatch', type), partRequest('resourceTypes')]
+    : [partRequest('resourceTable', type)];
 }
 
 function buildSheet(input: TabInput): Sheet {
   const { type, id, isWatched } = input.choices.resources;
-  if (isRefused(input.choices.resources)) return refused;
+  if (hasInvalidName(input.choices.resources)) return invalidNameSheet;
   if (type === null) return resourceTypesSheet(input);
-  if (id !== null) return resourceTextSheet(input, type, id);
+  if (id !== null) return resourceYamlSheet(input, type, id);
   return isWatched ? resourceWatchSheet(input, type) : resourceTableSheet(input, type);
 }
 
 /** The JSON has the same content as the screen, so hidden secrets are left out. */
 function buildJson(input: TabInput): unknown {
   const { type, id } = input.choices.resources;
-  if (isRefused(input.choices.resources)) return null;
+  if (hasInvalidName(input.choices.resources)) return null;
   if (type === null) return { types: getLastValue(input.read('resourceTypes').loaded) };
   if (id !== null) {
     const resource = getLastValue(input.read('resource', [type, id]).loaded);
-    return { type, id, yaml: resource && shownLines(input, resource).lines.join('\n') };
+    return { type, id, yaml: resource && getVisibleLines(input, resource).lines.join('\n') };
   }
   const table = getLastValue(input.read('resourceTable', [type]).loaded);
-  const shown = table && shownTable(input, table);
+  const shown = table && maskTableSecrets(input, table);
   return { type, columns: shown?.columns ?? null, rows: shown?.rows ?? null };
 }
 

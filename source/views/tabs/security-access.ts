@@ -11,38 +11,38 @@ import {
 import { expiredTalosconfigRemedy, formatConfigNewCommand } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import type { Detail, Section, SheetRow } from '../sheet.ts';
+import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
 import type { TonedText } from '../words.ts';
 import {
-  bad,
-  good,
-  lineColumns,
-  lineRow,
-  means,
-  type SecurityLine,
-  todo,
+  badStatusText,
+  goodStatusText,
+  meaningDetail,
+  remedyDetail,
+  type SecurityItem,
+  securityColumns,
+  securityItemRow,
   unknownStatusText,
-  warningText,
+  warningStatusText,
 } from './security-machine.ts';
 import type { TabInput } from './tab.ts';
 
-const from = 'talosconfig';
+const talosconfigSource = 'talosconfig';
 
 /** Only a control plane can create a talosconfig. */
-const controlPlane = ({ nodes }: ClusterState): string =>
+const getControlPlaneAddress = ({ nodes }: ClusterState): string =>
   selectNodes(nodes).find((node) => getNodeRole(node) === 'controlplane')?.address ?? 'CONTROL-PLANE';
 
-function connectionLine({ roles, context }: ClusterState): SecurityLine {
+function connectionItem({ roles, context }: ClusterState): SecurityItem {
   const status =
     roles === null
       ? unknownStatusText('no readable client certificate in the talosconfig')
-      : good('mutual TLS, with a client certificate');
+      : goodStatusText('mutual TLS, with a client certificate');
   return {
     what: 'connection',
     told: status,
-    from,
+    from: talosconfigSource,
     details: [
-      means(
+      meaningDetail(
         roles === null
           ? 'talosctl may authenticate in another way, e.g. with Omni'
           : `anyone with the talosconfig of ${context} has access; Talos has no passwords and no shell`,
@@ -53,21 +53,23 @@ function connectionLine({ roles, context }: ClusterState): SecurityLine {
 
 function describeRoles(roles: readonly string[] | null): TonedText {
   if (roles === null) return unknownStatusText('unknown');
-  return roles.length === 0 ? warningText('none; Talos refuses almost every request') : { text: roles.join(', ') };
+  return roles.length === 0
+    ? warningStatusText('none; Talos refuses almost every request')
+    : { text: roles.join(', ') };
 }
 
-function roleLine(cluster: ClusterState): SecurityLine {
+function roleItem(cluster: ClusterState): SecurityItem {
   const isAdmin = cluster.roles?.includes('os:admin') === true;
   return {
     what: 'role',
     told: describeRoles(cluster.roles),
-    from,
+    from: talosconfigSource,
     details: [
-      means('what this talosconfig may do; the table below lists each role’s rights'),
+      meaningDetail('what this talosconfig may do; the table below lists each role’s rights'),
       ...(isAdmin
         ? [
-            todo(
-              `for read-only access, os:reader is enough: ${formatConfigNewCommand('os:reader', controlPlane(cluster))}`,
+            remedyDetail(
+              `for read-only access, os:reader is enough: ${formatConfigNewCommand('os:reader', getControlPlaneAddress(cluster))}`,
             ),
           ]
         : []),
@@ -79,32 +81,32 @@ const formatUtcTime = (at: number): string => `${new Date(at).toISOString().slic
 
 function describeCertificate(notAfter: number | null, now: number): TonedText {
   if (notAfter === null) return unknownStatusText('expiry unknown');
-  if (notAfter <= now) return bad(`expired on ${formatUtcTime(notAfter)}`);
+  if (notAfter <= now) return badStatusText(`expired on ${formatUtcTime(notAfter)}`);
   const soon = describeExpiry(notAfter, now);
   const until = `valid until ${formatUtcTime(notAfter)}`;
-  return soon === null ? good(until) : warningText(`${soon}: ${until}`);
+  return soon === null ? goodStatusText(until) : warningStatusText(`${soon}: ${until}`);
 }
 
-function certificateLine(cluster: ClusterState, now: number): SecurityLine {
+function clientCertificateItem(cluster: ClusterState, now: number): SecurityItem {
   const { certificateNotAfter: notAfter } = cluster;
-  const isOver = notAfter !== null && notAfter <= now;
+  const isExpired = notAfter !== null && notAfter <= now;
   return {
     what: 'client certificate',
     told: describeCertificate(notAfter, now),
-    from,
+    from: talosconfigSource,
     details: [
-      means('Talos does not renew it; once it expires, no node responds'),
-      todo(
-        isOver
+      meaningDetail('Talos does not renew it; once it expires, no node responds'),
+      remedyDetail(
+        isExpired
           ? expiredTalosconfigRemedy()
-          : `renew it while it is valid, as os:admin: ${formatConfigNewCommand('os:admin', controlPlane(cluster))}`,
+          : `renew it while it is valid, as os:admin: ${formatConfigNewCommand('os:admin', getControlPlaneAddress(cluster))}`,
       ),
     ],
   };
 }
 
 /** Builds a command that shows when a port's certificate expires. Talos, Kubernetes and etcd present theirs to anyone. */
-function endCommand({ address }: NodeRecord, port: number): string {
+function certificateExpiryCommand({ address }: NodeRecord, port: number): string {
   const host = address.includes(':') ? `[${address}]` : address;
   return `openssl s_client -connect ${host}:${port} </dev/null | openssl x509 -noout -enddate`;
 }
@@ -113,8 +115,8 @@ function endCommand({ address }: NodeRecord, port: number): string {
  * The resources that hold a machine's certificates also hold the private keys, so they are not read just for a date.
  * For who renews what, see "How to manage certificate lifetimes with Talos Linux" in the documentation.
  */
-function machineCertificatesLine(node: NodeRecord): SecurityLine {
-  const own: readonly (readonly [string, number])[] = [
+function nodeCertificatesItem(node: NodeRecord): SecurityItem {
+  const ports: readonly (readonly [string, number])[] = [
     ['Talos API', 50_000],
     ['kubelet', 10_250],
     ...(getNodeRole(node) === 'controlplane'
@@ -129,43 +131,43 @@ function machineCertificatesLine(node: NodeRecord): SecurityLine {
     told: unknownStatusText('not read, because the private keys are stored with them'),
     from: null,
     details: [
-      means('Talos renews them, but the kubelet must restart once a year, e.g. with a reboot or upgrade'),
-      todo('to see when one expires, run:'),
-      ...own.map(([label, port]): Detail => ({ label, text: endCommand(node, port) })),
+      meaningDetail('Talos renews them, but the kubelet must restart once a year, e.g. with a reboot or upgrade'),
+      remedyDetail('to see when one expires, run:'),
+      ...ports.map(([label, port]): DetailLine => ({ label, text: certificateExpiryCommand(node, port) })),
     ],
   };
 }
 
 /** Shows how talos-tui authenticates, and when its certificate expires. */
-export function accessSection({ cluster, node, now }: TabInput): Section {
+export function accessSection({ cluster, node, now }: TabInput): SheetSection {
   return {
     key: 'access',
     title: 'Access',
-    columns: lineColumns,
+    columns: securityColumns,
     rows: [
-      connectionLine(cluster),
-      roleLine(cluster),
-      certificateLine(cluster, now),
-      machineCertificatesLine(node),
-    ].map((line) => lineRow(line, node)),
+      connectionItem(cluster),
+      roleItem(cluster),
+      clientCertificateItem(cluster, now),
+      nodeCertificatesItem(node),
+    ].map((line) => securityItemRow(line, node)),
     isOfAll: true,
   };
 }
 
-const guarded = Object.keys(roleRuleByCommand) as readonly GuardedCommand[];
+const guardedCommands = Object.keys(roleRuleByCommand) as readonly GuardedCommand[];
 
 /** Shows whether talos-tui allows the action with this talosconfig. */
-function ownCell(allowed: SessionPermissions, what: GuardedCommand): string {
-  if (findPermissionBlocker(allowed, what) !== null) return '–';
+function ownPermissionCell(allowed: SessionPermissions, command: GuardedCommand): string {
+  if (findPermissionBlocker(allowed, command) !== null) return '–';
   return allowed.roles === null ? '?' : '✔';
 }
 
-function permissionRow(allowed: SessionPermissions, what: GuardedCommand): SheetRow {
-  const { noun, roles } = roleRuleByCommand[what];
-  const blocker = findPermissionBlocker(allowed, what);
+function permissionRow(allowed: SessionPermissions, command: GuardedCommand): SheetRow {
+  const { noun, roles } = roleRuleByCommand[command];
+  const blocker = findPermissionBlocker(allowed, command);
   return {
-    key: `role:${what}`,
-    cells: [noun, ownCell(allowed, what), ...talosRoles.map((role) => (roles.includes(role) ? '✔' : '–'))],
+    key: `role:${command}`,
+    cells: [noun, ownPermissionCell(allowed, command), ...talosRoles.map((role) => (roles.includes(role) ? '✔' : '–'))],
     ...(blocker === null ? {} : { tone: 'dim' as const }),
     details: () => [
       { label: 'needs', text: formatRoleList(roles) },
@@ -178,7 +180,7 @@ function permissionRow(allowed: SessionPermissions, what: GuardedCommand): Sheet
 }
 
 /** Shows what each role may do, and what this talosconfig may do here. */
-export function rolesSection({ readOnly, roles }: SessionPermissions): Section {
+export function rolesSection({ readOnly, roles }: SessionPermissions): SheetSection {
   return {
     key: 'roles',
     title: 'What each role may do (Talos 1.10.1 and newer)',
@@ -190,16 +192,16 @@ export function rolesSection({ readOnly, roles }: SessionPermissions): Section {
         dropOrder: talosRoles.length - at,
       })),
     ],
-    rows: guarded.map((what) => permissionRow({ readOnly, roles }, what)),
+    rows: guardedCommands.map((command) => permissionRow({ readOnly, roles }, command)),
     isOfAll: true,
   };
 }
 
 /** A command's entry is null if it depends on the talosconfig's roles and they are unknown. */
-export const mayDo = (allowed: SessionPermissions): Readonly<Record<string, boolean | null>> =>
+export const getPermissionsByCommand = (allowed: SessionPermissions): Readonly<Record<string, boolean | null>> =>
   Object.fromEntries(
-    guarded.map((what) => {
-      const isAllowed = findPermissionBlocker(allowed, what) === null;
-      return [what, isAllowed && allowed.roles === null ? null : isAllowed];
+    guardedCommands.map((command) => {
+      const isAllowed = findPermissionBlocker(allowed, command) === null;
+      return [command, isAllowed && allowed.roles === null ? null : isAllowed];
     }),
   );

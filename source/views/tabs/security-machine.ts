@@ -10,54 +10,61 @@ import {
   type SecurityState,
   type VolumeEncryption,
 } from '../../domain/tabs/security.ts';
-import type { Detail, Section, SheetColumn, SheetRow } from '../sheet.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import { describeLoadedValue, explainMissingValue, type TonedText } from '../words.ts';
 import type { TabInput } from './tab.ts';
-import { type PartRequest, want, wantedKey } from './wanted.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 
-export const lineColumns: readonly SheetColumn[] = [
+export const securityColumns: readonly SheetColumn[] = [
   { title: 'ITEM' },
   { title: 'STATE', grows: true, min: 60, hasTone: true },
   { title: 'READ FROM', dropOrder: 1 },
 ];
 
 /** An item is one row of the security tab, about a protection that the machine has or lacks. */
-export interface SecurityLine {
+export interface SecurityItem {
   readonly what: string;
   readonly told: TonedText;
   /** The value comes from these talosctl arguments or from `talosconfig`. This is null if it is not read. */
   readonly from: string | null;
   /** The details explain what the item means and what to do about it. */
-  readonly details: readonly Detail[];
+  readonly details: readonly DetailLine[];
 }
 
-const readFrom = (from: string, { address }: NodeRecord): Detail => ({
+const readFromDetail = (from: string, { address }: NodeRecord): DetailLine => ({
   label: 'read from',
   text: from === 'talosconfig' ? from : talosctlLine(...from.split(' '), '-n', address),
   kind: 'value',
 });
 
-export function lineRow({ what, told: { text, tone }, from, details }: SecurityLine, node: NodeRecord): SheetRow {
-  const own = tone === undefined ? {} : { tone };
+export function securityItemRow(
+  { what, told: { text, tone }, from, details }: SecurityItem,
+  node: NodeRecord,
+): SheetRow {
+  const toneProps = tone === undefined ? {} : { tone };
   return {
     key: `line:${what}`,
     cells: [what, text, from ?? '–'],
-    ...own,
-    details: () => [{ label: 'state', text, ...own }, ...details, ...(from === null ? [] : [readFrom(from, node)])],
+    ...toneProps,
+    details: () => [
+      { label: 'state', text, ...toneProps },
+      ...details,
+      ...(from === null ? [] : [readFromDetail(from, node)]),
+    ],
   };
 }
 
-export const means = (text: string): Detail => ({ label: 'means', text });
-export const todo = (text: string): Detail => ({ label: 'what to do', text });
+export const meaningDetail = (text: string): DetailLine => ({ label: 'means', text });
+export const remedyDetail = (text: string): DetailLine => ({ label: 'what to do', text });
 
-export const good = (text: string): TonedText => ({ text: `✔ ${text}`, tone: 'good' });
-export const warningText = (text: string): TonedText => ({ text: `▲ ${text}`, tone: 'warning' });
-export const bad = (text: string): TonedText => ({ text: `✖ ${text}`, tone: 'bad' });
+export const goodStatusText = (text: string): TonedText => ({ text: `✔ ${text}`, tone: 'good' });
+export const warningStatusText = (text: string): TonedText => ({ text: `▲ ${text}`, tone: 'warning' });
+export const badStatusText = (text: string): TonedText => ({ text: `✖ ${text}`, tone: 'bad' });
 export const unknownStatusText = (text: string): TonedText => ({ text: `– ${text}`, tone: 'dim' });
 
-const from = 'get securitystate';
+const securityStateCommand = 'get securitystate';
 
-interface Stated {
+interface VersionedSecurityState {
   readonly state: SecurityState;
   readonly talosVersion: string | null;
 }
@@ -72,7 +79,7 @@ const getNodeTalosVersion = ({ facts }: NodeRecord): string | null => getLastVal
 
 /** Describes a field that older Talos versions do not report, in which case it is shown as unknown. */
 function describeVersionedField<K extends keyof typeof minTalosVersionByField>(
-  { state, talosVersion }: Stated,
+  { state, talosVersion }: VersionedSecurityState,
   field: K,
   words: (value: NonNullable<SecurityState[K]>) => TonedText,
 ): TonedText {
@@ -86,94 +93,96 @@ function describeVersionedField<K extends keyof typeof minTalosVersionByField>(
   );
 }
 
-const secureBootLine = ({ state: { secureBoot } }: Stated): SecurityLine => ({
+const secureBootItem = ({ state: { secureBoot } }: VersionedSecurityState): SecurityItem => ({
   what: 'secure boot',
-  told: secureBoot ? good('on') : { text: 'off' },
-  from,
+  told: secureBoot ? goodStatusText('on') : { text: 'off' },
+  from: securityStateCommand,
   details: [
-    means(
+    meaningDetail(
       secureBoot
         ? 'the firmware boots only images signed with a trusted key'
         : 'the firmware boots anything on the disk, even if an attacker put it there',
     ),
-    ...(secureBoot ? [] : [todo('reinstall from a SecureBoot image, and enable it in the firmware')]),
+    ...(secureBoot ? [] : [remedyDetail('reinstall from a SecureBoot image, and enable it in the firmware')]),
   ],
 });
 
-const bootLine = (stated: Stated): SecurityLine => ({
+const bootMethodItem = (security: VersionedSecurityState): SecurityItem => ({
   what: 'booted from',
-  told: describeVersionedField(stated, 'bootedWithUki', (isUki) => ({
+  told: describeVersionedField(security, 'bootedWithUki', (isUki) => ({
     text: isUki ? 'a UKI, through systemd-boot' : 'a separate kernel, through GRUB',
   })),
-  from,
-  details: [means('a UKI (Unified Kernel Image) is one file, signed as a whole')],
+  from: securityStateCommand,
+  details: [meaningDetail('a UKI (Unified Kernel Image) is one file, signed as a whole')],
 });
 
-const modulesLine = (stated: Stated): SecurityLine => ({
+const kernelModulesItem = (security: VersionedSecurityState): SecurityItem => ({
   what: 'kernel modules',
-  told: describeVersionedField(stated, 'moduleSignatureEnforced', (isEnforced) =>
-    isEnforced ? good('only signed ones are loaded') : warningText('unsigned ones can be loaded too'),
+  told: describeVersionedField(security, 'moduleSignatureEnforced', (isEnforced) =>
+    isEnforced ? goodStatusText('only signed ones are loaded') : warningStatusText('unsigned ones can be loaded too'),
   ),
-  from,
+  from: securityStateCommand,
   details: [
-    means('a module can do anything the kernel can; the modules of Talos are signed'),
-    todo('to allow only signed modules, set the kernel argument module.sig_enforce=1'),
+    meaningDetail('a module can do anything the kernel can; the modules of Talos are signed'),
+    remedyDetail('to allow only signed modules, set the kernel argument module.sig_enforce=1'),
   ],
 });
 
 /** The Talos default is "enabled, permissive" (see "SELinux" in the documentation). */
-const selinuxLine = (stated: Stated): SecurityLine => ({
+const selinuxItem = (security: VersionedSecurityState): SecurityItem => ({
   what: 'SELinux',
-  told: describeVersionedField(stated, 'selinux', (state) =>
-    state.includes('enforcing') ? good(state) : { text: state },
+  told: describeVersionedField(security, 'selinux', (state) =>
+    state.includes('enforcing') ? goodStatusText(state) : { text: state },
   ),
-  from,
+  from: securityStateCommand,
   details: [
-    means('isolates workloads from Talos; in permissive mode it only logs what it would deny'),
-    todo('to enforce it, set the kernel argument enforcing=1; some CNIs and CSIs do not work with it'),
+    meaningDetail('isolates workloads from Talos; in permissive mode it only logs what it would deny'),
+    remedyDetail('to enforce it, set the kernel argument enforcing=1; some CNIs and CSIs do not work with it'),
   ],
 });
 
-const fipsLine = (stated: Stated): SecurityLine => ({
+const fipsItem = (security: VersionedSecurityState): SecurityItem => ({
   what: 'FIPS 140-3',
-  told: describeVersionedField(stated, 'fips', (state) =>
-    state.startsWith('enabled') ? good(state) : { text: state },
+  told: describeVersionedField(security, 'fips', (state) =>
+    state.startsWith('enabled') ? goodStatusText(state) : { text: state },
   ),
-  from,
-  details: [means('whether Talos uses only cryptography approved for US authorities; few need this')],
+  from: securityStateCommand,
+  details: [meaningDetail('whether Talos uses only cryptography approved for US authorities; few need this')],
 });
 
-function keyLine(what: string, fingerprint: string | null, meaning: string): SecurityLine {
+function signingKeyItem(what: string, fingerprint: string | null, meaning: string): SecurityItem {
   return {
     what,
     told: fingerprint === null ? unknownStatusText('none reported') : { text: fingerprint },
-    from,
-    details: [means(meaning)],
+    from: securityStateCommand,
+    details: [meaningDetail(meaning)],
   };
 }
 
-function stateLines(stated: Stated): readonly SecurityLine[] {
-  const { pcrSigningKey, ukiSigningKey } = stated.state;
+function securityStateItems(security: VersionedSecurityState): readonly SecurityItem[] {
+  const { pcrSigningKey, ukiSigningKey } = security.state;
   return [
-    secureBootLine(stated),
-    bootLine(stated),
-    modulesLine(stated),
-    selinuxLine(stated),
-    fipsLine(stated),
-    keyLine('PCR signing key', pcrSigningKey, 'the TPM releases disk keys only to images signed with this key'),
+    secureBootItem(security),
+    bootMethodItem(security),
+    kernelModulesItem(security),
+    selinuxItem(security),
+    fipsItem(security),
+    signingKeyItem('PCR signing key', pcrSigningKey, 'the TPM releases disk keys only to images signed with this key'),
     // Talos has the field but does not set it (siderolabs/talos pull request 7550).
-    ...(ukiSigningKey === null ? [] : [keyLine('UKI signing key', ukiSigningKey, 'the key that signed the image')]),
+    ...(ukiSigningKey === null
+      ? []
+      : [signingKeyItem('UKI signing key', ukiSigningKey, 'the key that signed the image')]),
   ];
 }
 
 function describeKernelArguments({ weakening, lockdown }: KernelProtection): TonedText {
   const locked = lockdown === null ? '' : `, lockdown=${lockdown}`;
   return weakening.length === 0
-    ? good(`none that weaken security${locked}`)
-    : warningText(`${weakening.join(' ')}${locked}`);
+    ? goodStatusText(`none that weaken security${locked}`)
+    : warningStatusText(`${weakening.join(' ')}${locked}`);
 }
 
-function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: string): SecurityLine {
+function kernelArgumentsItem(loaded: Loaded<KernelProtection>, node: NodeRecord, source: string): SecurityItem {
   const protection = getLastValue(loaded);
   return {
     what: 'kernel arguments',
@@ -181,15 +190,15 @@ function kernelLine(loaded: Loaded<KernelProtection>, node: NodeRecord, source: 
     from: source,
     details: [
       ...(protection?.weakening ?? []).map(
-        (word): Detail => ({ label: null, text: `${word}: ${insecureKernelArgEffects[word]}`, tone: 'warning' }),
+        (word): DetailLine => ({ label: null, text: `${word}: ${insecureKernelArgEffects[word]}`, tone: 'warning' }),
       ),
-      means(`checked for:  ${Object.keys(insecureKernelArgEffects).join(' ')}`),
+      meaningDetail(`checked for:  ${Object.keys(insecureKernelArgEffects).join(' ')}`),
     ],
   };
 }
 
 /** `part` is the part that holds the kernel arguments. */
-export function machineSection(input: TabInput, { part }: PartRequest): Section {
+export function bootAndKernelSection(input: TabInput, { part }: PartRequest): SheetSection {
   const { read, node } = input;
   const state = getSecurityState(input);
   const isFile = part === 'kernelProtectionFile';
@@ -197,22 +206,29 @@ export function machineSection(input: TabInput, { part }: PartRequest): Section 
   return {
     key: 'machine',
     title: 'Boot and kernel',
-    columns: lineColumns,
+    columns: securityColumns,
     rows: [
       ...(state === null
-        ? [{ what: 'security state', told: explainMissingValue(read('securityState').loaded, node), from, details: [] }]
-        : stateLines({ state, talosVersion: getNodeTalosVersion(node) })),
-      kernelLine(kernel.loaded, node, isFile ? 'read /proc/cmdline' : 'get cmdline'),
-    ].map((line) => lineRow(line, node)),
-    from: [wantedKey('securityState'), wantedKey(part)],
+        ? [
+            {
+              what: 'security state',
+              told: explainMissingValue(read('securityState').loaded, node),
+              from: securityStateCommand,
+              details: [],
+            },
+          ]
+        : securityStateItems({ state, talosVersion: getNodeTalosVersion(node) })),
+      kernelArgumentsItem(kernel.loaded, node, isFile ? 'read /proc/cmdline' : 'get cmdline'),
+    ].map((line) => securityItemRow(line, node)),
+    from: [getPartRequestKey('securityState'), getPartRequestKey(part)],
   };
 }
 
-export const kernelResource = want('kernelProtection');
-export const kernelFile = want('kernelProtectionFile');
+export const kernelArgsResourcePart = partRequest('kernelProtection');
+export const kernelArgsFilePart = partRequest('kernelProtectionFile');
 
 /** These descriptions follow "Disk Encryption" in the Talos documentation. */
-const contents: Readonly<Record<string, string>> = {
+const descriptionByVolume: Readonly<Record<string, string>> = {
   STATE: 'holds the machine configuration, keys and certificates',
   EPHEMERAL: 'holds /var: images, logs and pod data; on a control plane also etcd with its Secrets',
 };
@@ -229,50 +245,50 @@ function describeEncryption({ provider, keys, failedKeys, isReady }: VolumeEncry
   if (provider === null)
     return isReady ? { text: 'not encrypted' } : unknownStatusText('unknown, because the volume is not ready');
   const text = `encrypted: ${[provider, ...keys].join(', ')}`;
-  return failedKeys.length === 0 ? good(text) : warningText(`${text}; a key could not be added`);
+  return failedKeys.length === 0 ? goodStatusText(text) : warningStatusText(`${text}; a key could not be added`);
 }
 
-function volumeLine(volume: VolumeEncryption, from: string): SecurityLine {
+function volumeEncryptionItem(volume: VolumeEncryption, from: string): SecurityItem {
   const { name, provider, keys, failedKeys } = volume;
   return {
     what: name,
     told: describeEncryption(volume),
     from,
     details: [
-      means(contents[name] ?? 'a volume defined in the machine configuration'),
-      ...keys.flatMap((key): readonly Detail[] => {
+      meaningDetail(descriptionByVolume[name] ?? 'a volume defined in the machine configuration'),
+      ...keys.flatMap((key): readonly DetailLine[] => {
         const words = descriptionByKeyKind[key.toLowerCase()];
         return words === undefined ? [] : [{ label: key, text: words }];
       }),
-      ...failedKeys.map((text): Detail => ({ label: 'key', text, tone: 'warning' })),
+      ...failedKeys.map((text): DetailLine => ({ label: 'key', text, tone: 'warning' })),
       ...(provider === null
-        ? [todo('anyone with the disk can read it; Talos encrypts only empty volumes, e.g. after a reset')]
+        ? [remedyDetail('anyone with the disk can read it; Talos encrypts only empty volumes, e.g. after a reset')]
         : []),
     ],
   };
 }
 
 /** These volumes are listed first, because STATE has the most valuable data. */
-const firstNames = ['STATE', 'EPHEMERAL'];
+const systemVolumeNames = ['STATE', 'EPHEMERAL'];
 const getVolumeSortRank = ({ name }: VolumeEncryption): number =>
-  firstNames.includes(name) ? firstNames.indexOf(name) : firstNames.length;
+  systemVolumeNames.includes(name) ? systemVolumeNames.indexOf(name) : systemVolumeNames.length;
 
 export const getVolumeEncryptions = ({ read }: TabInput): readonly VolumeEncryption[] | null =>
   getLastValue(read('encryption').loaded) ?? getLastValue(read('mountEncryption').loaded);
 
 /** `part` is the part that holds the volumes. */
-export function volumesSection(input: TabInput, { part }: PartRequest): Section {
+export function diskEncryptionSection(input: TabInput, { part }: PartRequest): SheetSection {
   const from = part === 'encryption' ? 'get volumestatus' : 'get mounts';
   const volumes = (getVolumeEncryptions(input) ?? []).toSorted((a, b) => getVolumeSortRank(a) - getVolumeSortRank(b));
   return {
     key: 'encryption',
     title: 'Disk encryption',
-    columns: lineColumns,
-    rows: volumes.map((volume) => lineRow(volumeLine(volume, from), input.node)),
-    from: [wantedKey(part)],
+    columns: securityColumns,
+    rows: volumes.map((volume) => securityItemRow(volumeEncryptionItem(volume, from), input.node)),
+    from: [getPartRequestKey(part)],
     none: 'this node has no volumes that can be encrypted',
   };
 }
 
-export const volumeResource = want('encryption');
-export const mountResource = want('mountEncryption');
+export const volumeEncryptionPart = partRequest('encryption');
+export const mountEncryptionPart = partRequest('mountEncryption');

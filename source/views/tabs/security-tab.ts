@@ -4,25 +4,25 @@ import type { NodeRecord } from '../../domain/node.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import { pluralize } from '../../domain/words.ts';
 import { getNodeReleaseNotices } from '../../state/release-notices.ts';
-import { upgradeCommandText, upgradeKeyText } from '../releases.ts';
-import type { Detail, Section } from '../sheet.ts';
-import { accessSection, mayDo, rolesSection } from './security-access.ts';
+import { upgradeCommandText, upgradeKeyHint } from '../releases.ts';
+import type { DetailLine, SheetSection } from '../sheet.ts';
+import { accessSection, getPermissionsByCommand, rolesSection } from './security-access.ts';
 import {
+  bootAndKernelSection,
+  diskEncryptionSection,
   getSecurityState,
   getVolumeEncryptions,
-  kernelFile,
-  kernelResource,
-  lineColumns,
-  lineRow,
-  machineSection,
-  mountResource,
-  type SecurityLine,
-  todo,
-  volumeResource,
-  volumesSection,
+  kernelArgsFilePart,
+  kernelArgsResourcePart,
+  mountEncryptionPart,
+  remedyDetail,
+  type SecurityItem,
+  securityColumns,
+  securityItemRow,
+  volumeEncryptionPart,
 } from './security-machine.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { type PartRequest, want } from './wanted.ts';
+import { type PartRequest, partRequest } from './wanted.ts';
 
 /** Older Talos versions report the same data through different commands. */
 function selectPartsForVersion(node: NodeRecord | null): {
@@ -31,8 +31,8 @@ function selectPartsForVersion(node: NodeRecord | null): {
 } {
   const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
   return {
-    kernel: isAtLeastMinor('1.11', version) === false ? kernelFile : kernelResource,
-    volumes: isAtLeastMinor('1.8', version) === false ? mountResource : volumeResource,
+    kernel: isAtLeastMinor('1.11', version) === false ? kernelArgsFilePart : kernelArgsResourcePart,
+    volumes: isAtLeastMinor('1.8', version) === false ? mountEncryptionPart : volumeEncryptionPart,
   };
 }
 
@@ -49,27 +49,27 @@ function summaryText(input: TabInput): string {
 }
 
 /** A release never gets a check mark, because even the latest patch is not known to be secure. */
-function releaseLine(notice: ReleaseNotice): SecurityLine {
+function releaseItem(notice: ReleaseNotice): SecurityItem {
   const { product, text } = notice;
   const state = text.slice(product.length + 1);
-  const next = `${upgradeKeyText()}, or run: ${upgradeCommandText(notice)}`;
+  const next = `${upgradeKeyHint()}, or run: ${upgradeCommandText(notice)}`;
   return {
     what: product,
     told: shouldShowNotice(notice) ? { text: `▲ ${state}`, tone: 'warning' } : { text: `– ${state}` },
     from: product === 'Talos' ? 'version' : null,
-    details: shouldShowNotice(notice) ? [todo(next)] : [],
+    details: shouldShowNotice(notice) ? [remedyDetail(next)] : [],
   };
 }
 
-function releasesSections({ cluster, node }: TabInput): readonly Section[] {
-  const rows = getNodeReleaseNotices(cluster, node).map((one) => lineRow(releaseLine(one), node));
+function releasesSections({ cluster, node }: TabInput): readonly SheetSection[] {
+  const rows = getNodeReleaseNotices(cluster, node).map((one) => securityItemRow(releaseItem(one), node));
   return rows.length === 0
     ? []
-    : [{ key: 'releases', title: 'Releases', columns: lineColumns, rows, from: [], none: '' }];
+    : [{ key: 'releases', title: 'Releases', columns: securityColumns, rows, from: [], none: '' }];
 }
 
 /** Repeats the problems as notes, so that they appear above all sections. */
-const problemNotes = (sections: readonly Section[]): readonly Detail[] =>
+const problemNotes = (sections: readonly SheetSection[]): readonly DetailLine[] =>
   sections.flatMap(({ rows }) =>
     rows.flatMap(({ cells: [what, text], tone }) =>
       tone === 'warning' || tone === 'bad'
@@ -84,11 +84,15 @@ export const securityTab: TabDefinition = {
   live: () => [['config', 'info']],
   parts(_, node) {
     const { kernel, volumes } = selectPartsForVersion(node);
-    return [want('securityState'), kernel, volumes];
+    return [partRequest('securityState'), kernel, volumes];
   },
   sheet(input) {
     const { kernel, volumes } = selectPartsForVersion(input.node);
-    const statusSections = [accessSection(input), machineSection(input, kernel), volumesSection(input, volumes)];
+    const statusSections = [
+      accessSection(input),
+      bootAndKernelSection(input, kernel),
+      diskEncryptionSection(input, volumes),
+    ];
     return {
       summary: summaryText(input),
       sections: [...releasesSections(input), ...statusSections, rolesSection(input.cluster)],
@@ -98,12 +102,13 @@ export const securityTab: TabDefinition = {
   json(input) {
     const { roles, certificateNotAfter } = input.cluster;
     const { kernel } = selectPartsForVersion(input.node);
-    const protection = kernel === kernelFile ? input.read('kernelProtectionFile') : input.read('kernelProtection');
+    const protection =
+      kernel === kernelArgsFilePart ? input.read('kernelProtectionFile') : input.read('kernelProtection');
     return {
       talosconfig: {
         roles,
         certificateNotAfter: certificateNotAfter === null ? null : new Date(certificateNotAfter).toISOString(),
-        may: mayDo(input.cluster),
+        may: getPermissionsByCommand(input.cluster),
       },
       securityState: getSecurityState(input),
       kernelArguments: getLastValue(protection.loaded),

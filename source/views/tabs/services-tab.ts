@@ -5,13 +5,19 @@ import { getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts
 import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
 import { pluralize } from '../../domain/words.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { Detail, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
-import type { Report, ViewInput } from '../view.ts';
-import { clockTime, contactText, explainMissingValue, momentText, stepOfSilence } from '../words.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
+import type { CommandReport, ViewInput } from '../view.ts';
+import {
+  contactProblemText,
+  explainMissingValue,
+  formatClockTime,
+  formatMoment,
+  getUnresponsiveAdvice,
+} from '../words.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { want } from './wanted.ts';
+import { partRequest } from './wanted.ts';
 
-const columns: readonly SheetColumn[] = [
+const serviceColumns: readonly SheetColumn[] = [
   { title: 'SERVICE' },
   { title: 'STATE', hasTone: true },
   { title: 'HEALTH' },
@@ -22,22 +28,22 @@ const columns: readonly SheetColumn[] = [
 const healthLabels = { OK: 'healthy', Fail: 'unhealthy', '?': 'not checked' } as const;
 
 /** A service is skipped if this node does not need it. */
-const isOver = ({ state }: TalosService): boolean => state === 'Finished' || state === 'Skipped';
+const isFinishedOrSkipped = ({ state }: TalosService): boolean => state === 'Finished' || state === 'Skipped';
 
 /** A service is green only if its data is current and its node responds. */
 function getServiceTone(service: TalosService, { facts, contact }: NodeRecord): SheetTone {
-  if (isOver(service)) return 'dim';
+  if (isFinishedOrSkipped(service)) return 'dim';
   if (isServiceDown(service)) return 'warning';
   return facts.services.status === 'ok' && contact.state === 'answering' ? 'good' : 'dim';
 }
 
-function stateText(service: TalosService): string {
-  const glyph = isOver(service) ? '○' : isServiceDown(service) ? '▲' : '●';
+function serviceStateText(service: TalosService): string {
+  const glyph = isFinishedOrSkipped(service) ? '○' : isServiceDown(service) ? '▲' : '●';
   return `${glyph} ${service.state}`;
 }
 
 /** Only the opened service shows all its events. The others show just their last one. */
-function eventDetails({ read, choices, now }: TabInput, { id, message }: TalosService): readonly Detail[] {
+function serviceEventDetails({ read, choices, now }: TabInput, { id, message }: TalosService): readonly DetailLine[] {
   const last = { label: 'last event', text: message || '–' };
   if (choices.services.opened !== id) {
     return [last, { label: null, text: '↵ shows all its events', tone: 'dim' }];
@@ -50,7 +56,7 @@ function eventDetails({ read, choices, now }: TabInput, { id, message }: TalosSe
     ...(error ? [{ label: 'events', text: `could not be read: ${error.message}`, tone: 'warning' as const }] : []),
     ...(events === null && !error ? [{ label: 'events', text: '… loading' }] : []),
     ...(events ?? []).map(({ state, message, at }) => ({
-      label: at === null ? '' : momentText(at, now),
+      label: at === null ? '' : formatMoment(at, now),
       text: `${state}: ${message}`,
     })),
   ];
@@ -62,23 +68,23 @@ function serviceRow(service: TalosService, input: TabInput): SheetRow {
   const tone = getServiceTone(service, input.node);
   return {
     key: id,
-    cells: [id, stateText(service), state === 'Running' ? healthLabels[health] : '–', since, message],
+    cells: [id, serviceStateText(service), state === 'Running' ? healthLabels[health] : '–', since, message],
     tone,
     ...(tone === 'dim' && { isOld: true }),
     details: () => [
-      { label: 'state', text: `${stateText(service)}, ${healthLabels[health]}, for ${since}`, tone },
-      ...eventDetails(input, service),
+      { label: 'state', text: `${serviceStateText(service)}, ${healthLabels[health]}, for ${since}`, tone },
+      ...serviceEventDetails(input, service),
     ],
   };
 }
 
 /** Adds a note if the list is outdated or could not be read. */
-function readProblemNotes(node: NodeRecord): readonly Detail[] {
+function readProblemNotes(node: NodeRecord): readonly DetailLine[] {
   const { services } = node.facts;
-  const contact = contactText(node);
+  const contact = contactProblemText(node);
   const error = getLoadError(services);
   if (contact !== null) {
-    const next = stepOfSilence(node);
+    const next = getUnresponsiveAdvice(node);
     return [
       isUnresponsive(node)
         ? { label: null, text: `✖ ${contact}`, tone: 'bad' }
@@ -90,26 +96,26 @@ function readProblemNotes(node: NodeRecord): readonly Detail[] {
     return [{ label: null, text: '– not allowed: this talosconfig’s role cannot read services', tone: 'dim' }];
   }
   if (!error) return [];
-  const since = services.status === 'stale' ? `stale since ${clockTime(services.at)}` : 'could not be read';
+  const since = services.status === 'stale' ? `stale since ${formatClockTime(services.at)}` : 'could not be read';
   return [{ label: null, text: `▲ ${since}: ${error.message}`, tone: 'warning' }];
 }
 
 function getServicesFailure({ contact, facts }: NodeRecord): Failure | null {
   if (facts.services.status === 'ok') return null;
-  const unanswered: Failure = { kind: 'timeout', message: 'timed out', hint: null };
-  return getLoadError(facts.services) ?? contact.error ?? unanswered;
+  const timeoutFailure: Failure = { kind: 'timeout', message: 'timed out', hint: null };
+  return getLoadError(facts.services) ?? contact.error ?? timeoutFailure;
 }
 
 const listRequestedNodes = ({ cluster, nodes }: ViewInput): readonly NodeRecord[] =>
   nodes.flatMap((address) => cluster.nodes.byId[address] ?? []);
 
 /** `talos-tui services` prints one line per service, using talosctl's terms. */
-export const servicesReport: Report = {
+export const servicesReport: CommandReport = {
   head: () => [],
   sections: (input) => [
     {
       key: 'services',
-      columns: [{ title: 'NODE' }, ...columns],
+      columns: [{ title: 'NODE' }, ...serviceColumns],
       rows: listRequestedNodes(input).flatMap((node) =>
         (getLastValue(node.facts.services) ?? []).map(({ id, state, health, changedAt, message }) => ({
           key: `${node.address} ${id}`,
@@ -148,7 +154,7 @@ export const servicesReport: Report = {
 /** This tab lists the node's services, problems first. It shares its actions with the services pane. */
 export const servicesTab: TabDefinition = {
   everyMs: 10_000,
-  parts: ({ services: { opened } }) => (opened === null ? [] : [want('serviceEvents', opened)]),
+  parts: ({ services: { opened } }) => (opened === null ? [] : [partRequest('serviceEvents', opened)]),
   live: () => [['service']],
   sheet(input) {
     const { node } = input;
@@ -160,7 +166,7 @@ export const servicesTab: TabDefinition = {
       sections: [
         {
           key: 'services',
-          columns,
+          columns: serviceColumns,
           rows: ordered.map((service) => serviceRow(service, input)),
           none:
             node.facts.services.status === 'ok'

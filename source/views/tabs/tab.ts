@@ -56,7 +56,7 @@ export function withSecretsHidden(choices: TabChoices): TabChoices {
   };
 }
 
-export const initialChoices: TabChoices = {
+export const initialTabChoices: TabChoices = {
   services: { opened: null },
   containers: { sort: 'name' },
   processes: { sort: 'cpu', isTree: false },

@@ -15,7 +15,7 @@ import { securityTab } from './security-tab.ts';
 import { servicesTab } from './services-tab.ts';
 
 /** The node screen shows the tabs in this order. */
-export const tabs = {
+export const tabsByName = {
   overview: overviewTab,
   services: servicesTab,
   disks: disksTab,
@@ -32,8 +32,8 @@ export const tabs = {
   security: securityTab,
 } as const satisfies Record<TabName, unknown>;
 
-export const tabNames = Object.keys(tabs) as readonly TabName[];
+export const tabNames = Object.keys(tabsByName) as readonly TabName[];
 
-export const tabTitles = Object.fromEntries(tabNames.map((name) => [name, tabs[name].title ?? name])) as Readonly<
+export const tabTitles = Object.fromEntries(tabNames.map((name) => [name, tabsByName[name].title ?? name])) as Readonly<
   Record<TabName, string>
 >;

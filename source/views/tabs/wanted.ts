@@ -3,12 +3,13 @@ import { getPartCommand, type PartName, type PartRequest } from '../../talosctl/
 
 export { getPart, getPartCommand, type PartRequest } from '../../talosctl/tabs/parts.ts';
 
-export function want(part: PartName, ...args: readonly string[]): PartRequest {
+export function partRequest(part: PartName, ...args: readonly string[]): PartRequest {
   return { part, words: args };
 }
 
-/** Returns the key by which `Section.from` refers to a part. */
-export const wantedKey = (part: PartName, ...args: readonly string[]): string => getPartKey(want(part, ...args));
+/** Returns the key by which `SheetSection.from` refers to a part. */
+export const getPartRequestKey = (part: PartName, ...args: readonly string[]): string =>
+  getPartKey(partRequest(part, ...args));
 
 /** Returns the talosctl command of the part with this key, e.g. "get links" or "read /proc/loadavg". */
 export function partCommandText(key: string): string {

@@ -3,13 +3,13 @@ import type { SheetRow } from '../sheet.ts';
 
 /** Returns each line's key path, e.g. "machine.install.disk", since its parents may have scrolled away. */
 function getKeyPaths(lines: readonly string[]): readonly string[] {
-  let open: readonly { readonly indent: number; readonly key: string }[] = [];
+  let ancestors: readonly { readonly indent: number; readonly key: string }[] = [];
   return lines.map((line) => {
     if (line.trim() === '') return '';
     const [, lead = '', key] = /^( *(?:- )*)(?:([\w./-]+):(?: |$))?/.exec(line) ?? [];
-    open = open.filter(({ indent }) => indent < lead.length);
-    if (key !== undefined) open = [...open, { indent: lead.length, key }];
-    return open.map((one) => one.key).join('.');
+    ancestors = ancestors.filter(({ indent }) => indent < lead.length);
+    if (key !== undefined) ancestors = [...ancestors, { indent: lead.length, key }];
+    return ancestors.map((one) => one.key).join('.');
   });
 }
 

@@ -3,22 +3,22 @@ import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
 import { pluralize } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { Detail, Section, SheetRow } from '../sheet.ts';
-import type { Report, View, ViewInput } from '../view.ts';
+import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
+import type { CommandReport, ViewDefinition, ViewInput } from '../view.ts';
 import {
-  entryGlyph,
-  entrySubject,
-  entryText,
-  entryTime,
+  entrySubjectText,
   formatDateAndTime,
   formatDayAndTime,
-  reachesInto,
+  formatEntryTime,
+  isActiveSince,
+  timelineEntryGlyph,
+  timelineEntryText,
 } from './words.ts';
 
-type Input = ViewInput<Timeline>;
+type TimelineInput = ViewInput<Timeline>;
 
 /** Returns the entries about the requested nodes or the whole cluster, oldest first. */
-function listRequestedEntries({ own, nodes, cluster }: Input): readonly TimelineEntry[] {
+function listRequestedEntries({ own, nodes, cluster }: TimelineInput): readonly TimelineEntry[] {
   // If all nodes are requested, also include the nodes that have left the cluster.
   if (nodes.length >= cluster.nodes.ids.length) return own.entries;
   return own.entries.filter(
@@ -26,7 +26,7 @@ function listRequestedEntries({ own, nodes, cluster }: Input): readonly Timeline
   );
 }
 
-function whenText({ at, endedAt, notBefore, isOngoing }: TimelineEntry): string {
+function timeRangeText({ at, endedAt, notBefore, isOngoing }: TimelineEntry): string {
   const start =
     notBefore === undefined
       ? formatDateAndTime(at)
@@ -37,30 +37,30 @@ function whenText({ at, endedAt, notBefore, isOngoing }: TimelineEntry): string 
   return `${start}, until ${formatDateAndTime(at).startsWith(day) ? minute : `${day} ${minute}`}`;
 }
 
-const explanations = ({ nodes, details }: TimelineEntry): readonly Detail[] => [
+const explanationDetails = ({ nodes, details }: TimelineEntry): readonly DetailLine[] => [
   ...(nodes.length > 2 ? [{ label: null, text: `Nodes: ${nodes.map(({ name }) => name).join(', ')}` }] : []),
   ...details.map((text) => ({ label: null, text })),
 ];
 
-const tones = { bad: 'bad', warning: 'warning', calm: 'plain' } as const;
+const toneBySeverity = { bad: 'bad', warning: 'warning', calm: 'plain' } as const;
 
-const sheetRow = (entry: TimelineEntry, now: number): SheetRow => ({
+const toPageRow = (entry: TimelineEntry, now: number): SheetRow => ({
   key: entry.key,
   cells: [
-    entryTime(entry, (at) => formatDayAndTime(at, now)),
-    entrySubject(entry),
-    `${entryGlyph(entry)} ${entryText(entry)}`,
+    formatEntryTime(entry, (at) => formatDayAndTime(at, now)),
+    entrySubjectText(entry),
+    `${timelineEntryGlyph(entry)} ${timelineEntryText(entry)}`,
   ],
-  tone: entry.kind === 'unwatched' ? 'dim' : tones[entry.gravity],
+  tone: entry.kind === 'unwatched' ? 'dim' : toneBySeverity[entry.gravity],
   words: [entry.kind, ...entry.nodes.flatMap(({ name, address }) => [name, address])].join(' '),
   details: () => [
-    { label: 'what', text: entryText(entry) },
-    { label: 'when', text: whenText(entry) },
-    ...explanations(entry).map(({ text }, at) => ({ label: at === 0 ? 'details' : '', text })),
+    { label: 'what', text: timelineEntryText(entry) },
+    { label: 'when', text: timeRangeText(entry) },
+    ...explanationDetails(entry).map(({ text }, at) => ({ label: at === 0 ? 'details' : '', text })),
   ],
 });
 
-const buildEntriesSection = (rows: readonly SheetRow[]): Section => ({
+const buildEntriesSection = (rows: readonly SheetRow[]): SheetSection => ({
   key: 'entries',
   columns: [
     { title: 'TIME', align: 'right' },
@@ -70,21 +70,21 @@ const buildEntriesSection = (rows: readonly SheetRow[]): Section => ({
   rows,
 });
 
-const newestFirst = (input: Input): readonly TimelineEntry[] => listRequestedEntries(input).toReversed();
+const listNewestFirst = (input: TimelineInput): readonly TimelineEntry[] => listRequestedEntries(input).toReversed();
 
-function summaryText(input: Input): string {
+function summaryText(input: TimelineInput): string {
   const { lastLookedAt, isReading } = input.own;
   if (isReading) return 'asking the nodes …';
   const events = listRequestedEntries(input).filter(({ kind }) => kind !== 'unwatched');
   if (lastLookedAt === null) return `${pluralize(events.length, 'event')} in the last 30 days`;
-  const { length } = events.filter((entry) => reachesInto(entry, lastLookedAt));
+  const { length } = events.filter((entry) => isActiveSince(entry, lastLookedAt));
   return `${pluralize(length, 'event')} since you last looked, ${formatDayAndTime(lastLookedAt, input.now)}`;
 }
 
-const nothing = 'no events recorded';
+const noEventsText = 'no events recorded';
 
 /** This view shows what happened in the cluster, newest first. */
-export const timelineView: View<TimelineEntry, Timeline> = {
+export const timelineView: ViewDefinition<TimelineEntry, Timeline> = {
   title: 'Timeline',
   key: 't',
   keyName: 'timeline',
@@ -92,21 +92,21 @@ export const timelineView: View<TimelineEntry, Timeline> = {
   description: 'show the timeline: outages, reboots and their reasons, upgrades, memory kills',
   refresh: 'ask the nodes for new events',
   filter: 'filter events by node, kind or text',
-  rows: newestFirst,
+  rows: listNewestFirst,
   getKey: ({ key }) => key,
   // The page opens on the newest event, whichever node is selected.
   getNodes: () => [],
-  getTitle: (entry) => entrySubject(entry) || 'cluster',
-  table: (input) => buildEntriesSection(newestFirst(input).map((entry) => sheetRow(entry, input.now))),
+  getTitle: (entry) => entrySubjectText(entry) || 'cluster',
+  table: (input) => buildEntriesSection(listNewestFirst(input).map((entry) => toPageRow(entry, input.now))),
   verdict: (input) => ({ text: summaryText(input), gravity: 'plain' }),
   remarks: ({ own }) => own.missing.map((text) => ({ label: 'note', text, tone: 'dim' })),
-  none: nothing,
+  none: noEventsText,
   waiting: ({ own }) => (own.isReading ? [] : [{ label: null, text: 'No events in the last 30 days.' }]),
   actions: [],
 };
 
 /** `logs --previous` reaches only the boot before the current one, so it is offered once for each node. */
-function previousLogHint(entry: TimelineEntry, { own }: Input): readonly Detail[] {
+function previousLogHint(entry: TimelineEntry, { own }: TimelineInput): readonly DetailLine[] {
   const [node] = entry.nodes;
   if (!node || !entry.log?.isBeforeBoot || entry.gravity === 'calm') return [];
   const lastBoot = own.entries.findLast(
@@ -116,39 +116,39 @@ function previousLogHint(entry: TimelineEntry, { own }: Input): readonly Detail[
   return lastBoot === entry ? [{ label: null, text, kind: 'value' }] : [];
 }
 
-function printedRow(entry: TimelineEntry, input: Input): SheetRow {
-  const what = [entrySubject(entry), entryText(entry)].filter(Boolean).join(': ');
-  const range = entry.notBefore === undefined ? [] : [{ label: null, text: `Time: ${whenText(entry)}.` }];
+function toReportRow(entry: TimelineEntry, input: TimelineInput): SheetRow {
+  const what = [entrySubjectText(entry), timelineEntryText(entry)].filter(Boolean).join(': ');
+  const range = entry.notBefore === undefined ? [] : [{ label: null, text: `Time: ${timeRangeText(entry)}.` }];
   return {
     key: entry.key,
-    cells: [entryTime(entry, formatDateAndTime), `${entryGlyph(entry)} ${what}`],
+    cells: [formatEntryTime(entry, formatDateAndTime), `${timelineEntryGlyph(entry)} ${what}`],
     details: () =>
-      entry.kind === 'unwatched' ? [] : [...range, ...explanations(entry), ...previousLogHint(entry, input)],
+      entry.kind === 'unwatched' ? [] : [...range, ...explanationDetails(entry), ...previousLogHint(entry, input)],
   };
 }
 
-const iso = (at: number | null = null): string | null => (at === null ? null : new Date(at).toISOString());
+const toIsoString = (at: number | null = null): string | null => (at === null ? null : new Date(at).toISOString());
 
-const isAnswered = ({ cluster }: Input): boolean =>
+const isAnyNodeResponding = ({ cluster }: TimelineInput): boolean =>
   selectNodes(cluster.nodes).some(({ contact }) => contact.state === 'answering');
 
 /** `talos-tui timeline` prints the same entries oldest first, like a log. */
-export const timelineReport: Report<Timeline> = {
-  head: (input) => (listRequestedEntries(input).length === 0 ? [nothing] : []),
+export const timelineReport: CommandReport<Timeline> = {
+  head: (input) => (listRequestedEntries(input).length === 0 ? [noEventsText] : []),
   sections: (input) => [
-    { ...buildEntriesSection(listRequestedEntries(input).map((entry) => printedRow(entry, input))), isList: true },
+    { ...buildEntriesSection(listRequestedEntries(input).map((entry) => toReportRow(entry, input))), isList: true },
   ],
   foot: ({ own }) => own.missing.map((text) => `note: ${text}`),
-  warnings: (input) => (isAnswered(input) ? [] : ['no node responds; showing only what was recorded earlier']),
+  warnings: (input) => (isAnyNodeResponding(input) ? [] : ['no node responds; showing only what was recorded earlier']),
   json: (input) => ({
-    lastLookedAt: iso(input.own.lastLookedAt),
+    lastLookedAt: toIsoString(input.own.lastLookedAt),
     entries: listRequestedEntries(input).map((entry) => ({
       id: entry.key,
       kind: entry.kind,
       gravity: entry.gravity,
-      at: iso(entry.at),
-      notBefore: iso(entry.notBefore),
-      endedAt: iso(entry.endedAt),
+      at: toIsoString(entry.at),
+      notBefore: toIsoString(entry.notBefore),
+      endedAt: toIsoString(entry.endedAt),
       isOngoing: entry.isOngoing,
       nodes: entry.nodes.map(({ address }) => address),
       names: entry.nodes.map(({ name }) => name),
@@ -157,5 +157,5 @@ export const timelineReport: Report<Timeline> = {
     })),
     missing: input.own.missing,
   }),
-  exitCode: (input) => (isAnswered(input) ? exitCodes.healthy : exitCodes.nothingRead),
+  exitCode: (input) => (isAnyNodeResponding(input) ? exitCodes.healthy : exitCodes.nothingRead),
 };

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { TabCommand } from '../../../source/commands/tabs/command.ts';
 import { type NodeTabReadings, tabJson, tabText } from '../../../source/commands/tabs/output.ts';
 import type { Mount } from '../../../source/domain/file-systems.ts';
-import { initialChoices } from '../../../source/views/tabs/tab.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 import { notTold, type Readings, reported } from '../../helpers/tabs.tsx';
 
-const command: TabCommand = { tab: 'disks', section: null, choices: initialChoices, nodes: [] };
+const command: TabCommand = { tab: 'disks', section: null, choices: initialTabChoices, nodes: [] };
 const cluster = clusterOf(homelabNodes);
 
 const ephemeral: Mount = {
@@ -26,17 +26,17 @@ const of = (node: NodeTabReadings['node'], readings: Readings): NodeTabReadings 
   state: { address: node.address, readings },
 });
 const whole = of(makeNode('10.0.0.1', { hostname: '节点一号' }), {
-  [wantedKey('mounts')]: reported([ephemeral]),
-  [wantedKey('disks')]: reported([]),
-  [wantedKey('volumes')]: reported([]),
-  [wantedKey('diskTable')]: old,
+  [getPartRequestKey('mounts')]: reported([ephemeral]),
+  [getPartRequestKey('disks')]: reported([]),
+  [getPartRequestKey('volumes')]: reported([]),
+  [getPartRequestKey('diskTable')]: old,
 });
 const inPart = of(homelabNode('intel'), {
-  [wantedKey('mounts')]: reported([ephemeral]),
-  [wantedKey('disks')]: notTold('permission', 'not authorized'),
-  [wantedKey('volumes')]: notTold('permission', 'not authorized'),
+  [getPartRequestKey('mounts')]: reported([ephemeral]),
+  [getPartRequestKey('disks')]: notTold('permission', 'not authorized'),
+  [getPartRequestKey('volumes')]: notTold('permission', 'not authorized'),
 });
-const silent = of(homelabNode('m1mac'), { [wantedKey('mounts')]: away, [wantedKey('disks')]: away });
+const silent = of(homelabNode('m1mac'), { [getPartRequestKey('mounts')]: away, [getPartRequestKey('disks')]: away });
 
 describe('a tab without the screen', () => {
   it('is a table a section, with what could not be read below, each reason once', () => {
@@ -85,8 +85,8 @@ describe('a tab without the screen', () => {
     const plain = { protocol: 'tcp', program: null };
     const named = { protocol: 'tcp', program: { pid: 7, name: 'etcd' } };
     const late = notTold('timeout', 'timed out');
-    const without = wantedKey('connections');
-    const withPrograms = wantedKey('connections', '--programs');
+    const without = getPartRequestKey('connections');
+    const withPrograms = getPartRequestKey('connections', '--programs');
 
     it.each([
       ['with programs last', { [without]: reported([plain]), [withPrograms]: reported([named]) }, [named]],
@@ -114,11 +114,11 @@ describe('a tab without the screen', () => {
     const get: TabCommand = {
       ...command,
       tab: 'resources',
-      choices: { ...initialChoices, resources: { ...initialChoices.resources, type: 'nosuch' } },
+      choices: { ...initialTabChoices, resources: { ...initialTabChoices.resources, type: 'nosuch' } },
     };
     const reason = 'resource "nosuch" is not registered';
     const asked = of(homelabNode('ryzen'), {
-      [wantedKey('resourceTable', 'nosuch')]: notTold('unimplemented', reason),
+      [getPartRequestKey('resourceTable', 'nosuch')]: notTold('unimplemented', reason),
     });
     const { text, exitCode } = tabText([asked], get, cluster, readAt);
     expect(text).toBe(`ryzen: could not be read: ${reason}\n`);
@@ -129,9 +129,9 @@ describe('a tab without the screen', () => {
   });
 
   it('a node that does not answer is a problem: what the live view knows of it is told all the same', () => {
-    const intel = of(homelabNode('intel'), { [wantedKey('mounts')]: reported([]) });
+    const intel = of(homelabNode('intel'), { [getPartRequestKey('mounts')]: reported([]) });
     const dead = of(homelabNode('m1mac', {}, { contact: failingContact(3) }), {
-      [wantedKey('mounts')]: away,
+      [getPartRequestKey('mounts')]: away,
     });
     const { text, exitCode } = tabText([intel, dead], { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^m1mac {2}✖ not responding: /m);
@@ -142,8 +142,11 @@ describe('a tab without the screen', () => {
   it('names the nodes where nothing is told of each in other words', () => {
     const [intel, ryzen] = [homelabNode('intel'), homelabNode('ryzen')];
     const nodes = [
-      of(intel, { [wantedKey('mounts')]: reported([]) }),
-      of(ryzen, { [wantedKey('mounts')]: reported([]), [wantedKey('links')]: notTold('timeout', 'late') }),
+      of(intel, { [getPartRequestKey('mounts')]: reported([]) }),
+      of(ryzen, {
+        [getPartRequestKey('mounts')]: reported([]),
+        [getPartRequestKey('links')]: notTold('timeout', 'late'),
+      }),
     ];
     const { text } = tabText(nodes, { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^intel {2}no problems found in the available data; /m);
@@ -152,7 +155,7 @@ describe('a tab without the screen', () => {
 
   it('a configuration that may not be shown is not silence', () => {
     const config: TabCommand = { ...command, tab: 'configuration' };
-    const unreadable = { [wantedKey('machineConfiguration')]: reported({ whole: ['a: [b'], hidden: null }) };
+    const unreadable = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: [b'], hidden: null }) };
     const nodes = [of(homelabNode('ryzen'), unreadable)];
     expect(tabText(nodes, config, cluster, readAt).text).toMatch(/^hidden, because its secrets /);
     expect(tabJson(nodes, config, cluster, readAt).text).toContain('"machineConfiguration": null');
@@ -160,13 +163,13 @@ describe('a tab without the screen', () => {
 
   it('configurations of several nodes are a YAML document each', () => {
     const config: TabCommand = { ...command, tab: 'configuration' };
-    const shown = { [wantedKey('machineConfiguration')]: reported({ whole: ['a: 1'], hidden: ['a: 1'] }) };
+    const shown = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: 1'], hidden: ['a: 1'] }) };
     const nodes = (['ryzen', 'intel'] as const).map((name) => of(homelabNode(name), shown));
     expect(tabText(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
   });
 
   it('nodes with the same reason are told together', () => {
-    const denied = { [wantedKey('mounts')]: notTold('permission', 'not authorized') };
+    const denied = { [getPartRequestKey('mounts')]: notTold('permission', 'not authorized') };
     const textOf = (count: number) =>
       tabText(
         Array.from({ length: count }, (_, at) => of(makeNode(`10.0.0.${at}`, { hostname: `n${at}` }), denied)),
@@ -180,8 +183,8 @@ describe('a tab without the screen', () => {
 
   it('what this talosctl does not know is a failure, and never none', () => {
     const readings = {
-      [wantedKey('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
-      [wantedKey('pods')]: reported([]),
+      [getPartRequestKey('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
+      [getPartRequestKey('pods')]: reported([]),
     };
     const { text, exitCode } = tabText(
       [of(homelabNode('ryzen'), readings)],

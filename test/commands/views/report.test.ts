@@ -1,18 +1,18 @@
 import { expect, it } from 'vitest';
 import { reportText } from '../../../source/commands/views/run.ts';
-import type { Detail } from '../../../source/views/sheet.ts';
-import type { Report } from '../../../source/views/view.ts';
+import type { DetailLine } from '../../../source/views/sheet.ts';
+import type { CommandReport } from '../../../source/views/view.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { readAt } from '../../helpers/nodes.ts';
 
-const next: Detail = { label: 'what to do', text: `check ${'every cable and '.repeat(5)}its switch` };
-const lines: Detail = {
+const next: DetailLine = { label: 'what to do', text: `check ${'every cable and '.repeat(5)}its switch` };
+const lines: DetailLine = {
   label: 'read',
   text: Array.from({ length: 14 }, (_, at) => `  line ${at}`).join('\n'),
   kind: 'value',
 };
 
-const report: Report = {
+const report: CommandReport = {
   head: () => ['2 findings'],
   sections: () => [
     {

@@ -7,7 +7,7 @@ import type { RunEvent, RunPlan } from '../../../source/domain/run/types.ts';
 import { describeRunNode, describeRunPhase, describeStepCondition } from '../../../source/domain/run/words.ts';
 import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
-import { nodeRows } from '../../../source/ui/run/node-lines.ts';
+import { runNodeLines } from '../../../source/ui/run/node-lines.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { progressOf } from '../../helpers/runs.ts';
 
@@ -53,7 +53,7 @@ it('a real second rollback says that it went forward', () => {
   const state = replayed('second-rollback.jsonl');
   expect(describeRunNode(state, 0)).toMatch(/^went forward to v1.13.4, verified/);
   expect(describeRunPhase(state)).toBe('complete: 1 node rolled back (vm-2 went forward to v1.13.4)');
-  const [row] = nodeRows({ run: progressOf(state), now: 0, columns: 80 });
+  const [row] = runNodeLines({ run: progressOf(state), now: 0, columns: 80 });
   expect(row?.map(({ text }) => text).join('')).toContain('v1.13.3 → v1.13.4');
 });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fitting } from '../../../source/ui/keys/apply.ts';
+import { formatEditKeptMessage } from '../../../source/ui/keys/apply.ts';
 
 const file = '~/.local/state/talos-tui/edits/homelab/ryzen.yaml';
 
@@ -12,6 +12,6 @@ it.each([
   ],
 ])('“your edit is kept” is never cut off: %s', (_, reason, shown) => {
   const sentence = `${reason}; your edit is kept in ${file}`;
-  expect(fitting(reason, file, 78)).toBe(`${shown}; your edit is kept`);
-  expect(fitting(reason, file, 198)).toBe(sentence);
+  expect(formatEditKeptMessage(reason, file, 78)).toBe(`${shown}; your edit is kept`);
+  expect(formatEditKeptMessage(reason, file, 198)).toBe(sentence);
 });

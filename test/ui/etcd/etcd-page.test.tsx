@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import type { FilesSource, Written } from '../../../source/ui/core/data-sources.ts';
+import type { FilesSource, FileWriteResult } from '../../../source/ui/core/data-sources.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { fakeEveryday } from '../../helpers/everyday.ts';
@@ -13,7 +13,7 @@ afterEach(unmountAllFrames);
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
 
 /** Files that are written as the test says. */
-function fakeFiles(writes: (path: string) => Written | Promise<Written>) {
+function fakeFiles(writes: (path: string) => FileWriteResult | Promise<FileWriteResult>) {
   const asked: string[] = [];
   const files: FilesSource = {
     ...fakeEveryday().files,
@@ -179,7 +179,7 @@ describe('a snapshot', () => {
   });
 
   it('is told while it is taken, and one at a time', async () => {
-    const { promise, resolve } = Promise.withResolvers<Written>();
+    const { promise, resolve } = Promise.withResolvers<FileWriteResult>();
     const { files, asked } = fakeFiles(() => promise);
     const app = await openPage(etcdStates.healthy, { files });
     await app.press('s');
@@ -207,8 +207,8 @@ describe('a snapshot', () => {
   });
 
   it('does not open the line again on another page', async () => {
-    const { promise, resolve } = Promise.withResolvers<Written>();
-    const { files } = fakeFiles(() => promise as Promise<Written>);
+    const { promise, resolve } = Promise.withResolvers<FileWriteResult>();
+    const { files } = fakeFiles(() => promise as Promise<FileWriteResult>);
     const app = await openPage(etcdStates.healthy, { files });
     await app.press('s');
     await app.press('\r');

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { selectEtcd } from '../../../source/state/selectors.ts';
-import { nodeCells } from '../../../source/ui/format/cells.ts';
+import { getNodeCells } from '../../../source/ui/format/cells.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { denied, failingContact, homelabMembers, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 
 const etcd = selectEtcd(clusterOf(homelabNodes));
 const cellsOf = (node: NodeRecord, late: Readonly<Record<string, string>> = {}, clock = readAt) =>
-  nodeCells(node, { etcd, members: homelabMembers, clock, late, configs: null });
+  getNodeCells(node, { etcd, members: homelabMembers, clock, late, configs: null });
 
 const machineStatus = (bootMarker: string | null) =>
   ({ stage: 'running', ready: true, unmetConditions: [], bootMarker }) as const;

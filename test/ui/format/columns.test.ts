@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { headingLine, placeNodeColumns, type TableShape } from '../../../source/ui/format/columns.ts';
+import { columnHeadingsLine, layoutNodeColumns, type TableLayoutInput } from '../../../source/ui/format/columns.ts';
 
-const homelab: TableShape = { columns: 120, nodes: 3, name: 5, address: 13, urgent: [] };
-const titles = (shape: Partial<TableShape>): string =>
-  headingLine(placeNodeColumns({ ...homelab, ...shape }))
+const homelab: TableLayoutInput = { columns: 120, nodes: 3, name: 5, address: 13, urgent: [] };
+const titles = (shape: Partial<TableLayoutInput>): string =>
+  columnHeadingsLine(layoutNodeColumns({ ...homelab, ...shape }))
     .trim()
     .replace(/ +/g, ' ');
-const cpuWidth = (shape: Partial<TableShape>) =>
-  placeNodeColumns({ ...homelab, ...shape }).find(({ name }) => name === 'cpu')?.width;
+const cpuWidth = (shape: Partial<TableLayoutInput>) =>
+  layoutNodeColumns({ ...homelab, ...shape }).find(({ name }) => name === 'cpu')?.width;
 
 describe('columns', () => {
   it.each([
@@ -39,9 +39,9 @@ describe('columns', () => {
     });
     fc.assert(
       fc.property(shapes, (shape) => {
-        const placed = placeNodeColumns({ ...shape, urgent: [] });
+        const placed = layoutNodeColumns({ ...shape, urgent: [] });
         expect(placed.reduce((sum, { width }) => sum + width + 2, 2)).toBeLessThanOrEqual(shape.columns);
-        const wider = placeNodeColumns({ ...shape, columns: shape.columns + 1, urgent: [] });
+        const wider = layoutNodeColumns({ ...shape, columns: shape.columns + 1, urgent: [] });
         expect(wider.length).toBeGreaterThanOrEqual(placed.length);
       }),
     );

@@ -1,35 +1,41 @@
 import { describe, expect, it } from 'vitest';
-import { bitRateText, graphRows, graphTop, meterBar, sparkRow } from '../../../source/ui/format/graph.ts';
+import {
+  chooseGraphMaximum,
+  formatBitRate,
+  renderGraphRows,
+  renderMeterBar,
+  renderSparkline,
+} from '../../../source/ui/format/graph.ts';
 
 const term = 'xterm-256color';
 
 describe('graphs', () => {
   it('leave a gap blank, and show 0 %', () => {
-    expect(sparkRow([0, 12, 13, null, 50, 100, 140], { term })).toBe('▁▁▂ ▄██');
+    expect(renderSparkline([0, 12, 13, null, 50, 100, 140], { term })).toBe('▁▁▂ ▄██');
   });
 
   it('fill several rows from the bottom', () => {
-    expect(graphRows([0, 25, 50, null, 75, 100], 2, { term })).toEqual(['    ▄█', '▁▄█ ██']);
+    expect(renderGraphRows([0, 25, 50, null, 75, 100], 2, { term })).toEqual(['    ▄█', '▁▄█ ██']);
   });
 
   it('use only characters that the Linux console has', () => {
     const all = Array.from({ length: 101 }, (_, percent) => percent);
-    expect(new Set(graphRows(all, 3, { term: 'linux' }).join(''))).toEqual(new Set(' _▄█'));
+    expect(new Set(renderGraphRows(all, 3, { term: 'linux' }).join(''))).toEqual(new Set(' _▄█'));
   });
 
   it('can be scaled for a quiet machine', () => {
-    expect([[], [3, null, 25], [26], [51]].map(graphTop)).toEqual([25, 25, 50, 100]);
-    expect(sparkRow([3, 12, 25], { term, top: 25 })).toBe('▁▄█');
+    expect([[], [3, null, 25], [26], [51]].map(chooseGraphMaximum)).toEqual([25, 25, 50, 100]);
+    expect(renderSparkline([3, 12, 25], { term, top: 25 })).toBe('▁▄█');
   });
 });
 
 it('fills a bar completely only if little is left', () => {
-  const bars = [0, 1, 48, 94, 95].map((percent) => Object.values(meterBar(percent, 6)).join(''));
+  const bars = [0, 1, 48, 94, 95].map((percent) => Object.values(renderMeterBar(percent, 6)).join(''));
   expect(bars).toEqual(['······', '■·····', '■■■···', '■■■■■·', '■■■■■■']);
 });
 
 it('writes rates with at most three digits', () => {
-  expect([0, 999.6, 420_000, 3_140_000, 9_960_000, 25e9].map(bitRateText)).toEqual([
+  expect([0, 999.6, 420_000, 3_140_000, 9_960_000, 25e9].map(formatBitRate)).toEqual([
     '0 bit/s',
     '1.0 kbit/s',
     '420 kbit/s',

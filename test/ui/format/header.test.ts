@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import { pickClusterNotice } from '../../../source/ui/components/notice.tsx';
-import { placeHeader, selectHeader, separators } from '../../../source/ui/format/header.ts';
+import { fitHeaderParts, selectHeader, separatorByHeaderSide } from '../../../source/ui/format/header.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, ok, readAt } from '../../helpers/nodes.ts';
 import { states } from '../../helpers/states.ts';
@@ -11,7 +11,7 @@ import { states } from '../../helpers/states.ts';
 const day = 86_400_000;
 
 function textOf(state: ClusterState, columns: number): string {
-  return placeHeader(selectHeader(state).parts, columns)
+  return fitHeaderParts(selectHeader(state).parts, columns)
     .map(({ text }) => text)
     .join(' | ');
 }
@@ -21,11 +21,11 @@ describe('the header', () => {
     const state = fc.constantFrom(...Object.values(states));
     fc.assert(
       fc.property(state, fc.integer({ min: 16, max: 220 }), (one, columns) => {
-        const placed = placeHeader(selectHeader(one).parts, columns);
+        const placed = fitHeaderParts(selectHeader(one).parts, columns);
         expect(placed.map(({ kind }) => kind)).toContain('health');
         const width = (['left', 'right'] as const).reduce((sum, side) => {
           const texts = placed.filter((part) => part.side === side).map(({ text }) => text);
-          return sum + displayWidth(texts.join(separators[side]));
+          return sum + displayWidth(texts.join(separatorByHeaderSide[side]));
         }, 0);
         expect(width).toBeLessThanOrEqual(columns - 4);
       }),

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatTimeSince } from '../../../source/domain/age.ts';
-import { stateLine } from '../../../source/ui/core/services.ts';
-import { type LayoutNeeds, layoutScreen, panes } from '../../../source/ui/format/layout.ts';
+import { serviceStateLine } from '../../../source/ui/core/services.ts';
+import { layoutScreen, panesInTabOrder, type ScreenLayoutInput } from '../../../source/ui/format/layout.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 
-const needs: LayoutNeeds = {
+const needs: ScreenLayoutInput = {
   columns: 120,
   rows: 40,
   noticeLines: 0,
@@ -25,7 +25,7 @@ describe('the layout', () => {
           noticeLines: fc.integer({ min: 0, max: 5 }),
           nodes: fc.integer({ min: 0, max: 600 }),
           tableShare: fc.integer({ min: 10, max: 90 }),
-          pane: fc.constantFrom(...panes),
+          pane: fc.constantFrom(...panesInTabOrder),
           isLogFull: fc.boolean(),
         }),
         (some) => {
@@ -94,13 +94,15 @@ describe('the texts of a service', () => {
     ['Waiting', '?', 'Waiting for etcd', '▲ waiting · Waiting for etcd'],
     ['Finished', '?', 'Service finished', '○ finished'],
   ] as const)('%s %s', (state, health, message, text) => {
-    expect(lineToText(stateLine({ id: 'kubelet', state, health, message, changedAt: null }, 40)).trimEnd()).toBe(text);
+    expect(lineToText(serviceStateLine({ id: 'kubelet', state, health, message, changedAt: null }, 40)).trimEnd()).toBe(
+      text,
+    );
   });
 
   it('say what happened last if there is room, unless they are running', () => {
     const up = { id: 'kubelet', state: 'Running', health: 'OK', message: 'fine', changedAt: null } as const;
-    expect(lineToText(stateLine(up, 44)).trimEnd()).toBe('● running, healthy');
-    expect(lineToText(stateLine({ ...up, health: '?' }, 44)).trimEnd()).toBe('● running');
-    expect(lineToText(stateLine({ ...up, state: 'Finished' }, 44)).trimEnd()).toBe('○ finished · fine');
+    expect(lineToText(serviceStateLine(up, 44)).trimEnd()).toBe('● running, healthy');
+    expect(lineToText(serviceStateLine({ ...up, health: '?' }, 44)).trimEnd()).toBe('● running');
+    expect(lineToText(serviceStateLine({ ...up, state: 'Finished' }, 44)).trimEnd()).toBe('○ finished · fine');
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { withoutDialPrefix } from '../../../source/domain/failure.ts';
-import { eachField } from '../../../source/ui/logs/log-line.tsx';
+import { splitLogFields } from '../../../source/ui/logs/log-line.tsx';
 
 it.each([
   ['dial tcp 10.0.0.1:50000: connect: no route to host', '10.0.0.1', 'no route to host'],
@@ -12,6 +12,6 @@ it.each([
 
 it('gives each field of a log line its own row, and loses nothing', () => {
   const fields = ['err="a \\"b c=d\\" e"', 'pods=[one two]', 'pod="media/jellyfin-0"', 'kubelet.go:25'];
-  expect(eachField(fields.join(' '))).toEqual(fields);
-  expect(eachField('no fields, "and an open=quote')).toEqual(['no fields, "and an open=quote']);
+  expect(splitLogFields(fields.join(' '))).toEqual(fields);
+  expect(splitLogFields('no fields, "and an open=quote')).toEqual(['no fields, "and an open=quote']);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createNodeRecord } from '../../../source/domain/node.ts';
-import { listedOrder } from '../../../source/ui/format/rows.ts';
-import { tableContent } from '../../../source/ui/format/table-content.ts';
+import { inventoryOrderSort } from '../../../source/ui/format/rows.ts';
+import { buildTableContent } from '../../../source/ui/format/table-content.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { compared, folderRead } from '../../helpers/drift.ts';
 import { noDrift } from '../../helpers/everyday.ts';
@@ -9,15 +9,15 @@ import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nod
 
 const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
 const state = clusterOf(nodes);
-const choice = { filter: '', sort: listedOrder };
+const choice = { filter: '', sort: inventoryOrderSort };
 
 describe('what the table draws', () => {
   it('is the same object for a key press, and for a minute that changes no text', () => {
-    const before = tableContent(state, choice, 120, noDrift);
-    expect(tableContent(state, { ...choice }, 120, noDrift)).toBe(before);
-    expect(tableContent({ ...state, clock: readAt + 60_000 }, choice, 120, noDrift)).toBe(before);
-    expect(tableContent({ ...state, answeredAt: { ...state.answeredAt } }, choice, 120, noDrift)).toBe(before);
-    const tomorrow = tableContent({ ...state, clock: readAt + 86_400_000 }, choice, 120, noDrift);
+    const before = buildTableContent(state, choice, 120, noDrift);
+    expect(buildTableContent(state, { ...choice }, 120, noDrift)).toBe(before);
+    expect(buildTableContent({ ...state, clock: readAt + 60_000 }, choice, 120, noDrift)).toBe(before);
+    expect(buildTableContent({ ...state, answeredAt: { ...state.answeredAt } }, choice, 120, noDrift)).toBe(before);
+    const tomorrow = buildTableContent({ ...state, clock: readAt + 86_400_000 }, choice, 120, noDrift);
     expect(tomorrow.cells.map(({ uptime }) => uptime)).toEqual(['3 d', '3 d', '3 d']);
   });
 
@@ -26,16 +26,16 @@ describe('what the table draws', () => {
       folder: folderRead,
       nodes: Object.fromEntries(nodes.map(({ address }) => [address, compared('a: 1', 'a: 2')])),
     });
-    const before = tableContent(state, choice, 200, compare());
+    const before = buildTableContent(state, choice, 200, compare());
     expect(before.cells[0]?.config).toBe('1 difference');
-    expect(tableContent(state, choice, 200, compare())).toBe(before);
+    expect(buildTableContent(state, choice, 200, compare())).toBe(before);
   });
 
   it('has the same columns after an answer that changes no width', () => {
-    const before = tableContent(state, choice, 120, noDrift);
+    const before = buildTableContent(state, choice, 120, noDrift);
     const kubernetes = { name: 'm1mac', ready: true, cordoned: false };
     const changed = homelabNode('m1mac', { kubernetes }, { cpuPercent: 9 });
-    const after = tableContent(clusterOf([...nodes.slice(0, 2), changed]), choice, 120, noDrift);
+    const after = buildTableContent(clusterOf([...nodes.slice(0, 2), changed]), choice, 120, noDrift);
     expect(after.cells[2]?.cpu).toBe('9 %');
     expect(after.placed).toBe(before.placed);
     expect(after.cells[0]).toBe(before.cells[0]);
@@ -47,9 +47,9 @@ describe('what the table draws', () => {
     const broken = clusterOf([homelabNode('ryzen'), away, cordoned]);
     const unread = clusterOf(nodes.map(({ address }) => createNodeRecord(address, ['talosconfig'])));
     for (const columns of [60, 80, 120, 150, 200]) {
-      const { placed } = tableContent(state, choice, columns, noDrift);
+      const { placed } = buildTableContent(state, choice, columns, noDrift);
       for (const other of [unread, broken, { ...state, clock: readAt + 3_600_000 }]) {
-        expect(tableContent(other, choice, columns, noDrift).placed).toEqual(placed);
+        expect(buildTableContent(other, choice, columns, noDrift).placed).toEqual(placed);
       }
     }
   });
@@ -57,7 +57,7 @@ describe('what the table draws', () => {
   it('tells nodes apart whose names are long, or the same', () => {
     const seen = (names: readonly string[], columns: number) => {
       const named = names.map((hostname, index) => makeNode(`10.0.0.${index + 1}`, { hostname, identity: hostname }));
-      const { cells, placed } = tableContent(clusterOf(named), choice, columns, noDrift);
+      const { cells, placed } = buildTableContent(clusterOf(named), choice, columns, noDrift);
       const hasAddress = placed.some(({ name }) => name === 'address');
       return cells.map(({ name, address }) => (hasAddress ? `${name} ${address}` : name));
     };
@@ -72,9 +72,9 @@ describe('what the table draws', () => {
   });
 
   it('is another at another width, and in another order', () => {
-    const before = tableContent(state, choice, 120, noDrift);
-    expect(tableContent(state, choice, 60, noDrift).placed.length).toBeLessThan(before.placed.length);
-    const byName = tableContent(state, { filter: '', sort: { column: 'name', reversed: false } }, 120, noDrift);
+    const before = buildTableContent(state, choice, 120, noDrift);
+    expect(buildTableContent(state, choice, 60, noDrift).placed.length).toBeLessThan(before.placed.length);
+    const byName = buildTableContent(state, { filter: '', sort: { column: 'name', reversed: false } }, 120, noDrift);
     expect(byName.cells.map(({ name }) => name)).toEqual(['intel', 'm1mac', 'ryzen']);
   });
 });

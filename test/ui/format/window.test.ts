@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { windowAround } from '../../../source/ui/format/layout.ts';
+import { getRowsAroundCursor } from '../../../source/ui/format/layout.ts';
 
 describe('the window of a list', () => {
   it.each([
@@ -15,7 +15,7 @@ describe('the window of a list', () => {
     [[1, 1], 9, 9, 5, 0, 2],
     [[], 0, 0, 5, 0, 0],
   ])('%j with the cursor at %i', (heights, cursor, previous, height, top, end) => {
-    expect(windowAround(heights, cursor, previous, height)).toEqual({ top, end });
+    expect(getRowsAroundCursor(heights, cursor, previous, height)).toEqual({ top, end });
   });
 
   it('always has the cursor’s row in it, whole, and never more lines than there are', () => {
@@ -27,7 +27,7 @@ describe('the window of a list', () => {
         fc.nat(70),
         fc.integer({ min: 2, max: 30 }),
         (list, cursor, previous, height) => {
-          const { top, end } = windowAround(list, cursor, previous, height);
+          const { top, end } = getRowsAroundCursor(list, cursor, previous, height);
           const at = Math.min(cursor, list.length - 1);
           expect(top).toBeLessThanOrEqual(at);
           expect(end).toBeGreaterThan(at);

@@ -1,24 +1,24 @@
 import { Text, useInput, usePaste } from 'ink';
 import type { ReactElement } from 'react';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Key } from '../../../source/ui/input/keys.ts';
-import { isText, splitInput } from '../../../source/ui/input/keys.ts';
+import type { KeyName } from '../../../source/ui/input/keys.ts';
+import { isTextKey, splitInputIntoKeys } from '../../../source/ui/input/keys.ts';
 import { renderFrame, unmountAllFrames } from '../../helpers/render.tsx';
 
 afterEach(unmountAllFrames);
 
 interface Received {
-  readonly keys: Key[];
+  readonly keys: KeyName[];
   readonly pastes: string[];
 }
 
 function Listener({ keys, pastes }: Received): ReactElement {
-  useInput((input, key) => keys.push(...splitInput(input, key)));
+  useInput((input, key) => keys.push(...splitInputIntoKeys(input, key)));
   usePaste((text) => pastes.push(text));
   return <Text>listening</Text>;
 }
 
-/** What the real Ink makes of these bytes, one read each, through splitInput; pastes stand apart. */
+/** What the real Ink makes of these bytes, one read each, through splitInputIntoKeys; pastes stand apart. */
 async function received(...reads: string[]): Promise<Received> {
   const result: Received = { keys: [], pastes: [] };
   const frame = await renderFrame(<Listener {...result} />, { columns: 40, rows: 5 });
@@ -26,10 +26,10 @@ async function received(...reads: string[]): Promise<Received> {
   return result;
 }
 
-const keysOf = async (...reads: string[]): Promise<Key[]> => (await received(...reads)).keys;
+const keysOf = async (...reads: string[]): Promise<KeyName[]> => (await received(...reads)).keys;
 
 describe('typed text', () => {
-  it.each<[string, string, Key[]]>([
+  it.each<[string, string, KeyName[]]>([
     ['a letter', 'j', ['j']],
     ['a capital', 'G', ['G']],
     ['a sign', '?', ['?']],
@@ -54,7 +54,7 @@ describe('typed text', () => {
 });
 
 describe('named keys', () => {
-  it.each<[string, string, Key[]]>([
+  it.each<[string, string, KeyName[]]>([
     ['Enter', '\r', ['enter']],
     ['line feed', '\n', ['enter']],
     ['Enter of the keypad', '\x1bOM', ['enter']],
@@ -78,7 +78,7 @@ describe('named keys', () => {
 });
 
 describe('modifiers', () => {
-  it.each<[string, string, Key[]]>([
+  it.each<[string, string, KeyName[]]>([
     ['Ctrl+letter', '\x01', ['ctrl+a']],
     ['Ctrl+C', '\x03', ['ctrl+c']],
     ['Ctrl+Z', '\x1a', ['ctrl+z']],
@@ -124,7 +124,7 @@ describe('answers of the terminal', () => {
 });
 
 describe('late answers to questions of the program before us', () => {
-  it.each<[string, string, Key[]]>([
+  it.each<[string, string, KeyName[]]>([
     ['background colour', '\x1b]11;rgb:1e1e/1e1e/2e2e\x07', ['alt+]']],
     ['background colour, ended by ST', '\x1b]11;rgb:1e1e/1e1e/2e2e\x1b\\', ['alt+]', 'alt+\\']],
     ['palette colour', '\x1b]4;1;rgb:ff/00/00\x07', ['alt+]']],
@@ -151,10 +151,10 @@ describe('a paste', () => {
 
 describe('isText', () => {
   it.each(['j', ' ', 'é', 'e\u0301', '👍', '👨‍👩‍👧'])('%j is text', (key) => {
-    expect(isText(key)).toBe(true);
+    expect(isTextKey(key)).toBe(true);
   });
 
   it.each(['enter', 'up', 'ctrl+a', 'ctrl+ ', 'alt+b'])('%s is not', (key) => {
-    expect(isText(key)).toBe(false);
+    expect(isTextKey(key)).toBe(false);
   });
 });

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { splitGraphemes } from '../../../source/text/width.ts';
-import type { Key } from '../../../source/ui/input/keys.ts';
+import type { KeyName } from '../../../source/ui/input/keys.ts';
 import type { TextFieldState } from '../../../source/ui/input/text-field.ts';
-import { editText, pasteText, textField } from '../../../source/ui/input/text-field.ts';
+import { applyKeyToField, createTextFieldState, pasteIntoField } from '../../../source/ui/input/text-field.ts';
 
 /** `|` marks the cursor. */
 function field(marked: string): TextFieldState {
@@ -18,7 +18,7 @@ function marked(state: TextFieldState | 'submit' | 'cancel'): string {
 }
 
 describe('editText', () => {
-  it.each<[string, Key, string]>([
+  it.each<[string, KeyName, string]>([
     ['intel|', '2', 'intel2|'],
     ['in|el', 't', 'int|el'],
     ['|', ' ', ' |'],
@@ -58,10 +58,10 @@ describe('editText', () => {
     ['one', 'enter', 'submit'],
     ['one', 'escape', 'cancel'],
   ])('%s, %s: %s', (before, key, after) => {
-    expect(marked(editText(field(before), key))).toBe(after);
+    expect(marked(applyKeyToField(field(before), key))).toBe(after);
   });
 
-  it.each<[string, Key]>([
+  it.each<[string, KeyName]>([
     ['one|', 'tab'],
     ['one|', 'up'],
     ['one|', 'ctrl+z'],
@@ -72,18 +72,18 @@ describe('editText', () => {
     ['one|', 'right'],
   ])('keeps the very same state: %s, %s', (before, key) => {
     const state = field(before);
-    expect(editText(state, key)).toBe(state);
+    expect(applyKeyToField(state, key)).toBe(state);
   });
 
   it('counts the cursor again when two sides join up to one character', () => {
-    expect(editText({ text: 'ax\u0301', cursor: 1 }, 'delete')).toEqual({ text: 'a', cursor: 1 });
-    expect(editText({ text: '🇩-🇪', cursor: 2 }, 'backspace')).toEqual({ text: '🇩🇪', cursor: 1 });
+    expect(applyKeyToField({ text: 'ax\u0301', cursor: 1 }, 'delete')).toEqual({ text: 'a', cursor: 1 });
+    expect(applyKeyToField({ text: '🇩-🇪', cursor: 2 }, 'backspace')).toEqual({ text: '🇩🇪', cursor: 1 });
   });
 
   it('takes no more than 512 characters', () => {
-    const full = pasteText(textField(''), 'x'.repeat(600));
+    const full = pasteIntoField(createTextFieldState(''), 'x'.repeat(600));
     expect(full).toEqual({ text: 'x'.repeat(512), cursor: 512 });
-    expect(editText(full, 'y')).toBe(full);
+    expect(applyKeyToField(full, 'y')).toBe(full);
   });
 });
 
@@ -96,24 +96,24 @@ describe('pasteText', () => {
     ['|', '\x1b[31mred\x1b[0m', 'red|'],
     ['|', 'in\u200btel', 'intel|'],
   ])('%s, paste %j: %s', (before, pasted, after) => {
-    expect(marked(pasteText(field(before), pasted))).toBe(after);
+    expect(marked(pasteIntoField(field(before), pasted))).toBe(after);
   });
 
   it('of nothing visible keeps the very same state', () => {
     const state = field('a|');
-    expect(pasteText(state, '\r\n\x1b[0m\u200b')).toBe(state);
+    expect(pasteIntoField(state, '\r\n\x1b[0m\u200b')).toBe(state);
   });
 });
 
 it('never leaves the text, whatever is typed', () => {
-  const key = fc.constantFrom<Key>(
+  const key = fc.constantFrom<KeyName>(
     ...['left', 'right', 'home', 'end', 'backspace', 'delete', 'ctrl+w', 'alt+d', 'ctrl+u', 'ctrl+k', 'alt+b'],
     ...['a', ' ', '节', '👍', '\u0301', '🇩', '🇪', 'é', '\u1161', '\u11a8', '각'],
   );
   fc.assert(
     fc.property(fc.array(key, { maxLength: 30 }), (keys) => {
-      let state = textField('');
-      for (const pressed of keys) state = editText(state, pressed) as TextFieldState;
+      let state = createTextFieldState('');
+      for (const pressed of keys) state = applyKeyToField(state, pressed) as TextFieldState;
       expect(state.cursor).toBeGreaterThanOrEqual(0);
       expect(state.cursor).toBeLessThanOrEqual(splitGraphemes(state.text).length);
     }),

@@ -2,7 +2,7 @@ import { createStore } from 'zustand/vanilla';
 import { planKubeconfig } from '../../../source/domain/kubeconfig/plan-kubeconfig.ts';
 import type { AdminKubeconfigInfo, KubeconfigSummary } from '../../../source/domain/kubeconfig/types.ts';
 import type { KubeconfigState, KubeconfigWriteResult } from '../../../source/state/kubeconfig/kubeconfig.ts';
-import type { KubeconfigSource, KubeconfigWanted } from '../../../source/ui/core/data-sources.ts';
+import type { KubeconfigFormValues, KubeconfigSource } from '../../../source/ui/core/data-sources.ts';
 
 export const offered: AdminKubeconfigInfo = {
   cluster: 'homelab',
@@ -46,7 +46,7 @@ export function kubeconfigLab(file: KubeconfigSummary | null, state: Partial<Kub
     ...state,
   }));
   const asked: string[] = [];
-  function look({ typed, ...wishes }: KubeconfigWanted): void {
+  function look({ typed, ...wishes }: KubeconfigFormValues): void {
     asked.push(`look ${typed} ${JSON.stringify(wishes)}`);
     const current = store.getState().offered;
     if (!current || store.getState().look?.problem) return;

@@ -4,8 +4,8 @@ import { type LogSource, serviceLogSource } from '../../../source/domain/logs/so
 import { displayWidth } from '../../../source/text/width.ts';
 import type { LogView } from '../../../source/ui/core/log-view.ts';
 import { computeLogLayout } from '../../../source/ui/logs/format.ts';
-import { createDrawer, type Drawn } from '../../../source/ui/logs/log-row.tsx';
-import { nameSources } from '../../../source/ui/logs/source-names.ts';
+import { createLineRenderer, type RenderedLogEntry } from '../../../source/ui/logs/log-row.tsx';
+import { buildSourceLabels } from '../../../source/ui/logs/source-names.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { etcd, kubelet, numbered, readerLab } from './lab.ts';
 
@@ -13,14 +13,14 @@ const names = (address: string): string => (address === '192.168.1.101' ? 'ryzen
 
 function setUp() {
   const lab = readerLab();
-  const draw = createDrawer(lab.reader, names);
+  const draw = createLineRenderer(lab.reader, names);
   const format = (change: Partial<LogView> = {}, sources: readonly LogSource[] = [kubelet]) =>
-    computeLogLayout(lab.view(change), nameSources(sources, names), { columns: 80, rows: 20 }, readAt);
+    computeLogLayout(lab.view(change), buildSourceLabels(sources, names), { columns: 80, rows: 20 }, readAt);
   const place = (source: LogSource, line: number): LogLinePosition => ({ ring: lab.archive.open(source), line });
   return { ...lab, draw, format, place };
 }
 
-const textOf = (drawn: Drawn | undefined): string =>
+const textOf = (drawn: RenderedLogEntry | undefined): string =>
   drawn && 'rows' in drawn
     ? drawn.rows
         .flat()

@@ -5,7 +5,7 @@ import {
   initialLogView,
   type LineHeightGetter,
   type LogView,
-  type WindowSize,
+  type LogWindowSize,
 } from '../../../source/ui/core/log-view.ts';
 import { createLogReader } from '../../../source/ui/logs/reader.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
@@ -28,7 +28,7 @@ export function numbered(from: number, to: number): readonly string[] {
 export const numberOf = (place: LogLinePosition): number => Number(textAt(place).split(' ').at(-1));
 
 /** A window of so many rows, where each line takes one. */
-export const checkRows = (rows: number, heightOf: LineHeightGetter = () => 1): WindowSize => ({
+export const checkRows = (rows: number, heightOf: LineHeightGetter = () => 1): LogWindowSize => ({
   rows,
   heightOf,
   key: `${rows}`,

@@ -2,17 +2,17 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sanitizeLine } from '../../../source/text/sanitize.ts';
 import { displayWidth, splitGraphemes } from '../../../source/text/width.ts';
-import type { Range } from '../../../source/ui/core/log-view.ts';
+import type { TextRange } from '../../../source/ui/core/log-view.ts';
 import {
-  type Body,
   buildLineBody,
-  cutRow,
+  buildTruncatedRow,
+  buildWrappedRows,
+  countWrappedRows,
+  type LineBody,
   type LogSpanRow,
-  wrappedHeight,
-  wrapRows,
 } from '../../../source/ui/logs/line-rows.ts';
 
-const plain = (text: string): Body => ({ text, messageEnd: text.length });
+const plain = (text: string): LineBody => ({ text, messageEnd: text.length });
 /** Columns a row takes. */
 const widthOf = (row: LogSpanRow): number => row.reduce((sum, piece) => sum + displayWidth(piece.text), 0);
 const textOf = (row: LogSpanRow): string => row.map(({ text }) => text).join('');
@@ -30,10 +30,10 @@ const text = fc.oneof(
 /** The message ends between two characters, for a blank stands behind it. */
 const bodies = fc
   .tuple(text, fc.nat(70))
-  .map(([all, end]): Body => ({ text: all, messageEnd: splitGraphemes(all).slice(0, end).join('').length }));
+  .map(([all, end]): LineBody => ({ text: all, messageEnd: splitGraphemes(all).slice(0, end).join('').length }));
 
 /** Ranges as a search finds them: ascending, not empty, never half of a surrogate pair. */
-const hitsIn = (all: string, places: readonly number[]): readonly Range[] => {
+const hitsIn = (all: string, places: readonly number[]): readonly TextRange[] => {
   const starts = [...new Set(places)].sort((a, b) => a - b).filter((at) => at < all.length);
   const isInside = (at: number) => at > 0 && (all.codePointAt(at - 1) ?? 0) > 0xffff;
   return starts
@@ -70,22 +70,22 @@ describe('a line that is cut', () => {
     ['ae\u0301b', 0, 3, 'ae\u0301b'],
     ['abe\u0301', 0, 2, 'a<sign …>'],
   ])('%j from column %i in %i columns is %j', (all, shift, width, row) => {
-    expect(shown(cutRow(plain(all), [], shift, width))).toBe(row);
+    expect(shown(buildTruncatedRow(plain(all), [], shift, width))).toBe(row);
   });
 
   it('is never wider than its columns, and whole where it fits', () => {
     fc.assert(
       fc.property(bodies, hitPlaces, fc.nat(80), columns, (body, places, shift, width) => {
-        const row = cutRow(body, hitsIn(body.text, places), shift, width);
+        const row = buildTruncatedRow(body, hitsIn(body.text, places), shift, width);
         expect(widthOf(row)).toBeLessThanOrEqual(width);
-        const whole = cutRow(body, hitsIn(body.text, places), 0, 400);
+        const whole = buildTruncatedRow(body, hitsIn(body.text, places), 0, 400);
         expect(textOf(whole)).toBe(body.text);
       }),
     );
   });
 
   it('a megabyte is not looked at whole', () => {
-    const row = cutRow(plain(`${'x'.repeat(500_000)}节${'y'.repeat(500_000)}`), [], 20, 10);
+    const row = buildTruncatedRow(plain(`${'x'.repeat(500_000)}节${'y'.repeat(500_000)}`), [], 20, 10);
     expect(textOf(row)).toBe('…xxxxxxxx…');
   });
 });
@@ -94,27 +94,27 @@ describe('a line that is wrapped', () => {
   it('fills its rows one after the other', () => {
     const body = { text: 'message  rest', messageEnd: 9 };
     const hits = [{ from: 4, to: 11 }];
-    expect(wrapRows(body, hits, 5, 9).map(shown)).toEqual(['mess<hit a>', '<hit ge  r>', '<hit e><rest st>']);
+    expect(buildWrappedRows(body, hits, 5, 9).map(shown)).toEqual(['mess<hit a>', '<hit ge  r>', '<hit e><rest st>']);
   });
 
   it('says where there is more than has room', () => {
-    expect(wrapRows(plain('abcdefghij'), [], 4, 2).map(shown)).toEqual(['abcd', 'efg<sign …>']);
-    expect(wrapRows(plain('abcdefgh'), [], 4, 2).map(shown)).toEqual(['abcd', 'efgh']);
-    expect(wrapRows(plain('节点节点节'), [], 4, 2).map(shown)).toEqual(['节点', '节<sign …>']);
+    expect(buildWrappedRows(plain('abcdefghij'), [], 4, 2).map(shown)).toEqual(['abcd', 'efg<sign …>']);
+    expect(buildWrappedRows(plain('abcdefgh'), [], 4, 2).map(shown)).toEqual(['abcd', 'efgh']);
+    expect(buildWrappedRows(plain('节点节点节'), [], 4, 2).map(shown)).toEqual(['节点', '节<sign …>']);
   });
 
   it('an empty one takes a row', () => {
-    expect(wrapRows(plain(''), [], 10, 5)).toEqual([[]]);
-    expect(wrappedHeight(plain(''), 10, 5)).toBe(1);
+    expect(buildWrappedRows(plain(''), [], 10, 5)).toEqual([[]]);
+    expect(countWrappedRows(plain(''), 10, 5)).toBe(1);
   });
 
   it('loses nothing, is never wider than its columns, and as high as said', () => {
     fc.assert(
       fc.property(bodies, hitPlaces, columns, (body, places, width) => {
-        const rows = wrapRows(body, hitsIn(body.text, places), width, 200);
+        const rows = buildWrappedRows(body, hitsIn(body.text, places), width, 200);
         expect(rows.map(textOf).join('')).toBe(body.text);
         for (const row of rows) expect(widthOf(row)).toBeLessThanOrEqual(Math.max(2, width));
-        expect(wrappedHeight(body, width, 200)).toBe(rows.length);
+        expect(countWrappedRows(body, width, 200)).toBe(rows.length);
       }),
     );
   });
@@ -122,33 +122,36 @@ describe('a line that is wrapped', () => {
   it('takes no more rows than it may', () => {
     fc.assert(
       fc.property(bodies, columns, fc.integer({ min: 1, max: 4 }), (body, width, max) => {
-        const rows = wrapRows(body, [], width, max);
+        const rows = buildWrappedRows(body, [], width, max);
         expect(rows.length).toBeLessThanOrEqual(max);
-        expect(wrappedHeight(body, width, max)).toBe(rows.length);
+        expect(countWrappedRows(body, width, max)).toBe(rows.length);
         for (const row of rows) expect(widthOf(row)).toBeLessThanOrEqual(Math.max(2, width));
         const isCut = rows.at(-1)?.some(({ kind }) => kind === 'sign') ?? false;
-        expect(isCut).toBe(wrappedHeight(body, width, 200) > max);
+        expect(isCut).toBe(countWrappedRows(body, width, 200) > max);
       }),
     );
   });
 
   it('goes on behind a letter with a thousand marks', () => {
-    const rows = wrapRows(plain(`a${'\u0301'.repeat(1000)}b`), [], 5, 50);
+    const rows = buildWrappedRows(plain(`a${'\u0301'.repeat(1000)}b`), [], 5, 50);
     expect(rows.map(textOf).join('')).toBe(`a${'\u0301'.repeat(1000)}b`);
   });
 });
 
 describe('what was found', () => {
   it('stands out across rows', () => {
-    expect(wrapRows(plain('abcdefgh'), [{ from: 2, to: 6 }], 4, 9).map(shown)).toEqual(['ab<hit cd>', '<hit ef>gh']);
-    expect(shown(cutRow(plain('abcdefgh'), [{ from: 2, to: 6 }], 3, 3))).toBe('<sign …><hit e><sign …>');
+    expect(buildWrappedRows(plain('abcdefgh'), [{ from: 2, to: 6 }], 4, 9).map(shown)).toEqual([
+      'ab<hit cd>',
+      '<hit ef>gh',
+    ]);
+    expect(shown(buildTruncatedRow(plain('abcdefgh'), [{ from: 2, to: 6 }], 3, 3))).toBe('<sign …><hit e><sign …>');
   });
 
   it('never tears a character apart', () => {
-    expect(shown(cutRow(plain('e\u0301e'), [{ from: 0, to: 1 }], 0, 9))).toBe('<hit e\u0301>e');
+    expect(shown(buildTruncatedRow(plain('e\u0301e'), [{ from: 0, to: 1 }], 0, 9))).toBe('<hit e\u0301>e');
     fc.assert(
       fc.property(text, hitPlaces, columns, (all, places, width) => {
-        for (const row of wrapRows(plain(all), hitsIn(all, places), width, 99)) {
+        for (const row of buildWrappedRows(plain(all), hitsIn(all, places), width, 99)) {
           expect(row.flatMap((piece) => splitGraphemes(piece.text))).toEqual(splitGraphemes(textOf(row)));
         }
       }),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listLogChoices, matching } from '../../../source/ui/logs/picker.ts';
+import { filterLogChoices, listLogChoices } from '../../../source/ui/logs/picker.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
@@ -7,6 +7,6 @@ const addresses = nodes.map(({ address }) => address);
 
 it.each([0, 1, 2, 3])('with %i marked nodes, the first kubelet log is theirs, or else that of all', (count) => {
   const marked = addresses.slice(3 - count);
-  const [first] = matching(listLogChoices(nodes, addresses[0] ?? null, {}, marked), 'kubelet');
+  const [first] = filterLogChoices(listLogChoices(nodes, addresses[0] ?? null, {}, marked), 'kubelet');
   expect(first?.sources.map(({ address }) => address)).toEqual(count === 0 ? addresses : marked);
 });

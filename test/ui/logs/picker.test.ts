@@ -2,8 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import { containerLogSource, getLogSourceKey, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import type { LogChoice, Picker } from '../../../source/ui/core/log-view.ts';
-import { chosenPart, listLogChoices, matching, toggleChoice } from '../../../source/ui/logs/picker.ts';
+import type { LogChoice, LogPickerState } from '../../../source/ui/core/log-view.ts';
+import {
+  filterLogChoices,
+  getChoiceCheckState,
+  listLogChoices,
+  toggleLogChoice,
+} from '../../../source/ui/logs/picker.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
 
@@ -11,7 +16,7 @@ const labelOf = ({ name, place }: LogChoice): string => [name, place].filter(Boo
 const labels = (choices: readonly LogChoice[]): readonly string[] => choices.map(labelOf);
 const choices = (
   nodes: readonly NodeRecord[],
-  { selected = null, containers = {} }: { selected?: string | null; containers?: Picker['containers'] } = {},
+  { selected = null, containers = {} }: { selected?: string | null; containers?: LogPickerState['containers'] } = {},
 ) => listLogChoices(nodes, selected, containers);
 const named = (all: readonly LogChoice[], label: string): LogChoice => {
   const found = all.find((one) => labelOf(one) === label);
@@ -90,9 +95,9 @@ describe('the logs that can be chosen', () => {
 
   it('are found by words of any order and case', () => {
     const all = choices(homelabNodes);
-    expect(labels(matching(all, 'RYZEN etcd'))).toEqual(['etcd · ryzen']);
-    expect(matching(all, '  ')).toHaveLength(all.length);
-    expect(matching(all, 'nothing')).toEqual([]);
+    expect(labels(filterLogChoices(all, 'RYZEN etcd'))).toEqual(['etcd · ryzen']);
+    expect(filterLogChoices(all, '  ')).toHaveLength(all.length);
+    expect(filterLogChoices(all, 'nothing')).toEqual([]);
   });
 
   it('of five hundred nodes are as many as they are', () => {
@@ -102,7 +107,7 @@ describe('the logs that can be chosen', () => {
     const all = choices(nodes);
     expect(all).toHaveLength(1 + 6 + 500 * 9);
     expect(named(all, 'kubelet · all nodes').sources).toHaveLength(500);
-    expect(labels(matching(all, 'worker-499 kubelet'))).toEqual(['kubelet · worker-499']);
+    expect(labels(filterLogChoices(all, 'worker-499 kubelet'))).toEqual(['kubelet · worker-499']);
   });
 });
 
@@ -112,18 +117,18 @@ describe('choosing', () => {
   const one = named(all, 'etcd · intel');
 
   it('takes all of a choice in, or out', () => {
-    const chosen = toggleChoice([], one);
+    const chosen = toggleLogChoice([], one);
     expect(chosen).toEqual([serviceLogSource('192.168.1.102', 'etcd')]);
-    const more = toggleChoice(chosen, everywhere);
+    const more = toggleLogChoice(chosen, everywhere);
     expect(more.map(({ address }) => address)).toEqual(['192.168.1.102', '192.168.1.101', '192.168.1.103']);
-    expect(toggleChoice(more, one)).toHaveLength(2);
-    expect(toggleChoice(more, everywhere)).toEqual([]);
+    expect(toggleLogChoice(more, one)).toHaveLength(2);
+    expect(toggleLogChoice(more, everywhere)).toEqual([]);
   });
 
   it('tells whether all of a choice is in, some, or none', () => {
     const keys = new Set([getLogSourceKey(serviceLogSource('192.168.1.102', 'etcd'))]);
-    expect(chosenPart(everywhere, keys)).toBe('some');
-    expect(chosenPart(one, keys)).toBe('all');
-    expect(chosenPart(named(all, 'etcd · ryzen'), keys)).toBe('none');
+    expect(getChoiceCheckState(everywhere, keys)).toBe('some');
+    expect(getChoiceCheckState(one, keys)).toBe('all');
+    expect(getChoiceCheckState(named(all, 'etcd · ryzen'), keys)).toBe('none');
   });
 });

@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { LogSequence } from '../../../source/domain/logs/order.ts';
-import { keptMarks, linePlacesIn, nextMark, rangeEnds, takenPlaces, toggled } from '../../../source/ui/logs/range.ts';
+import {
+  findNextMark,
+  getSelectionBounds,
+  iterateExportPositions,
+  iterateLinePositions,
+  listRetainedMarks,
+  withMarkToggled,
+} from '../../../source/ui/logs/range.ts';
 import { etcd, kubelet, numbered, readerLab, texts } from './lab.ts';
 
 function setUp(count = 10, memoryBytes?: number) {
@@ -10,7 +17,7 @@ function setUp(count = 10, memoryBytes?: number) {
   const at = (line: number) => ({ ring, line });
   const seen = { all: count, passed: count, order: 1 };
   const pausedAt = (line: number) => ({ top: at(0), cursor: at(line), seen });
-  const taken = (change: Parameters<typeof lab.view>[0]) => texts(takenPlaces(lab.reader, lab.view(change)));
+  const taken = (change: Parameters<typeof lab.view>[0]) => texts(iterateExportPositions(lab.reader, lab.view(change)));
   return { ...lab, at, pausedAt, taken };
 }
 
@@ -31,7 +38,7 @@ describe('the lines that are taken', () => {
     expect(taken({ marks: [at(7)] })).toHaveLength(1);
     add(numbered(10, 3000));
     expect(taken({ marks: [at(7)] })).toEqual([]);
-    expect(nextMark(reader, view({ marks: [at(7)] }))).toBeNull();
+    expect(findNextMark(reader, view({ marks: [at(7)] }))).toBeNull();
   });
 
   it('are else the one under the cursor, as it is shown', () => {
@@ -52,7 +59,7 @@ describe('the lines that are taken', () => {
         return reader.everything.after(...asked);
       },
     };
-    expect([...linePlacesIn(counted)]).toHaveLength(5000);
+    expect([...iterateLinePositions(counted)]).toHaveLength(5000);
     expect(walks).toBe(6);
   });
 
@@ -64,31 +71,31 @@ describe('the lines that are taken', () => {
     );
     const other = { ring: archive.open(etcd), line: 1 };
     const chosen = view({ pause: { ...pausedAt(0), cursor: other }, selectionStart: at(1) });
-    expect(rangeEnds(reader, chosen)).toEqual([at(1), other]);
-    expect(texts(takenPlaces(reader, chosen)).map((line) => line.slice(25))).toEqual(['line 1', 'etcd 1']);
+    expect(getSelectionBounds(reader, chosen)).toEqual([at(1), other]);
+    expect(texts(iterateExportPositions(reader, chosen)).map((line) => line.slice(25))).toEqual(['line 1', 'etcd 1']);
   });
 });
 
 describe('marks', () => {
   it('come and go', () => {
     const { at } = setUp();
-    expect(toggled(toggled([], at(1)), at(2))).toEqual([at(1), at(2)]);
-    expect(toggled([at(1), at(2)], at(1))).toEqual([at(2)]);
+    expect(withMarkToggled(withMarkToggled([], at(1)), at(2))).toEqual([at(1), at(2)]);
+    expect(withMarkToggled([at(1), at(2)], at(1))).toEqual([at(2)]);
   });
 
   it('are gone to one after the other, behind the last one the first', () => {
     const { at, pausedAt, reader, view } = setUp();
     const marks = [at(7), at(2)];
-    expect(nextMark(reader, view({ marks }))).toEqual(at(2));
-    expect(nextMark(reader, view({ marks, pause: pausedAt(2) }))).toEqual(at(7));
-    expect(nextMark(reader, view({ marks, pause: pausedAt(7) }))).toEqual(at(2));
-    expect(nextMark(reader, view())).toBeNull();
+    expect(findNextMark(reader, view({ marks }))).toEqual(at(2));
+    expect(findNextMark(reader, view({ marks, pause: pausedAt(2) }))).toEqual(at(7));
+    expect(findNextMark(reader, view({ marks, pause: pausedAt(7) }))).toEqual(at(2));
+    expect(findNextMark(reader, view())).toBeNull();
   });
 
   it('of a log that is closed are none', () => {
     const { archive, at, view } = setUp();
     archive.close(kubelet);
     archive.open(kubelet);
-    expect(keptMarks(archive, view({ marks: [at(2)] }))).toEqual([]);
+    expect(listRetainedMarks(archive, view({ marks: [at(2)] }))).toEqual([]);
   });
 });

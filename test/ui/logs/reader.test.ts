@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { serviceLogSource } from '../../../source/domain/logs/source.ts';
-import type { LogPause, LogView, WindowSize } from '../../../source/ui/core/log-view.ts';
+import type { LogView, LogWindowSize, PausedLogPosition } from '../../../source/ui/core/log-view.ts';
 import { checkRows, kubelet, numbered, numberOf, type ReaderLab, readerLab } from './lab.ts';
 
 const rows = checkRows(10);
 
-function shown({ reader }: ReaderLab, view: LogView, size: WindowSize = rows) {
+function shown({ reader }: ReaderLab, view: LogView, size: LogWindowSize = rows) {
   const { places, cursor, unseen } = reader.page(view, size);
   return { lines: places.map(numberOf), cursor: cursor && numberOf(cursor), unseen };
 }
 
-function paused(lab: ReaderLab, steps: number, change: Partial<LogView> = {}): LogPause {
+function paused(lab: ReaderLab, steps: number, change: Partial<LogView> = {}): PausedLogPosition {
   const pause = lab.reader.moved(lab.view(change), rows, steps);
   if (!pause) throw new Error('it follows');
   return pause;

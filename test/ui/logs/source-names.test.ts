@@ -7,11 +7,11 @@ import {
   type LogSource,
   serviceLogSource,
 } from '../../../source/domain/logs/source.ts';
-import { describeSources, nameSources } from '../../../source/ui/logs/source-names.ts';
+import { buildSourceLabels, describeSources } from '../../../source/ui/logs/source-names.ts';
 
 const nodeNames = (address: string): string => ({ a: 'ryzen', b: 'intel', c: 'ryzen' })[address] ?? address;
 const named = (...sources: readonly LogSource[]): readonly string[] => {
-  const names = nameSources(sources, nodeNames);
+  const names = buildSourceLabels(sources, nodeNames);
   return sources.map((source) => names.get(getLogSourceKey(source))?.text ?? '');
 };
 const pod = (container: string, id: string, namespace = 'kube-system') =>
@@ -55,7 +55,7 @@ describe('the names of logs', () => {
 
   it('have colours that tell them apart and stay, whatever order they were chosen in', () => {
     const coloursOf = (sources: readonly LogSource[]) =>
-      sources.map((source) => nameSources(sources, nodeNames).get(getLogSourceKey(source))?.colour);
+      sources.map((source) => buildSourceLabels(sources, nodeNames).get(getLogSourceKey(source))?.colour);
     const eight = Array.from({ length: 8 }, (_, index) => serviceLogSource('a', `service-${index}`));
     expect(new Set(coloursOf(eight)).size).toBe(8);
     expect(coloursOf(eight.toReversed())).toEqual(coloursOf(eight).toReversed());

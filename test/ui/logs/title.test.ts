@@ -4,7 +4,12 @@ import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 import type { FollowedLog } from '../../../source/state/logs/track.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import type { LogView } from '../../../source/ui/core/log-view.ts';
-import { describeLogErrors, emptyText, logTitle, noLogText } from '../../../source/ui/logs/title.ts';
+import {
+  describeLogErrors,
+  explainEmptyLog,
+  explainMissingLog,
+  formatLogTitle,
+} from '../../../source/ui/logs/title.ts';
 import { denied, homelabNode, silentMember } from '../../helpers/nodes.ts';
 import { checkRows, etcd, kubelet, numbered, readerLab } from './lab.ts';
 
@@ -20,7 +25,7 @@ function titleOf(sources: readonly FollowedLog[], change: Partial<LogView> = {},
   lab.add(numbered(1, count));
   const view = lab.view(change);
   const page = lab.reader.page(view, checkRows(10));
-  return logTitle({ version: 1, sources }, view, lab.reader, page, { nodeNames: names, columns });
+  return formatLogTitle({ version: 1, sources }, view, lab.reader, page, { nodeNames: names, columns });
 }
 
 describe('the title of the logs', () => {
@@ -70,10 +75,10 @@ it('says that requests to machined are hidden, and what shows them', () => {
   const view = lab.view();
   const page = lab.reader.page(view, checkRows(10));
   const state = { version: 1, sources: [followed(machined)] };
-  expect(logTitle(state, view, lab.reader, page, { nodeNames: names, columns: 80 })).toBe(
+  expect(formatLogTitle(state, view, lab.reader, page, { nodeNames: names, columns: 80 })).toBe(
     'ryzen · machined log · following · API requests hidden (o)',
   );
-  expect(emptyText(state, null, lab.reader.hidesRequests(view))).toBe('Only API requests; o shows them.');
+  expect(explainEmptyLog(state, null, lab.reader.hidesRequests(view))).toBe('Only API requests; o shows them.');
 });
 
 describe('what stands against the logs', () => {
@@ -94,7 +99,7 @@ it('says why there is no log to follow', () => {
   const withServices = (services: Loaded<never>) => homelabNode('intel', { services });
   expect(
     [undefined, silentMember('intel', 60_000), withServices(denied), withServices({ status: 'loading' })].map(
-      noLogText,
+      explainMissingLog,
     ),
   ).toEqual([
     'No node is selected.',
@@ -112,6 +117,6 @@ describe('an empty log', () => {
     [[followed()], { count: 0, progress: 1 }, 'No lines match the filter. Esc clears it.'],
     [[followed()], { count: 0, progress: 0.5 }, 'No matching lines so far …'],
   ] as const)('%j, %j: %s', (sources, passed, text) => {
-    expect(emptyText({ version: 1, sources }, passed, false)).toBe(text);
+    expect(explainEmptyLog({ version: 1, sources }, passed, false)).toBe(text);
   });
 });

@@ -4,11 +4,11 @@ import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { createFullSequence, type LogLinePosition } from '../../../source/domain/logs/order.ts';
 import {
   createFollowWindow,
-  fillDown,
+  fillWindowFromTop,
+  findNearestLine,
   findTopLine,
-  followCursor,
-  isWholeIn,
-  nearest,
+  isLineFullyVisible,
+  scrollToCursor,
 } from '../../../source/ui/logs/window.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
 import { checkRows, kubelet, numbered, numberOf } from './lab.ts';
@@ -53,7 +53,7 @@ describe('the lines of a window', () => {
   it('are those from its top on that have room, the last one cut where it has not', () => {
     fc.assert(
       fc.property(sizes, ({ heights: list, rows, line }) => {
-        const window = fillDown(log.order, log.at(line), rows, heightsBy(list));
+        const window = fillWindowFromTop(log.order, log.at(line), rows, heightsBy(list));
         const naive = naiveFill(list, line, rows);
         expect(numbers(window.places)).toEqual(naive);
         const all = list.slice(line).reduce((sum, height) => sum + height, 0);
@@ -76,17 +76,17 @@ describe('the lines of a window', () => {
 
   it('are none of an empty log', () => {
     const empty = createFullSequence(createLogArchive(1000));
-    expect(fillDown(empty, null, 5, () => 1).places).toEqual([]);
+    expect(fillWindowFromTop(empty, null, 5, () => 1).places).toEqual([]);
     expect(findTopLine(empty, null, 5, () => 1)).toBeNull();
-    expect(nearest(empty, log.at(3))).toBeNull();
+    expect(findNearestLine(empty, log.at(3))).toBeNull();
   });
 
   it('begin with the next one that is kept, where its own was dropped', () => {
     const small = logOf(2000, 40_000);
     const first = small.at(0).ring.first;
     expect(first).toBeGreaterThan(0);
-    expect(nearest(small.order, small.at(0))).toEqual(small.at(first));
-    expect(numbers(fillDown(small.order, small.at(0), 2, () => 1).places)).toEqual([first, first + 1]);
+    expect(findNearestLine(small.order, small.at(0))).toEqual(small.at(first));
+    expect(numbers(fillWindowFromTop(small.order, small.at(0), 2, () => 1).places)).toEqual([first, first + 1]);
   });
 });
 
@@ -96,12 +96,12 @@ describe('the window that goes with the cursor', () => {
       fc.property(sizes, fc.boolean(), ({ heights: list, rows, line, cursor }, isUpwards) => {
         const size = { rows, heightOf: heightsBy(list) };
         const before = { top: log.at(line), cursor: log.at(cursor) };
-        const after = followCursor(log.order, before, size, isUpwards);
-        const { places } = fillDown(log.order, after.top, rows, size.heightOf);
+        const after = scrollToCursor(log.order, before, size, isUpwards);
+        const { places } = fillWindowFromTop(log.order, after.top, rows, size.heightOf);
         expect(after.cursor).toEqual(before.cursor);
-        expect(isWholeIn(places, after.cursor, rows, size.heightOf)).toBe(true);
-        const wasIn = isWholeIn(
-          fillDown(log.order, before.top, rows, size.heightOf).places,
+        expect(isLineFullyVisible(places, after.cursor, rows, size.heightOf)).toBe(true);
+        const wasIn = isLineFullyVisible(
+          fillWindowFromTop(log.order, before.top, rows, size.heightOf).places,
           before.cursor,
           rows,
           size.heightOf,

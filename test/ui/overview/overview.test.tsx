@@ -4,7 +4,7 @@ import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { selectPlannedOutage } from '../../../source/ui/overview/planned.ts';
-import { applyTask } from '../../../source/ui/power/tasks.ts';
+import { defaultApplyTask } from '../../../source/ui/power/tasks.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
@@ -81,7 +81,7 @@ describe('a node that a run has taken down', () => {
   it('includes the reboot that a staged configuration needs', () => {
     const view = runViews.working as Extract<RunView, { kind: 'ours' }>;
     const { state } = view.run;
-    const plan = { ...state.plan, task: { ...applyTask, overrides: [] } };
+    const plan = { ...state.plan, task: { ...defaultApplyTask, overrides: [] } };
     const run = { ...view.run, state: { ...state, plan, action: 'reboot' as const } };
     expect(selectPlannedOutage({ ...view, run })?.words).toBe('rebooting intel, 2 of 3');
   });

@@ -5,10 +5,10 @@ import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 import type { PageSources } from '../../../source/ui/core/data-sources.ts';
 import type { Screen } from '../../../source/ui/core/screen.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
-import { changePage } from '../../../source/ui/pages/commands.ts';
-import { isAction, listedEntries, paletteEntries } from '../../../source/ui/palette/entries.ts';
+import { updatePageView } from '../../../source/ui/pages/commands.ts';
+import { isPaletteAction, listPaletteEntries, listVisibleEntries } from '../../../source/ui/palette/entries.ts';
 import { openPalette } from '../../../source/ui/palette/palette-page.ts';
-import { openNode, showTabLog } from '../../../source/ui/tabs/commands.ts';
+import { openNodeScreen, showTabLog } from '../../../source/ui/tabs/commands.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { fakeEveryday } from '../../helpers/everyday.ts';
@@ -152,8 +152,8 @@ it.each([
 /** Runs the first entry with these words. */
 function lead(screen: Screen, typed: string): void {
   openPalette(screen);
-  changePage(screen, 'palette', { filter: typed });
-  paletteEntries(screen)[0]?.run();
+  updatePageView(screen, 'palette', { filter: typed });
+  listPaletteEntries(screen)[0]?.run();
 }
 
 /** Every page may open; nothing may begin. */
@@ -235,8 +235,8 @@ it('reaches every command by its name: its page, the action on the selected row,
   const reached = commands.flatMap(withSubcommands).map(({ name }) => {
     screen.view.setState(nodes, true);
     openPalette(screen);
-    changePage(screen, 'palette', { filter: name });
-    const [first] = listedEntries(screen);
+    updatePageView(screen, 'palette', { filter: name });
+    const [first] = listVisibleEntries(screen);
     expect(first?.names ?? [], name).toContain(name);
     if (first?.line) return `${name}: ${first.line}`;
     if (first?.binding?.isRowAction) return `${name}: ${first.keys} in ${first.place}`;
@@ -305,14 +305,14 @@ it('shows the command line of a command that has no page, and copies it', async 
 it('lists the keys of other pages only once something is typed', async () => {
   const { screen } = await renderApp(clusterOf(homelabNodes));
   openPalette(screen);
-  const names = listedEntries(screen).map(({ names: [name] }) => name);
+  const names = listVisibleEntries(screen).map(({ names: [name] }) => name);
   expect(names.slice(0, 3)).toEqual(['open node', 'logs', 'doctor']);
   expect(names).not.toContain('defragment');
 });
 
 it('leaves a log that was opened from a node for good', async () => {
   const { screen, press } = await renderApp(clusterOf(homelabNodes));
-  openNode(screen, '192.168.1.101', 'services');
+  openNodeScreen(screen, '192.168.1.101', 'services');
   showTabLog(screen, serviceLogSource('192.168.1.101', 'kubelet'));
   expect(getFocus(screen.view.getState())).toBe('logs');
   lead(screen, 'nodes');
@@ -346,14 +346,14 @@ it('finds every action from every page, and does none of another page', async ()
   const { screen, asked } = await renderApp(clusterOf(homelabNodes), { sources: openPages() });
   const nodes = screen.view.getState();
   const all = screen.bindings.filter(
-    (one) => isAction(one) && !one.practice && !one.focus.every((place) => questions.includes(place)),
+    (one) => isPaletteAction(one) && !one.practice && !one.focus.every((place) => questions.includes(place)),
   );
   for (const page of ['nodes', 'disks', 'preflight']) {
     screen.view.setState(nodes, true);
     lead(screen, page);
     const before = screen.view.getState();
     openPalette(screen);
-    const entries = paletteEntries(screen);
+    const entries = listPaletteEntries(screen);
     const missing = all.filter(
       (one) =>
         !entries.some(

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { EntryNames } from '../../../source/ui/palette/names.ts';
-import { bestFirst } from '../../../source/ui/palette/search.ts';
+import type { PaletteEntryNames } from '../../../source/ui/palette/names.ts';
+import { searchEntries } from '../../../source/ui/palette/search.ts';
 
-const entry = (keys: string, names: EntryNames, description: string, isHere = true) => ({
+const entry = (keys: string, names: PaletteEntryNames, description: string, isHere = true) => ({
   keys,
   names,
   description,
@@ -17,10 +17,10 @@ const entries = [
   entry('f', ['filter', 'search'], 'filter nodes'),
   entry('4', ['processes', 'top'], 'open the processes tab'),
 ];
-const namesFor = (filter: string) => bestFirst(entries, filter).map(({ names }) => names[0]);
+const namesFor = (filter: string) => searchEntries(entries, filter).map(({ names }) => names[0]);
 
 it('keeps the order while nothing is typed', () => {
-  expect(bestFirst(entries, ' ')).toBe(entries);
+  expect(searchEntries(entries, ' ')).toBe(entries);
 });
 
 it.each([

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { listPowerOptions } from '../../../source/ui/power/options.ts';
-import type { Abilities } from '../../../source/ui/power/plan.ts';
-import { applyTask, defaultTasks, explainPowerTask } from '../../../source/ui/power/tasks.ts';
+import type { PowerCapabilities } from '../../../source/ui/power/plan.ts';
+import { defaultApplyTask, defaultTasksByKind, explainPowerTask } from '../../../source/ui/power/tasks.ts';
 
-const able: Abilities = { drainBlocker: null, forceBlocker: null, hasControlPlane: true };
+const able: PowerCapabilities = { drainBlocker: null, forceBlocker: null, hasControlPlane: true };
 
 /** What a key does: to which option, and in which direction. */
 interface Press {
@@ -19,7 +19,7 @@ const presses = fc.array(
   { maxLength: 40 },
 );
 
-function pressed(task: PowerTask, abilities: Abilities, { option: number, isForward }: Press): PowerTask {
+function pressed(task: PowerTask, abilities: PowerCapabilities, { option: number, isForward }: Press): PowerTask {
   const options = listPowerOptions(task, abilities);
   const option = options[number % Math.max(1, options.length)];
   if (!option) return task;
@@ -27,7 +27,7 @@ function pressed(task: PowerTask, abilities: Abilities, { option: number, isForw
   return option.next?.(isForward ? 1 : -1) ?? option.typed?.take(isForward ? '/dev/sdb' : '') ?? task;
 }
 
-function expectSound(task: PowerTask, abilities: Abilities): void {
+function expectSound(task: PowerTask, abilities: PowerCapabilities): void {
   for (const { values = [], typed } of listPowerOptions(task, abilities)) {
     expect(values.filter(({ isCurrent }) => isCurrent)).toHaveLength(typed ? 0 : 1);
   }
@@ -39,11 +39,11 @@ function expectSound(task: PowerTask, abilities: Abilities): void {
 
 it('asks for Kubernetes versions only where the folder names them: an edit is applied whole', () => {
   const namesOf = (task: PowerTask) => listPowerOptions(task, able).map(({ key }) => key);
-  expect(namesOf(applyTask)).toEqual(['trial', 'removes', 'kubernetes']);
-  expect(namesOf({ ...applyTask, source: 'edit' })).toEqual(['trial']);
+  expect(namesOf(defaultApplyTask)).toEqual(['trial', 'removes', 'kubernetes']);
+  expect(namesOf({ ...defaultApplyTask, source: 'edit' })).toEqual(['trial']);
 });
 
-it.each(Object.entries(defaultTasks))(
+it.each(Object.entries(defaultTasksByKind))(
   'the options of a %s have one value each, and none that Talos refuses beside another',
   (_, first) => {
     const property = fc.property(presses, (keys) => {
@@ -90,7 +90,7 @@ it.each([
   ],
   [{ reboot: false }, 'wipes the whole system disk; cannot be undone', /powers off. It cannot be started from here/],
 ])('a reset with %j says so', (change, short, sentence) => {
-  const story = explainPowerTask({ ...defaultTasks.reset, ...change } as PowerTask, able);
+  const story = explainPowerTask({ ...defaultTasksByKind.reset, ...change } as PowerTask, able);
   expect(story.short).toBe(short);
   expect(story.sentences.join(' ')).toMatch(sentence);
 });
@@ -102,13 +102,13 @@ it.each([
   [{ graceful: false, wipeMode: 'user-disks', userDisks: ['/dev/sdb'] }, /rejoins the cluster/, /dead|Node object/],
   [{ graceful: false, labels: ['EPHEMERAL'] }, /dead/, /Node object/],
 ])('a reset with %j says what is left of it elsewhere', (change, said, unsaid) => {
-  const story = explainPowerTask({ ...defaultTasks.reset, ...change } as PowerTask, able).sentences.join(' ');
+  const story = explainPowerTask({ ...defaultTasksByKind.reset, ...change } as PowerTask, able).sentences.join(' ');
   expect(story).toMatch(said);
   expect(story).not.toMatch(unsaid);
 });
 
 it('disks are read with commas and blanks between', () => {
-  const disks = listPowerOptions(defaultTasks.reset, able).find(({ key }) => key === 'userDisks')?.typed;
+  const disks = listPowerOptions(defaultTasksByKind.reset, able).find(({ key }) => key === 'userDisks')?.typed;
   expect(disks?.take(' /dev/sdb ,/dev/disk/by-id/nvme-X_1.2:3 ')).toMatchObject({
     userDisks: ['/dev/sdb', '/dev/disk/by-id/nvme-X_1.2:3'],
   });
@@ -119,7 +119,7 @@ it('disks are read with commas and blanks between', () => {
 });
 
 it('a reset says that talosctl by itself powers off, and claims no number of members', () => {
-  const words = explainPowerTask(defaultTasks.reset, able).sentences.join(' ');
+  const words = explainPowerTask(defaultTasksByKind.reset, able).sentences.join(' ');
   expect(words).toContain('powers off unless you add --reboot');
   expect(words).not.toContain('three members');
 });

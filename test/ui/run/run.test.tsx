@@ -2,9 +2,9 @@ import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { kernelLogSource } from '../../../source/domain/logs/source.ts';
 import { setCustomKeys } from '../../../source/domain/own-keys.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
-import type { Faults } from '../../../source/ui/core/screen.ts';
+import type { PracticeFaults } from '../../../source/ui/core/screen.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
-import { windowOfNodes } from '../../../source/ui/run/node-lines.ts';
+import { sliceAroundCurrentNode } from '../../../source/ui/run/node-lines.ts';
 import { lineToText, toLine } from '../../../source/ui/text/lines.ts';
 import { unchanged } from '../../domain/run/run-lab.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
@@ -24,7 +24,7 @@ const intel = '192.168.1.102';
 interface Options {
   readonly readOnly?: boolean;
   readonly blocked?: boolean;
-  readonly faults?: Faults;
+  readonly faults?: PracticeFaults;
   readonly unfinished?: string;
   readonly columns?: number;
 }
@@ -107,7 +107,7 @@ it.each([
   [6, ['… 4 more above', 'e', 'f', 'g']],
 ])('fills its room with the nodes around number %i', (at, shown) => {
   const rows = [...'abcdefg'].map((name) => toLine(name));
-  expect(windowOfNodes(rows, at, 4).map((line) => lineToText(line).trim())).toEqual(shown);
+  expect(sliceAroundCurrentNode(rows, at, 4).map((line) => lineToText(line).trim())).toEqual(shown);
 });
 
 describe('the question', () => {
@@ -400,7 +400,7 @@ describe('the run', () => {
 
   it('has the faults of its node in the practice cluster', async () => {
     const listed: string[] = [];
-    const faults: Faults = {
+    const faults: PracticeFaults = {
       list: (address) => {
         listed.push(address);
         return [];
@@ -524,7 +524,7 @@ describe('a check', () => {
 
 describe('quitting', () => {
   it('says that a practice cluster ends with it, and promises no way back', async () => {
-    const faults: Faults = { list: () => [], toggle: () => {} };
+    const faults: PracticeFaults = { list: () => [], toggle: () => {} };
     const { app } = await open(runViews.confirming, ctrlC, { faults });
     expect(app.lastFrame()).toContain('the practice cluster and its run are discarded');
     expect(app.lastFrame()).not.toContain('upgrade resumes it');

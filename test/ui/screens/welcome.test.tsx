@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { Welcome } from '../../../source/ui/welcome.tsx';
+import { WelcomeScreen } from '../../../source/ui/welcome.tsx';
 import { renderFrame, unmountAllFrames } from '../../helpers/render.tsx';
 
 afterEach(unmountAllFrames);
@@ -15,7 +15,7 @@ const missing = {
 };
 
 const frameAt = async (columns: number): Promise<string> => {
-  const frame = await renderFrame(<Welcome missing={missing} onChoice={() => {}} />, { columns, rows: 12 });
+  const frame = await renderFrame(<WelcomeScreen missing={missing} onChoice={() => {}} />, { columns, rows: 12 });
   return frame.lastFrame();
 };
 

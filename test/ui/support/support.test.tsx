@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { BundleCollectorState, BundleStatus } from '../../../source/state/support/support-bundle.ts';
-import type { SupportSource, SupportWanted } from '../../../source/ui/core/data-sources.ts';
+import type { SupportBundleRequest, SupportBundleSource } from '../../../source/ui/core/data-sources.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { fakeEveryday } from '../../helpers/everyday.ts';
@@ -14,7 +14,7 @@ afterEach(unmountAllFrames);
 const folder = '~/.local/state/talos-tui/support';
 const [ryzen, intel] = ['192.168.1.101', '192.168.1.102'] as const;
 
-interface Lab extends SupportSource {
+interface Lab extends SupportBundleSource {
   readonly asked: readonly string[];
   set(state: Partial<BundleCollectorState>): void;
 }
@@ -29,7 +29,7 @@ function lab(canEncrypt: boolean | null = false): Lab {
     subscribe: store.subscribe,
     folder: () => folder,
     canEncrypt: () => canEncrypt,
-    plan: ({ addresses, folder: place, encrypts }: SupportWanted) =>
+    plan: ({ addresses, folder: place, encrypts }: SupportBundleRequest) =>
       addresses.map((address) => {
         const file = `${place}/support-${address}.zip${encrypts && canEncrypt ? '.age' : ''}`;
         const plain = canEncrypt && !encrypts ? ['--no-encryption'] : [];

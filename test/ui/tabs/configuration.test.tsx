@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { fakeDrift } from '../../helpers/drift.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -7,7 +7,7 @@ import { notTold, recordedReadings, renderTab, reported, ryzen, stale } from '..
 
 afterEach(unmountAllFrames);
 
-const key = wantedKey('machineConfiguration');
+const key = getPartRequestKey('machineConfiguration');
 const readings = recordedReadings('v1.13.3', 'configuration');
 const secret = 'nrflhz.c2xarb1yyb5cdc9w';
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { notTold, recordedReadings, renderTab, stale } from '../../helpers/tabs.tsx';
@@ -15,9 +15,12 @@ it('containers fit at every size', async () => {
 it('say of each part why it is not there', async () => {
   const app = await renderTab('containers', {
     ...readings,
-    [wantedKey('pods')]: notTold('permission', 'not authorized'),
-    [wantedKey('staticPods')]: notTold('unavailable', 'connection refused'),
-    [wantedKey('talosStats')]: stale(readings[wantedKey('talosStats')] ?? notTold('other', ''), 'no response'),
+    [getPartRequestKey('pods')]: notTold('permission', 'not authorized'),
+    [getPartRequestKey('staticPods')]: notTold('unavailable', 'connection refused'),
+    [getPartRequestKey('talosStats')]: stale(
+      readings[getPartRequestKey('talosStats')] ?? notTold('other', ''),
+      'no response',
+    ),
   });
   expect(app.lastFrame()).toContain('– not allowed: not authorized');
   expect(app.lastFrame()).toContain('✖ could not be read: connection refused');

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -12,14 +12,14 @@ afterEach(unmountAllFrames);
 const mount = { device: '/dev/sda6', place: '/var', totalBytes: 100e9, availableBytes: 3e9, usedPercent: 97 };
 
 const readings: Readings = {
-  [wantedKey('diagnostics')]: reported([
+  [getPartRequestKey('diagnostics')]: reported([
     { id: 'some-new', message: '証明書の要求が承認されていません', details: ['pending CSRs: csr-1'] },
   ]),
-  [wantedKey('mounts')]: reported([mount]),
-  [wantedKey('volumes')]: notTold('unimplemented', 'Talos v1.6.4 does not have this: it was added in 1.8'),
-  [wantedKey('links')]: reported([]),
-  [wantedKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
-  [wantedKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
+  [getPartRequestKey('mounts')]: reported([mount]),
+  [getPartRequestKey('volumes')]: notTold('unimplemented', 'Talos v1.6.4 does not have this: it was added in 1.8'),
+  [getPartRequestKey('links')]: reported([]),
+  [getPartRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
+  [getPartRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
 };
 
 const state = clusterOf([homelabNode('ryzen', failedKubelet), homelabNode('intel'), homelabNode('m1mac')]);
@@ -64,13 +64,13 @@ describe('while not all is there', () => {
 
   it('it is said of each check', async () => {
     expect(await frameOf({})).toMatch(/no problems found in the available data; \d of 12 checks still running/);
-    const denied = { ...readings, [wantedKey('mounts')]: notTold('permission', 'not authorized') };
+    const denied = { ...readings, [getPartRequestKey('mounts')]: notTold('permission', 'not authorized') };
     expect(await frameOf(denied)).toMatch(/file systems +– not allowed: not authorized/);
   });
 
   it('what was read before stays, with its age', async () => {
-    const mounts = stale(readings[wantedKey('mounts')] ?? notTold('other', ''), 'no response within 25 s');
-    const frame = await frameOf({ ...readings, [wantedKey('mounts')]: mounts });
+    const mounts = stale(readings[getPartRequestKey('mounts')] ?? notTold('other', ''), 'no response within 25 s');
+    const frame = await frameOf({ ...readings, [getPartRequestKey('mounts')]: mounts });
     expect(frame).toMatch(/▲ stale, as of .*: mounts: no response within 25 s/);
     expect(frame).toContain('▲ /var is nearly full');
   });

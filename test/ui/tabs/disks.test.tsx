@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Mount } from '../../../source/domain/file-systems.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -10,7 +10,7 @@ import { notTold, recordedReadings, renderTab, reported, stale } from '../../hel
 afterEach(unmountAllFrames);
 
 const readings = recordedReadings('v1.13.3', 'disks');
-const mounts = wantedKey('mounts');
+const mounts = getPartRequestKey('mounts');
 
 it('disks fit at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('disks', readings, size)).lastFrame());
@@ -34,7 +34,7 @@ describe('what is not there', () => {
     const frame = await shown({
       ...readings,
       [mounts]: notTold('permission', 'not authorized'),
-      [wantedKey('volumes')]: notTold('timeout', 'no response within 25 s'),
+      [getPartRequestKey('volumes')]: notTold('timeout', 'no response within 25 s'),
     });
     expect(frame).toContain('└─ nvme0n1p4');
     expect(frame).toContain('– not allowed: not authorized');

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -7,7 +7,7 @@ import { notTold, partValue, renderTab, reported, stale } from '../../helpers/ta
 
 const stdout = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv[0] === 'events')?.stdout ?? '';
 const read = (text: string) => reported(partValue({ part: 'events', words: [] }, text));
-const events = { [wantedKey('events')]: read(stdout) };
+const events = { [getPartRequestKey('events')]: read(stdout) };
 
 const event = (id: string, kind: string, subject: string, message: string) =>
   `192.168.1.101   dc0epd1ksduesmerp4${id}   talos/runtime/machine.${kind}\n                ${subject}   ${message}\n`;
@@ -23,20 +23,20 @@ describe('events', () => {
     const app = await renderTab('events', {}, { columns: 80, rows: 16 });
     expect(app.lastFrame()).toContain('loading');
     expect(app.lastFrame()).toContain('talosctl events --tail 100 · live');
-    app.tabs.notify({ [wantedKey('events')]: read('') });
+    app.tabs.notify({ [getPartRequestKey('events')]: read('') });
     await app.waitFor('no events since boot');
     expect(app.lastFrame()).toContain('no events since boot');
-    app.tabs.notify({ [wantedKey('events')]: notTold('permission', 'not authorized') });
+    app.tabs.notify({ [getPartRequestKey('events')]: notTold('permission', 'not authorized') });
     await app.waitFor('not allowed');
     expect(app.lastFrame()).toContain('not allowed: not authorized');
-    app.tabs.notify({ [wantedKey('events')]: notTold('no-route', 'no route') });
+    app.tabs.notify({ [getPartRequestKey('events')]: notTold('no-route', 'no route') });
     await app.waitFor('could not be read');
     expect(app.lastFrame()).toMatchSnapshot();
   });
 
   it('stay when the event stream has ended, and it is said', async () => {
     const app = await renderTab('events', events, { columns: 80, rows: 16 });
-    app.tabs.notify({ [wantedKey('events')]: stale(read(stdout), 'the connection broke') });
+    app.tabs.notify({ [getPartRequestKey('events')]: stale(read(stdout), 'the connection broke') });
     await app.waitFor('the event stream has ended');
     expect(app.lastFrame()).toMatchSnapshot();
   });
@@ -44,11 +44,11 @@ describe('events', () => {
   it('the newest is under the cursor until it was moved, then it stays where it is', async () => {
     const app = await renderTab('events', events, { columns: 80, rows: 16 });
     const more = stdout + event('v0', 'ServiceStateEvent', 'etcd', 'FAILED: 東京 全角 exit code 1');
-    app.tabs.notify({ [wantedKey('events')]: read(more) });
+    app.tabs.notify({ [getPartRequestKey('events')]: read(more) });
     await app.waitFor('FAILED');
     expect(app.lastFrame()).toMatchSnapshot();
     await app.press('j');
-    app.tabs.notify({ [wantedKey('events')]: read(more + event('v1', 'SequenceEvent', 'reboot', 'START')) });
+    app.tabs.notify({ [getPartRequestKey('events')]: read(more + event('v1', 'SequenceEvent', 'reboot', 'START')) });
     await app.waitFor('START');
     expect(app.lastFrame()).toMatch(/▸ .*machine +RUNNING/);
   });

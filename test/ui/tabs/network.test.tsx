@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Connection } from '../../../source/domain/tabs/connections.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -39,12 +39,12 @@ const moved = (bytes: number, errors: number) => [
 
 const readings: Readings = {
   ...recordedReadings('v1.13.3', 'network'),
-  [wantedKey('timeServers')]: reported(['time.cloudflare.com']),
-  [wantedKey('deviceCounters')]: {
+  [getPartRequestKey('timeServers')]: reported(['time.cloudflare.com']),
+  [getPartRequestKey('deviceCounters')]: {
     ...reported(moved(12_000_000, 5), readAt + 10_000),
     previous: { value: moved(0, 2), at: readAt },
   },
-  [wantedKey('connections')]: reported(many),
+  [getPartRequestKey('connections')]: reported(many),
 };
 
 it('the network fits at every size', async () => {
@@ -58,9 +58,12 @@ describe('while it is not there', () => {
     expect(await frameOf({})).toMatchSnapshot();
     const frame = await frameOf({
       ...readings,
-      [wantedKey('routes')]: notTold('timeout', 'no response within 25 s'),
-      [wantedKey('addresses')]: notTold('permission', 'not authorized'),
-      [wantedKey('resolvers')]: stale(readings[wantedKey('resolvers')] ?? notTold('other', ''), 'no route to host'),
+      [getPartRequestKey('routes')]: notTold('timeout', 'no response within 25 s'),
+      [getPartRequestKey('addresses')]: notTold('permission', 'not authorized'),
+      [getPartRequestKey('resolvers')]: stale(
+        readings[getPartRequestKey('resolvers')] ?? notTold('other', ''),
+        'no route to host',
+      ),
     });
     expect(frame).toContain('✖ could not be read: no response within 25 s');
     expect(frame).toContain('– not allowed: not authorized');
@@ -115,7 +118,7 @@ it('names in wide characters stay in their columns', async () => {
 
 it('that a filter has no link for is not called forbidden, where only the rates are', async () => {
   const counters = notTold('permission', 'not authorized');
-  const readings = { ...recordedReadings('v1.13.3', 'network'), [wantedKey('deviceCounters')]: counters };
+  const readings = { ...recordedReadings('v1.13.3', 'network'), [getPartRequestKey('deviceCounters')]: counters };
   const app = await renderTab('network', readings);
   await app.press('/');
   await app.press('zzz');

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { metersEnding } from '../../helpers/meters.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';
@@ -35,7 +35,7 @@ const counters = (bytes: number) => {
 /** What was recorded, and what else a machine tells. */
 const readings: Readings = {
   ...recordedReadings('v1.13.3', 'overview'),
-  [wantedKey('processors')]: reported([
+  [getPartRequestKey('processors')]: reported([
     {
       socket: 'CPU-0',
       product: 'AMD Ryzen 9 5950X 16-Core Processor',
@@ -44,13 +44,13 @@ const readings: Readings = {
       maxMegahertz: 4900,
     },
   ]),
-  [wantedKey('timeCheck')]: reported({ server: 'time.cloudflare.com', aheadMs: 3.2 }),
-  [wantedKey('links')]: reported([link]),
-  [wantedKey('addresses')]: reported([
+  [getPartRequestKey('timeCheck')]: reported({ server: 'time.cloudflare.com', aheadMs: 3.2 }),
+  [getPartRequestKey('links')]: reported([link]),
+  [getPartRequestKey('addresses')]: reported([
     { address: '192.168.1.101/24', link: 'eth0', family: 'inet4', scope: 'global', flags: [] },
     { address: 'fd00::101/64', link: 'eth0', family: 'inet6', scope: 'global', flags: [] },
   ]),
-  [wantedKey('deviceCounters')]: {
+  [getPartRequestKey('deviceCounters')]: {
     ...reported(counters(2_000_000), readAt + 10_000),
     previous: { value: counters(0), at: readAt },
   },
@@ -103,8 +103,11 @@ it('of a silent node has all that is known of it', async () => {
 it('says of each part why it is not there, and of what age the rest is', async () => {
   const app = await renderTab('overview', {
     ...readings,
-    [wantedKey('links')]: notTold('timeout', 'no response within 25 s'),
-    [wantedKey('timeStatus')]: stale(readings[wantedKey('timeStatus')] ?? notTold('other', ''), 'no response'),
+    [getPartRequestKey('links')]: notTold('timeout', 'no response within 25 s'),
+    [getPartRequestKey('timeStatus')]: stale(
+      readings[getPartRequestKey('timeStatus')] ?? notTold('other', ''),
+      'no response',
+    ),
   });
   expect(app.lastFrame()).toContain('✖ could not be read: no response within 25 s');
   expect(app.lastFrame()).toMatch(/▲ stale, as of .*: get timestatus: no response/);

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { notTold, recordedReadings, renderTab, stale } from '../../helpers/tabs.tsx';
 
 afterEach(unmountAllFrames);
 
-const key = wantedKey('processes');
+const key = getPartRequestKey('processes');
 const readings = recordedReadings('v1.13.3', 'processes');
 
 it('processes fit at every size', async () => {

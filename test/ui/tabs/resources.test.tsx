@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { initialChoices } from '../../../source/views/tabs/tab.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -17,20 +17,22 @@ import {
 const types = recordedReadings('v1.13.3', 'resources');
 const members = 'members.cluster.talos.dev';
 const memberTable = recordedReadings('v1.13.3', 'resources', {
-  choices: { ...initialChoices, resources: { ...initialChoices.resources, type: 'members' } },
-})[wantedKey('resourceTable', 'members')];
+  choices: { ...initialTabChoices, resources: { ...initialTabChoices.resources, type: 'members' } },
+})[getPartRequestKey('resourceTable', 'members')];
 const ryzenText =
   'node: 192.168.1.101\nmetadata:\n    namespace: cluster\n    type: Members.cluster.talos.dev\n    id: intel\nspec:\n    hostname: intel\n    addresses:\n        - 192.168.1.102\n    joinToken: s3cret\n';
 const yaml = (text: string) => reported(partValue({ part: 'resource', words: [members, 'intel'] }, text));
 
 const whole: Readings = {
   ...types,
-  ...(memberTable ? { [wantedKey('resourceTable', members)]: memberTable } : {}),
-  [wantedKey('resource', members, 'intel')]: yaml(ryzenText),
+  ...(memberTable ? { [getPartRequestKey('resourceTable', members)]: memberTable } : {}),
+  [getPartRequestKey('resource', members, 'intel')]: yaml(ryzenText),
 };
 
 const watchOf = (stdout: string): Readings => ({
-  [wantedKey('resourceWatch', members)]: reported(partValue({ part: 'resourceWatch', words: [members] }, stdout)),
+  [getPartRequestKey('resourceWatch', members)]: reported(
+    partValue({ part: 'resourceWatch', words: [members] }, stdout),
+  ),
 });
 
 const event = (kind: string, id: string, version: number, spec: unknown) =>
@@ -60,10 +62,10 @@ describe('the types', () => {
   it('are being read, cannot be read, or may not be', async () => {
     const app = await renderTab('resources', {}, { columns: 80, rows: 16 });
     expect(app.lastFrame()).toContain('loading');
-    app.tabs.notify({ [wantedKey('resourceTypes')]: notTold('no-route', 'no route to 192.168.1.101') });
+    app.tabs.notify({ [getPartRequestKey('resourceTypes')]: notTold('no-route', 'no route to 192.168.1.101') });
     await app.waitFor('could not be read');
     expect(app.lastFrame()).toMatchSnapshot('could not be read');
-    app.tabs.notify({ [wantedKey('resourceTypes')]: notTold('permission', 'os:reader may not') });
+    app.tabs.notify({ [getPartRequestKey('resourceTypes')]: notTold('permission', 'os:reader may not') });
     await app.waitFor('not allowed');
     expect(app.lastFrame()).toContain('not allowed: os:reader may not');
   });
@@ -81,11 +83,11 @@ describe('a type', () => {
   it('that may not be read says so; one that is stale keeps its rows', async () => {
     const app = await renderTab('resources', types, { columns: 100, rows: 20 });
     await press(app, toMembers);
-    app.tabs.notify({ [wantedKey('resourceTable', members)]: notTold('permission', 'not authorized') });
+    app.tabs.notify({ [getPartRequestKey('resourceTable', members)]: notTold('permission', 'not authorized') });
     await app.waitFor('not allowed');
     expect(app.lastFrame()).toMatchSnapshot('not allowed');
     if (memberTable) {
-      app.tabs.notify({ [wantedKey('resourceTable', members)]: stale(memberTable, 'timed out') });
+      app.tabs.notify({ [getPartRequestKey('resourceTable', members)]: stale(memberTable, 'timed out') });
     }
     await app.waitFor('stale');
     expect(app.lastFrame()).toMatchSnapshot('stale');
@@ -99,7 +101,7 @@ describe('a type', () => {
     const app = await renderTab('resources', types, { columns: 100, rows: 20 });
     await press(app, toMembers);
     app.tabs.notify({
-      [wantedKey('resourceTable', members)]: notTold('other', 'resource "nosuch" is not registered'),
+      [getPartRequestKey('resourceTable', members)]: notTold('other', 'resource "nosuch" is not registered'),
     });
     await app.waitFor('not registered');
     expect(app.lastFrame()).toContain('could not be read: resource "nosuch" is not registered');
@@ -113,7 +115,7 @@ describe('a type', () => {
     ];
     const app = await renderTab(
       'resources',
-      { ...types, [wantedKey('resourceTable', members)]: reported({ columns, rows }) },
+      { ...types, [getPartRequestKey('resourceTable', members)]: reported({ columns, rows }) },
       { columns: 80, rows: 16 },
     );
     await press(app, toMembers);
@@ -178,7 +180,8 @@ describe('a type that is watched', () => {
     const app = await renderTab('resources', whole, { columns: 100, rows: 20 });
     await press(app, [...toMembers, 'w']);
     const [reading] = Object.values(watchOf(event('created', 'intel', 1, { hostname: 'intel' })));
-    if (reading) app.tabs.notify({ [wantedKey('resourceWatch', members)]: stale(reading, 'the node went away') });
+    if (reading)
+      app.tabs.notify({ [getPartRequestKey('resourceWatch', members)]: stale(reading, 'the node went away') });
     await app.waitFor('stale');
     expect(app.lastFrame()).toMatchSnapshot();
   });

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -35,18 +35,18 @@ describe('while something is not there', () => {
     expect(await frame({})).toMatch(/security state +… loading/);
     const denied = await frame({
       ...readings,
-      [wantedKey('encryption')]: notTold('permission', 'not authorized'),
+      [getPartRequestKey('encryption')]: notTold('permission', 'not authorized'),
     });
     expect(denied).toContain('– not allowed: not authorized');
     expect(denied).toMatch(/secure boot +✔ on/);
     const failed = notTold('timeout', 'no response within 25 s');
-    expect(await frame({ ...readings, [wantedKey('securityState')]: failed })).toMatch(
+    expect(await frame({ ...readings, [getPartRequestKey('securityState')]: failed })).toMatch(
       /security state +✖ could not be read: no response within 25 s/,
     );
   });
 
   it('keeps what was read before, with its age', async () => {
-    const key = wantedKey('securityState');
+    const key = getPartRequestKey('securityState');
     const old = stale(readings[key] ?? notTold('other', ''), 'no response');
     const text = await frame({ ...readings, [key]: old });
     expect(text).toMatch(/▲ stale, as of \d\d:\d\d: get securitystate: no response/);
@@ -60,6 +60,10 @@ it('keeps its columns with wide characters', async () => {
     { ...volume, name: 'u-データ' },
     { ...volume, name: 'STATE' },
   ]);
-  const app = await renderTab('security', { ...readings, [wantedKey('encryption')]: wide }, { columns: 80, rows: 40 });
+  const app = await renderTab(
+    'security',
+    { ...readings, [getPartRequestKey('encryption')]: wide },
+    { columns: 80, rows: 40 },
+  );
   expect(app.lastFrame()).toMatchSnapshot();
 });

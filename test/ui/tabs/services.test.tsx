@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { denied, failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
@@ -41,7 +41,7 @@ describe('what is not known', () => {
 
 describe('events of a service', () => {
   const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.join(' ').startsWith('service etcd'));
-  const key = wantedKey('serviceEvents', 'kubelet');
+  const key = getPartRequestKey('serviceEvents', 'kubelet');
   const events = reported(partValue({ part: 'serviceEvents', words: ['etcd'] }, recording?.stdout ?? ''));
 
   it('are read once they are asked for', async () => {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { displayWidth } from '../../../source/text/width.ts';
-import { sectionLines } from '../../../source/ui/tabs/sheet-lines.ts';
+import { getSectionLines } from '../../../source/ui/tabs/sheet-lines.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
-import type { Section, SheetColumn } from '../../../source/views/sheet.ts';
+import type { SheetColumn, SheetSection } from '../../../source/views/sheet.ts';
 
-const section = (columns: readonly SheetColumn[], ...rows: readonly (readonly string[])[]): Section => ({
+const section = (columns: readonly SheetColumn[], ...rows: readonly (readonly string[])[]): SheetSection => ({
   key: 'one',
   title: null,
   columns,
@@ -13,8 +13,8 @@ const section = (columns: readonly SheetColumn[], ...rows: readonly (readonly st
   none: 'none',
 });
 
-const shown = (given: Section, room: number): readonly string[] => {
-  const { titles, rows } = sectionLines(given, room);
+const shown = (given: SheetSection, room: number): readonly string[] => {
+  const { titles, rows } = getSectionLines(given, room);
   return [titles, ...rows].map((line) => lineToText(line).trimEnd());
 };
 
@@ -50,7 +50,7 @@ describe('the lines of a section', () => {
       ['é'.repeat(3), '', '👩‍👩‍👧‍👦 family'],
     );
     for (let room = 1; room < 60; room++) {
-      const { titles, rows } = sectionLines(wide, room);
+      const { titles, rows } = getSectionLines(wide, room);
       const widths = rows.map((line) => displayWidth(lineToText(line)));
       // What cannot leave is cut by the page.
       if (room >= 8) expect(Math.max(...widths)).toBeLessThanOrEqual(room);

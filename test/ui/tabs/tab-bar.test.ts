@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { displayWidth } from '../../../source/text/width.ts';
-import { keyOfTab, tabBar } from '../../../source/ui/tabs/tab-bar.ts';
+import { getTabKey, tabBarLine } from '../../../source/ui/tabs/tab-bar.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 import { tabNames } from '../../../source/views/tabs/tabs.ts';
 
 const bar = (open: (typeof tabNames)[number], columns: number, name = 'ryzen'): string =>
-  lineToText(tabBar(name, open, columns)).trimEnd();
+  lineToText(tabBarLine(name, open, columns)).trimEnd();
 
 describe('the bar of tabs', () => {
   it('shows all of them where there is room', () => {
@@ -37,7 +37,7 @@ describe('the bar of tabs', () => {
   it('has a key for ten of them', () => {
     expect(
       tabNames
-        .map(keyOfTab)
+        .map(getTabKey)
         .filter((key) => key !== null)
         .join(''),
     ).toBe('1234567890');

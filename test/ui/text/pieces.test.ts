@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exactCommandLines, plannedStepLines } from '../../../source/ui/text/commands.ts';
+import { fullCommandLines, plannedStepLines } from '../../../source/ui/text/commands.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 import { type ProgressPhase, progressLines } from '../../../source/ui/text/progress.ts';
 
@@ -9,7 +9,7 @@ const upgrade = (node: string): string =>
   `talosctl upgrade --image factory.talos.dev/metal-installer/${hash}:v1.13.3 -n ${node} ${flags}`;
 
 it.each([40, 80, 120, 200])('an exact command loses no character at %i columns', (columns) => {
-  const lines = exactCommandLines(upgrade('10.0.0.1'), columns).map(lineToText);
+  const lines = fullCommandLines(upgrade('10.0.0.1'), columns).map(lineToText);
   expect(lines.join('').replaceAll(' ', '')).toBe(upgrade('10.0.0.1').replaceAll(' ', ''));
   expect(lines.filter((line) => line.length > columns)).toEqual([]);
 });

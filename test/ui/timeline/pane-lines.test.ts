@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Timeline, TimelineEntry } from '../../../source/domain/timeline/types.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
-import { timelineLines } from '../../../source/ui/timeline/pane-lines.ts';
+import { timelinePaneLines } from '../../../source/ui/timeline/pane-lines.ts';
 
 const hour = 3_600_000;
 const now = new Date(2026, 10, 24, 8).getTime();
@@ -20,7 +20,7 @@ const entry = (hoursAgo: number, text: string, more: Partial<TimelineEntry> = {}
 });
 
 const shown = (timeline: Partial<Timeline>, rows = 10): readonly string[] =>
-  timelineLines(
+  timelinePaneLines(
     { entries: [], lastLookedAt: now - 10 * hour, missing: [], isReading: false, ...timeline },
     now,
     50,

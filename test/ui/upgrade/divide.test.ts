@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { divide } from '../../../source/ui/format/layout.ts';
+import { allocatePageHeights } from '../../../source/ui/format/layout.ts';
 
 /** All lines that a division gives away. */
-function taken({ head, rows, details, hasTitle }: ReturnType<typeof divide>): number {
+function taken({ head, rows, details, hasTitle }: ReturnType<typeof allocatePageHeights>): number {
   return head + rows + details + Number(hasTitle);
 }
 
@@ -16,7 +16,7 @@ it.each([
   ['text alone', 20, { head: 2, rows: 0, details: 100 }, [2, 0, 17]],
   ['one line', 1, { head: 2, rows: 9, details: 9 }, [0, 1, 0]],
 ] as const)('%s', (_, lines, wish, [head, rows, details]) => {
-  expect(divide(lines, wish)).toMatchObject({ head, rows, details });
+  expect(allocatePageHeights(lines, wish)).toMatchObject({ head, rows, details });
 });
 
 it('gives away every line once, and always some to what is decided', () => {
@@ -24,7 +24,7 @@ it('gives away every line once, and always some to what is decided', () => {
     for (const head of [0, 1, 4, 12]) {
       for (const rows of [0, 1, 7, 80]) {
         for (const details of [0, 1, 9, 90]) {
-          const share = divide(lines, { head, rows, details });
+          const share = allocatePageHeights(lines, { head, rows, details });
           expect(taken(share)).toBe(lines);
           expect(rows === 0 ? share.details : share.rows).toBeGreaterThan(0);
         }

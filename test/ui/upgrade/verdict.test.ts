@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { pathLines, verdictInShort } from '../../../source/ui/pages/plan-lines.ts';
+import { shortVerdictLabel, upgradePathLines } from '../../../source/ui/pages/plan-lines.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 import { makeInput } from '../../helpers/plans.ts';
 
@@ -8,7 +8,7 @@ const planTo = (version: string) => makePlan(makeInput({ choices: { target: { ve
 
 it('calls a downgrade one', () => {
   const plan = planTo('v1.13.0');
-  expect(verdictInShort(plan).text).toBe('✔ ready to downgrade 3 nodes');
-  expect(pathLines(plan.path, 80).map(lineToText)).toEqual([' 1  Talos v1.13.1 → v1.13.0: a downgrade']);
-  expect(verdictInShort(planTo('v1.13.9')).text).toBe('✔ ready');
+  expect(shortVerdictLabel(plan).text).toBe('✔ ready to downgrade 3 nodes');
+  expect(upgradePathLines(plan.path, 80).map(lineToText)).toEqual([' 1  Talos v1.13.1 → v1.13.0: a downgrade']);
+  expect(shortVerdictLabel(planTo('v1.13.9')).text).toBe('✔ ready');
 });

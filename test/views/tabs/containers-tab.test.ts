@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { Container, ContainerUsage } from '../../../source/domain/tabs/containers.ts';
 import { podReportSchema } from '../../../source/kubernetes/node-pods.ts';
-import { initialChoices } from '../../../source/views/tabs/tab.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { isOfNewerLab, recordedVersions } from '../../helpers/recordings.ts';
@@ -16,7 +16,7 @@ describe.each(recordedVersions())('containers of talosctl %s', (version) => {
 
   it('tell what each uses now', () => {
     const readings = recordedReadings(version, 'containers');
-    const key = wantedKey('podStats');
+    const key = getPartRequestKey('podStats');
     const before = (readings[key] && (getLastValue(readings[key].loaded) as readonly ContainerUsage[])) ?? [];
     const now = before.map((use) => ({ ...use, cpuSeconds: use.cpuSeconds + 2.5 }));
     const at = readings[key]?.at ?? 0;
@@ -36,8 +36,8 @@ describe('the pods of a node', () => {
   const mib = 2 ** 20;
   const uses = { 'a/db': 0, 'a/db:db:1': 100, 'a/web': 0, 'a/web:web:1': 200, 'a/web:proxy:2': 56 };
   const readings = {
-    [wantedKey('pods')]: reported(Object.keys(uses).map(row)),
-    [wantedKey('podStats')]: reported(
+    [getPartRequestKey('pods')]: reported(Object.keys(uses).map(row)),
+    [getPartRequestKey('podStats')]: reported(
       Object.entries(uses).map(([id, size]) => ({ id, memoryBytes: size * mib, cpuSeconds: 1 })),
     ),
   };
@@ -59,7 +59,7 @@ describe('the pods of a node', () => {
       .map(({ cells }) => cells.slice(0, -2).join(' | '));
 
   it('add up their containers, and can be sorted', () => {
-    const choices = { ...initialChoices, containers: { sort: 'memory' } };
+    const choices = { ...initialTabChoices, containers: { sort: 'memory' } };
     expect(podsOf({ choices })).toEqual(['a/web | ready | – | 268 MB', 'a/db | ready | – | 105 MB']);
   });
 
@@ -91,7 +91,7 @@ describe('a container', () => {
       isInPod: false,
       status: 'SANDBOX_NOTREADY',
     };
-    const sheet = sheetOf('containers', { [wantedKey('pods')]: reported([pod, container]) });
+    const sheet = sheetOf('containers', { [getPartRequestKey('pods')]: reported([pod, container]) });
     // Those of Talos were not told: there are not none of them.
     expect(sheet.summary).toBe('1 pod, 1 container, 1 not running');
     expect(sheet.sections[0]?.rows.map(({ cells, tone }) => [cells[0], cells[1], tone])).toEqual([
@@ -104,7 +104,7 @@ describe('a container', () => {
     const pod = (name: string) => ({ ...container, id: name, name, isInPod: false, status: 'SANDBOX_READY' });
     const running = { ...container, id: 'a/b:b:1', name: 'a/b:b:1', status: 'CONTAINER_RUNNING' };
     const pods = [pod('a/b'), running, pod('default/web'), container, pod('kube-system/kube-apiserver-ryzen')];
-    const rows = sheetOf('containers', { [wantedKey('pods')]: reported(pods) }).sections[0]?.rows ?? [];
+    const rows = sheetOf('containers', { [getPartRequestKey('pods')]: reported(pods) }).sections[0]?.rows ?? [];
     expect(rows.filter(({ depth }) => depth === 0).map(({ cells }) => cells.slice(0, 2))).toEqual([
       ['a/b', 'ready'],
       ['default/web', '▲ no container is running'],
@@ -116,7 +116,7 @@ describe('a container', () => {
     const none = (role: 'controlplane' | 'worker') => {
       const node = { ...homelabNode('ryzen'), address: ryzen };
       const state = clusterOf([{ ...node, facts: { ...node.facts, machineType: ok(role) } }]);
-      return sheetOf('containers', { [wantedKey('staticPods')]: reported([]) }, { state }).sections[1]?.none;
+      return sheetOf('containers', { [getPartRequestKey('staticPods')]: reported([]) }, { state }).sections[1]?.none;
     };
     expect(none('controlplane')).toContain('has not reported any static pods');
     expect(none('worker')).toBe('no static pods');
@@ -132,7 +132,7 @@ describe('a container', () => {
       restarts: 3,
       images: [],
     };
-    const rows = sheetOf('containers', { [wantedKey('staticPods')]: reported([staticPod]) }).sections[1]?.rows;
+    const rows = sheetOf('containers', { [getPartRequestKey('staticPods')]: reported([staticPod]) }).sections[1]?.rows;
     expect(rows?.[0]?.cells).toEqual([
       'kube-system/etcd',
       'Running',

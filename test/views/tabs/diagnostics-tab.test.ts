@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { createNodeRecord } from '../../../source/domain/node.ts';
-import { findingDetails } from '../../../source/views/tabs/diagnostics-tab.ts';
-import { tabs } from '../../../source/views/tabs/tabs.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { doctorFindingDetails } from '../../../source/views/tabs/diagnostics-tab.ts';
+import { tabsByName } from '../../../source/views/tabs/tabs.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { denied, etcdStatusOf, failingContact, homelabNode, memberId, ok } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
@@ -30,12 +30,12 @@ const mount = {
 
 /** Everything was read, and no problems found. */
 const fine: Readings = {
-  [wantedKey('diagnostics')]: reported([]),
-  [wantedKey('mounts')]: reported([mount]),
-  [wantedKey('volumes')]: reported([]),
-  [wantedKey('links')]: reported([]),
-  [wantedKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
-  [wantedKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
+  [getPartRequestKey('diagnostics')]: reported([]),
+  [getPartRequestKey('mounts')]: reported([mount]),
+  [getPartRequestKey('volumes')]: reported([]),
+  [getPartRequestKey('links')]: reported([]),
+  [getPartRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: false }),
+  [getPartRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs: 3 }),
 };
 
 const others = [homelabNode('intel'), homelabNode('m1mac')];
@@ -71,7 +71,7 @@ it('several commands are a line each, to copy', () => {
     run: 'talosctl etcd defrag\ntalosctl etcd alarm disarm',
     opens: { tab: 'etcd' },
   } as const;
-  const commands = findingDetails(finding, 0).filter(({ text }) => text.startsWith('talosctl '));
+  const commands = doctorFindingDetails(finding, 0).filter(({ text }) => text.startsWith('talosctl '));
   expect(commands.map(({ label, text }) => [label, text])).toEqual([
     ['command', 'talosctl etcd defrag'],
     ['', 'talosctl etcd alarm disarm'],
@@ -89,12 +89,15 @@ describe('when no problems found', () => {
   it('and not all could be read, that is said, too', () => {
     const some = {
       ...fine,
-      [wantedKey('diagnostics')]: notTold('unimplemented', 'Talos v1.6.4 does not have this: it was added in 1.8'),
-      [wantedKey('mounts')]: notTold('permission', 'not authorized'),
+      [getPartRequestKey('diagnostics')]: notTold(
+        'unimplemented',
+        'Talos v1.6.4 does not have this: it was added in 1.8',
+      ),
+      [getPartRequestKey('mounts')]: notTold('permission', 'not authorized'),
     };
     const { summary } = sheetOf('diagnostics', some, withNode(homelabNode('ryzen')));
     expect(summary).toBe('no problems found in the available data; 2 of 12 checks could not run');
-    const { [wantedKey('links')]: _, ...reading } = fine;
+    const { [getPartRequestKey('links')]: _, ...reading } = fine;
     expect(sheetOf('diagnostics', reading, withNode(homelabNode('ryzen'))).summary).toBe(
       'no problems found in the available data; 1 of 12 checks still running',
     );
@@ -108,7 +111,7 @@ describe('a problem', () => {
       { id: 'some-new', message: 'something new', details: [] },
       { id: '../bad id', message: 'hostile', details: [] },
     ];
-    const readings = { ...fine, [wantedKey('diagnostics')]: reported(found) };
+    const readings = { ...fine, [getPartRequestKey('diagnostics')]: reported(found) };
     expect(problemsOf(readings)).toEqual([
       '▲ CSR is not approved | kubelet log',
       '▲ something new | the resource',
@@ -139,7 +142,7 @@ describe('a problem', () => {
       machineStatus,
       kubernetes: { name: 'ryzen', ready: false, cordoned: true },
     });
-    const readings = { ...fine, [wantedKey('timeStatus')]: reported({ synced: false, syncDisabled: false }) };
+    const readings = { ...fine, [getPartRequestKey('timeStatus')]: reported({ synced: false, syncDisabled: false }) };
     expect(problemsOf(readings, node)).toEqual([
       '▲ stage booting | events',
       '▲ waiting for network: waiting on: address | network',
@@ -167,11 +170,11 @@ describe('a problem', () => {
     });
     const readings = {
       ...fine,
-      [wantedKey('mounts')]: reported([
+      [getPartRequestKey('mounts')]: reported([
         { ...mount, usedPercent: 97, availableBytes: 3e9 },
         { ...mount, device: '/dev/sdb1', place: '/var/mnt/data', usedPercent: 88, availableBytes: 12e9 },
       ]),
-      [wantedKey('timeCheck')]: reported({ server: 'a.server', aheadMs: -61_000 }),
+      [getPartRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs: -61_000 }),
     };
     expect(problemsOf(readings, node)).toEqual([
       '▲ etcd alarm NOSPACE | etcd',
@@ -198,7 +201,7 @@ describe('a problem', () => {
       { ...link, ...rest, name: 'eth1', index: 2, masterIndex: null },
       { ...link, ...rest, name: 'bond0', index: 9, masterIndex: null, kind: 'bond', operationalState: 'up' },
     ];
-    expect(problemsOf({ ...fine, [wantedKey('links')]: reported(links) })).toEqual([
+    expect(problemsOf({ ...fine, [getPartRequestKey('links')]: reported(links) })).toEqual([
       '▲ eth0 is down; bond0 runs without it | network',
     ]);
   });
@@ -235,7 +238,7 @@ describe('a node that', () => {
   });
 
   it('has stopped to tell something has what it told before, and it is said', () => {
-    const readings = { ...fine, [wantedKey('mounts')]: stale(reported([mount]), 'no response within 25 s') };
+    const readings = { ...fine, [getPartRequestKey('mounts')]: stale(reported([mount]), 'no response within 25 s') };
     const text = sheetText(sheetOf('diagnostics', readings, withNode(homelabNode('ryzen'))));
     expect(text).toContain('1 file system with free space, last known state: no response within 25 s');
     expect(text).toMatch(/^no problems found in the available data; 1 of 12/);
@@ -244,7 +247,7 @@ describe('a node that', () => {
 
 it('as JSON has the problems and the checks', () => {
   const node = homelabNode('ryzen', failedKubelet);
-  const json = tabs.diagnostics.json?.(tabInput(fine, withNode(node))) as {
+  const json = tabsByName.diagnostics.json?.(tabInput(fine, withNode(node))) as {
     problems: readonly unknown[];
     checks: readonly unknown[];
   };
@@ -269,8 +272,11 @@ it('as JSON has the problems and the checks', () => {
 it('without time sync, a time server that cannot be reached is no failure', () => {
   const readings = {
     ...fine,
-    [wantedKey('timeStatus')]: reported({ synced: true, syncDisabled: true }),
-    [wantedKey('timeCheck')]: notTold('timeout', 'error querying NTP server "time.cloudflare.com": i/o timeout'),
+    [getPartRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: true }),
+    [getPartRequestKey('timeCheck')]: notTold(
+      'timeout',
+      'error querying NTP server "time.cloudflare.com": i/o timeout',
+    ),
   };
   const sheet = sheetOf('diagnostics', readings, withNode(homelabNode('ryzen')));
   expect(sheet.summary).toBe('no problems found');

@@ -3,7 +3,7 @@ import type { VolumeStatus } from '../../../source/domain/disks.ts';
 import type { Mount } from '../../../source/domain/file-systems.ts';
 import { readDiskHealth } from '../../../source/talosctl/parse/disks.ts';
 import { disksTab } from '../../../source/views/tabs/disks-tab.ts';
-import { want, wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey, partRequest } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
@@ -65,8 +65,8 @@ describe('what needs a look', () => {
     { ...volume, name: 'u-more', phase: 'waiting', error: null },
   ];
   const sheet = sheetOf('disks', {
-    [wantedKey('mounts')]: reported(mounts),
-    [wantedKey('volumes')]: reported(volumes),
+    [getPartRequestKey('mounts')]: reported(mounts),
+    [getPartRequestKey('volumes')]: reported(volumes),
   });
 
   it('stands above all, the worst first', () => {
@@ -92,7 +92,7 @@ describe('what needs a look', () => {
 it('the health of disks is shown from Talos 1.15 on, a failing one above all', () => {
   const state = stateOf('v1.15.0');
   const [node = null] = Object.values(state.nodes.byId);
-  expect(disksTab.parts(tabInput({}).choices, node)).toContainEqual(want('diskHealth'));
+  expect(disksTab.parts(tabInput({}).choices, node)).toContainEqual(partRequest('diskHealth'));
   const disk = {
     path: '/dev/sda',
     model: 'SSD',
@@ -121,7 +121,7 @@ it('the health of disks is shown from Talos 1.15 on, a failing one above all', (
   ];
   const sheet = sheetOf(
     'disks',
-    { [wantedKey('disks')]: reported(disks), [wantedKey('diskHealth')]: reported(health) },
+    { [getPartRequestKey('disks')]: reported(disks), [getPartRequestKey('diskHealth')]: reported(health) },
     { state },
   );
   expect(sheet.notes.map(({ text }) => text)).toEqual([
@@ -136,7 +136,7 @@ it('the health of disks is shown from Talos 1.15 on, a failing one above all', (
 });
 
 it('of what was not told nothing is said', () => {
-  const sheet = sheetOf('disks', { [wantedKey('disks')]: notTold('permission', 'not authorized') });
+  const sheet = sheetOf('disks', { [getPartRequestKey('disks')]: notTold('permission', 'not authorized') });
   expect(sheet).toMatchObject({ summary: 'disks', notes: [] });
 });
 
@@ -144,12 +144,12 @@ it('what is on a disk is being read, not allowed, or unknown to an old Talos: ea
   const onDisk = (talosVersion: string, more: Readings = {}) => {
     const spec = { dev_path: '/dev/sda', size: 5 };
     const disk = JSON.stringify({ node: '192.168.1.101', metadata: { id: 'sda', version: 1 }, spec });
-    const disks = partValue(want('disks'), disk);
-    const readings = { [wantedKey('disks')]: reported(disks), ...more };
+    const disks = partValue(partRequest('disks'), disk);
+    const readings = { [getPartRequestKey('disks')]: reported(disks), ...more };
     const [row] = sheetOf('disks', readings, { state: stateOf(talosVersion) }).sections[0]?.rows ?? [];
     return row?.details?.().find(({ label }) => label === 'on it')?.text;
   };
-  const refused = { [wantedKey('partitions')]: notTold('permission', 'not authorized') };
+  const refused = { [getPartRequestKey('partitions')]: notTold('permission', 'not authorized') };
   expect(onDisk('v1.13.1')).toBe('… loading');
   expect(onDisk('v1.13.1', refused)).toBe('– not allowed: not authorized');
   expect(onDisk('v1.7.9')).toContain('before Talos 1.8');
@@ -161,9 +161,9 @@ it('hostile text is one clean line', () => {
     metadata: { id: 'sd\u0007b', version: 1 },
     spec: { dev_path: '/dev/sdb', model: 'a\u001b[31m\nb', size: 5, rotational: true },
   });
-  expect(partValue(want('disks'), stdout)).toMatchObject([{ id: 'sdb', model: 'a b', rotational: true }]);
+  expect(partValue(partRequest('disks'), stdout)).toMatchObject([{ id: 'sdb', model: 'a b', rotational: true }]);
   const table = 'NODE   FILESYSTEM   SIZE(GB)   MOUNTED ON\nx      \u001b[1mtmpfs   many       /a\u0007b\n';
-  expect(partValue(want('mounts'), table)).toMatchObject([{ totalBytes: null, usedPercent: null }]);
+  expect(partValue(partRequest('mounts'), table)).toMatchObject([{ totalBytes: null, usedPercent: null }]);
 });
 
 it('counts no room twice: a RAID is on disks that are there, too', () => {
@@ -177,7 +177,7 @@ it('counts no room twice: a RAID is on disks that are there, too', () => {
     disk('md0', { transport: null, rotational: false, madeOf: ['sda', 'sdb'] }),
     disk('sr0', { bytes: 0 }),
   ];
-  const sheet = sheetOf('disks', { [wantedKey('disks')]: reported(disks) });
+  const sheet = sheetOf('disks', { [getPartRequestKey('disks')]: reported(disks) });
   expect(sheet.summary).toBe('2 disks, 8.0 TB');
   expect(sheetText(sheet)).toContain('md0 | 4.0 TB |  | of sda and 1 more | –');
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import { notTold, partValue, reported, sheetOf, sheetText, stale } from '../../helpers/tabs.tsx';
 
@@ -15,7 +15,7 @@ function recorded(version: string): string {
 
 describe.each(recordedVersions())('the events of talosctl %s', (version) => {
   it('are told, the newest first', () => {
-    expect(sheetText(sheetOf('events', { [wantedKey('events')]: read(recorded(version)) }))).toMatchSnapshot();
+    expect(sheetText(sheetOf('events', { [getPartRequestKey('events')]: read(recorded(version)) }))).toMatchSnapshot();
   });
 });
 
@@ -23,7 +23,7 @@ it('what is long ago has its year: a machine may run for years', () => {
   const id = `${(Date.parse('2025-03-04T12:00:00Z') / 1000).toString(2).padStart(32, '0')}${'0'.repeat(68)}`;
   const letters = (id.match(/.{5}/g) ?? []).map((bits) => Number.parseInt(bits, 2).toString(32)).join('');
   const stdout = `192.168.1.101   ${letters}   talos/runtime/machine.SequenceEvent\n                boot                   START\n`;
-  const [section] = sheetOf('events', { [wantedKey('events')]: read(stdout) }).sections;
+  const [section] = sheetOf('events', { [getPartRequestKey('events')]: read(stdout) }).sections;
   expect(section?.rows[0]?.cells[0]).toMatch(/^2025-03-04 \d\d:00$/);
 });
 
@@ -36,7 +36,7 @@ describe('events that are not well', () => {
     event('s2', 'ConfigValidationErrorEvent', 'error                  machine.type: unknown');
 
   it('carry a glyph', () => {
-    const [section] = sheetOf('events', { [wantedKey('events')]: read(stdout) }).sections;
+    const [section] = sheetOf('events', { [getPartRequestKey('events')]: read(stdout) }).sections;
     expect(section?.rows.map(({ cells, tone }) => `${tone} ${cells[1]}: ${cells[3]}`)).toEqual([
       'bad config error: ✖ machine.type: unknown',
       'warning machine: ▲ ready: false, unmet conditions: [services]',
@@ -45,9 +45,9 @@ describe('events that are not well', () => {
   });
 
   it('a stream that has ended says that it is begun again, and keeps what it told', () => {
-    const sheet = sheetOf('events', { [wantedKey('events')]: stale(read(stdout), 'the node went away') });
+    const sheet = sheetOf('events', { [getPartRequestKey('events')]: stale(read(stdout), 'the node went away') });
     expect(sheet.notes.map(({ text }) => text)).toEqual(['▲ the event stream has ended; retrying every few seconds']);
     expect(sheet.sections[0]?.rows).toHaveLength(3);
-    expect(sheetOf('events', { [wantedKey('events')]: notTold('no-route', 'x') }).notes).toHaveLength(1);
+    expect(sheetOf('events', { [getPartRequestKey('events')]: notTold('no-route', 'x') }).notes).toHaveLength(1);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
-import { hidesSecret, hidesSpec, hideValues } from '../../../source/views/tabs/resources-tab.ts';
+import { maskYamlValues, shouldHideSecret, shouldHideSpecValue } from '../../../source/views/tabs/resources-tab.ts';
 
 const resource = (spec: string): string =>
   `node: 192.168.1.101\nmetadata:\n    id: a\n    type: Configs.talos.dev\n${spec}`;
@@ -35,7 +35,7 @@ describe('secrets in the YAML of a resource', () => {
         user: s3cret-10
     port: 443`,
     );
-    const hidden = hideValues(text, hidesSecret);
+    const hidden = maskYamlValues(text, shouldHideSecret);
     expect(hidden).not.toContain('s3cret');
     expect(parse(hidden)).toMatchObject({
       spec: {
@@ -50,20 +50,20 @@ describe('secrets in the YAML of a resource', () => {
   it('are hidden by their look', () => {
     const pem = '-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n';
     const text = resource(stringify({ spec: { a: pem, b: btoa(pem), c: 'open' } }));
-    const hidden = hideValues(text, hidesSecret);
+    const hidden = maskYamlValues(text, shouldHideSecret);
     expect(parse(hidden).spec).toEqual({ a: hiddenSecretText, b: hiddenSecretText, c: 'open' });
   });
 
   it('of a sensitive type every value of the spec is hidden but a switch', () => {
     const text = resource('spec:\n    a: x\n    b: 17\n    c: true\n    d: [y, {e: z}]\n    f: ""');
-    expect(parse(hideValues(text, hidesSpec)).spec).toEqual({
+    expect(parse(maskYamlValues(text, shouldHideSpecValue)).spec).toEqual({
       a: hiddenSecretText,
       b: hiddenSecretText,
       c: true,
       d: [hiddenSecretText, { e: hiddenSecretText }],
       f: '',
     });
-    expect(hideValues(resource('spec: x'), hidesSpec)).toBe(resource(`spec: ${hiddenSecretText}`));
+    expect(maskYamlValues(resource('spec: x'), shouldHideSpecValue)).toBe(resource(`spec: ${hiddenSecretText}`));
   });
 
   it.each([
@@ -73,8 +73,8 @@ describe('secrets in the YAML of a resource', () => {
     ['with a comment behind a value', 'spec:\n    a: b # s3cret'],
     ['of several documents', 'spec:\n    a: b\n---\ntoken: s3cret'],
   ])('YAML %s is hidden whole from its spec on', (_, spec) => {
-    expect(hideValues(resource(spec), hidesSecret)).toBe(resource(`spec: ${hiddenSecretText}`));
-    expect(hideValues('- [', hidesSecret)).toBe(hiddenSecretText);
+    expect(maskYamlValues(resource(spec), shouldHideSecret)).toBe(resource(`spec: ${hiddenSecretText}`));
+    expect(maskYamlValues('- [', shouldHideSecret)).toBe(hiddenSecretText);
   });
 
   it('never stand in what is shown, whatever they are', () => {
@@ -91,7 +91,7 @@ describe('secrets in the YAML of a resource', () => {
       };
       const type = pick(['PLAIN', 'QUOTE_DOUBLE', 'QUOTE_SINGLE', 'BLOCK_LITERAL', 'BLOCK_FOLDED'] as const);
       const text = stringify(document, { defaultStringType: type, defaultKeyType: 'PLAIN', indent: 4 });
-      const hidden = hideValues(text, hidesSecret);
+      const hidden = maskYamlValues(text, shouldHideSecret);
       expect(hidden).not.toContain(mark);
       expect(parse(hidden).spec).toMatchObject({ open: expect.stringContaining('shown') });
     }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { imagesTab } from '../../../source/views/tabs/images-tab.ts';
-import { want, wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey, partRequest } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import {
   partValue,
@@ -15,8 +15,8 @@ import {
 /** Recorded without the namespace, which is then that of Kubernetes. */
 function imagesOf(version: string): Readings {
   const found = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'image');
-  const value = partValue(want('images', 'cri'), found?.stdout ?? '');
-  return { ...recordedReadings(version, 'images'), [wantedKey('images', 'cri')]: reported(value) };
+  const value = partValue(partRequest('images', 'cri'), found?.stdout ?? '');
+  return { ...recordedReadings(version, 'images'), [getPartRequestKey('images', 'cri')]: reported(value) };
 }
 
 describe.each(recordedVersions())('images of talosctl %s', (version) => {
@@ -33,7 +33,7 @@ describe.each(recordedVersions())('images of talosctl %s', (version) => {
 it('those of Talos are asked for with the containers of Talos', () => {
   const images = { namespace: 'system', sort: 'name' } as const;
   const { choices } = tabInput({}, { choices: { images } });
-  expect(imagesTab.parts(choices, null)).toEqual([want('images', 'system'), want('talosContainers')]);
+  expect(imagesTab.parts(choices, null)).toEqual([partRequest('images', 'system'), partRequest('talosContainers')]);
   expect(sheetOf('images', imagesOf('v1.13.3'), { choices: { images } }).summary).toBe('images of Talos, by name');
 });
 
@@ -44,9 +44,9 @@ it('labels and long names', () => {
     line('NODE', 'IMAGE', 'DIGEST', 'SIZE', 'LABELS', 'CREATED'),
     line('x', `factory.talos.dev/installer/${hash}:v1.13.1`, `sha256:${hash}`, '1.2 GB', 'a=b\u0007', 'never'),
   ].join('\n');
-  const value = partValue(want('images', 'cri'), `${stdout}\n`);
+  const value = partValue(partRequest('images', 'cri'), `${stdout}\n`);
   expect(value).toMatchObject([{ bytes: 1.2e9, labels: 'a=b', createdAt: null }]);
-  const [row] = sheetOf('images', { [wantedKey('images', 'cri')]: reported(value) }).sections[0]?.rows ?? [];
+  const [row] = sheetOf('images', { [getPartRequestKey('images', 'cri')]: reported(value) }).sections[0]?.rows ?? [];
   expect(row?.cells[0]).toBe('factory.talos.dev/installer/b8e8fbbe…:v1.13.1');
   expect(row?.details?.()[0]?.text).toContain(hash);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FailureKind } from '../../../source/domain/failure.ts';
-import { failureAdvice } from '../../../source/views/words.ts';
+import { getFailureAdvice } from '../../../source/views/words.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 
 const answering = makeNode('m1mac');
@@ -13,10 +13,10 @@ it.each([
   ['name', 'lookup m1mac on 10.0.0.1:53: no such host', silent, /^The endpoint cannot resolve/],
   ['name', 'lookup cp.example.com: no such host', silent, /^This is an endpoint name/],
 ] as const)('%s %s: what to do is said', (kind, message, node, next) => {
-  expect(failureAdvice(failure(kind, message), node)).toMatch(next);
+  expect(getFailureAdvice(failure(kind, message), node)).toMatch(next);
 });
 
 it('one that answers otherwise has only taken long; talosctl’s own hint is better than ours', () => {
-  expect(failureAdvice(failure('timeout'), answering)).toBeNull();
-  expect(failureAdvice({ ...failure('timeout'), hint: 'wait' }, silent)).toBe('wait');
+  expect(getFailureAdvice(failure('timeout'), answering)).toBeNull();
+  expect(getFailureAdvice({ ...failure('timeout'), hint: 'wait' }, silent)).toBe('wait');
 });

@@ -3,7 +3,7 @@ import { outageMark } from '../../../source/domain/meters/series.ts';
 import { createNodeRecord, type NodeRecord } from '../../../source/domain/node.ts';
 import type { DeviceCounters, NetworkLink } from '../../../source/domain/tabs/network.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { metersEnding } from '../../helpers/meters.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, readAt } from '../../helpers/nodes.ts';
@@ -31,7 +31,7 @@ describe.each(recordedVersions())('the overview with talosctl %s', (version) => 
   it('has the machine, its load, its links and its state', () => {
     const readings = {
       ...recordedReadings(version, 'overview'),
-      [wantedKey('timeCheck')]: recordedClock(version),
+      [getPartRequestKey('timeCheck')]: recordedClock(version),
     };
     expect(sheetText(sheetOf('overview', readings))).toMatchSnapshot();
   });
@@ -149,8 +149,8 @@ describe('the load in the overview', () => {
   it('says how many threads it is spread over', () => {
     const one = { socket: 'CPU-0', product: 'a processor', cores: 4, threads: 8, maxMegahertz: 3600 };
     const readings = {
-      [wantedKey('loadAverage')]: reported({ one: 1.5, five: 2, fifteen: 0.25 }),
-      [wantedKey('processors')]: reported([one, { ...one, socket: 'CPU-1' }]),
+      [getPartRequestKey('loadAverage')]: reported({ one: 1.5, five: 2, fifteen: 0.25 }),
+      [getPartRequestKey('processors')]: reported([one, { ...one, socket: 'CPU-1' }]),
     };
     const text = textOf(readings);
     expect(text).toContain('load | 1.50 · 2.00 · 0.25 | 1, 5, 15 min | on 16 threads');
@@ -163,7 +163,7 @@ describe('the load in the overview', () => {
     ['timeout', 'no response', '✖ could not be read: no response |  |    [bad]'],
     ['unimplemented', 'came with 1.8', '– came with 1.8 |  |    [dim]'],
   ] as const)('says of %s what it is', (kind, message, words) => {
-    expect(textOf({ [wantedKey('loadAverage')]: notTold(kind, message) })).toContain(`load | ${words}`);
+    expect(textOf({ [getPartRequestKey('loadAverage')]: notTold(kind, message) })).toContain(`load | ${words}`);
   });
 });
 
@@ -201,19 +201,19 @@ const counters = (received: number, sent: number): readonly DeviceCounters[] => 
 
 describe('the links in the overview', () => {
   const readings: Readings = {
-    [wantedKey('links')]: reported([
+    [getPartRequestKey('links')]: reported([
       { ...eth, name: 'cni0', kind: 'bridge' },
       { ...eth, name: 'eth1', operationalState: 'lowerLayerDown' },
       { ...eth, name: 'lo', type: 'loopback' },
       eth,
     ]),
-    [wantedKey('addresses')]: reported([
+    [getPartRequestKey('addresses')]: reported([
       address('fe80::1/64', 'eth0', 'link'),
       address('fd00::1/64', 'eth0'),
       address('192.168.1.101/24', 'eth0'),
       address('10.244.0.1/24', 'cni0'),
     ]),
-    [wantedKey('deviceCounters')]: {
+    [getPartRequestKey('deviceCounters')]: {
       ...reported(counters(3_000_000, 50_000), readAt + 10_000),
       previous: { value: counters(1_000_000, 0), at: readAt },
     },
@@ -235,20 +235,20 @@ describe('the links in the overview', () => {
   });
 
   it('have no rates that may not be read, and say why', () => {
-    const denied = { ...readings, [wantedKey('deviceCounters')]: notTold('permission', 'not authorized') };
+    const denied = { ...readings, [getPartRequestKey('deviceCounters')]: notTold('permission', 'not authorized') };
     expect(textOf(denied)).toContain('eth0 | ✔ up | – | – |');
     expect(detailsOf(denied, 'link:eth0')).toContain('rates: – not allowed: not authorized');
-    const first = { ...readings, [wantedKey('deviceCounters')]: reported(counters(1, 1)) };
+    const first = { ...readings, [getPartRequestKey('deviceCounters')]: reported(counters(1, 1)) };
     expect(detailsOf(first, 'link:eth0')).toContain('rates: known after the next refresh');
   });
 });
 
 describe('the hardware and the time in the overview', () => {
-  const check = (aheadMs: number) => ({ [wantedKey('timeCheck')]: reported({ server: 'a.server', aheadMs }) });
+  const check = (aheadMs: number) => ({ [getPartRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs }) });
 
   it('points at a clock that is not synchronised, or far off', () => {
     const sync = (synced: boolean, syncDisabled: boolean) =>
-      textOf({ [wantedKey('timeStatus')]: reported({ synced, syncDisabled }) });
+      textOf({ [getPartRequestKey('timeStatus')]: reported({ synced, syncDisabled }) });
     expect(sync(false, false)).toContain('time | ▲ not synchronised   [warning]');
     expect(sync(true, true)).toContain('time | – disabled in the machine configuration');
     expect(sync(true, false)).toContain('time | ✔ synchronised');
@@ -261,16 +261,16 @@ describe('the hardware and the time in the overview', () => {
     const dimm = { bytes: 16 * 1024 ** 3, product: 'A', manufacturer: 'B', megatransfers: 4800 };
     const empty = { bytes: null, product: null, manufacturer: null, megatransfers: null };
     const modules = ['A1', 'A2', 'B1', 'B2'].map((slot, at) => ({ slot, ...(at % 2 === 0 ? dimm : empty) }));
-    const readings = { [wantedKey('memoryModules')]: reported(modules) };
+    const readings = { [getPartRequestKey('memoryModules')]: reported(modules) };
     expect(textOf(readings)).toContain('memory | 2 × 16 GiB · B · A · 4800 MT/s\n | 2 × empty');
     expect(detailsOf(readings, 'fact:memory:empty')).toContain('in: A2, B2');
   });
 
   it('says where a machine tells nothing of itself', () => {
     const readings = {
-      [wantedKey('systemInformation')]: reported(null),
-      [wantedKey('processors')]: reported([]),
-      [wantedKey('memoryModules')]: notTold('timeout', 'no response'),
+      [getPartRequestKey('systemInformation')]: reported(null),
+      [getPartRequestKey('processors')]: reported([]),
+      [getPartRequestKey('memoryModules')]: notTold('timeout', 'no response'),
     };
     const text = textOf(readings);
     expect(text).toContain('machine | –');

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { Process } from '../../../source/domain/tabs/processes.ts';
-import { wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
 import { notTold, type Readings, recordedReadings, reported, sheetOf, sheetText } from '../../helpers/tabs.tsx';
 
 const list = { processes: { sort: 'pid', isTree: false } } as const;
 const tree = { processes: { sort: 'pid', isTree: true } } as const;
-const key = wantedKey('processes');
+const key = getPartRequestKey('processes');
 
 /** The recorded processes, and again two seconds later, when the etcd has worked for one of them. */
 function twice(version: string): Readings {
@@ -41,8 +41,12 @@ describe('the tree', () => {
   it('says how far it is known', () => {
     expect(summary({})).toBe('13 processes, by PID, tree: parents known for 0 of –');
     const some = reported({ byPid: { 1: null, 432: 1 }, all: 13 });
-    expect(summary({ [wantedKey('processParents')]: some })).toContain('tree: parents known for 2 of 13');
-    const { sections } = sheetOf('processes', { ...readings, [wantedKey('processParents')]: some }, { choices: tree });
+    expect(summary({ [getPartRequestKey('processParents')]: some })).toContain('tree: parents known for 2 of 13');
+    const { sections } = sheetOf(
+      'processes',
+      { ...readings, [getPartRequestKey('processParents')]: some },
+      { choices: tree },
+    );
     expect(sections[0]?.rows.slice(0, 2).map(({ cells, depth }) => [cells.at(-1), depth])).toEqual([
       ['/sbin/init', 0],
       ['└─ /usr/bin/containerd', 1],
@@ -51,7 +55,7 @@ describe('the tree', () => {
 
   it('says who may see it', () => {
     const denied = notTold('permission', 'not authorized');
-    expect(summary({ [wantedKey('processParents')]: denied })).toContain('the tree needs the role os:admin');
+    expect(summary({ [getPartRequestKey('processParents')]: denied })).toContain('the tree needs the role os:admin');
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { resourcesTab } from '../../../source/views/tabs/resources-tab.ts';
-import { initialChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
-import { getPartCommand, wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { initialTabChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
+import { getPartCommand, getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import {
   partValue,
@@ -16,8 +16,8 @@ import {
 type Choice = TabChoices['resources'];
 
 const choose = (choice: Partial<Choice>): TabChoices => ({
-  ...initialChoices,
-  resources: { ...initialChoices.resources, ...choice },
+  ...initialTabChoices,
+  resources: { ...initialTabChoices.resources, ...choice },
 });
 
 const recorded = (version: string, choice: Partial<Choice>): Readings =>
@@ -58,7 +58,7 @@ spec:
         privateKey: REDACTED
         proxy: https://user:REDACTED@proxy:3128
 `;
-  const shown = textOf({ [wantedKey('resource', choice.type, choice.id)]: reported(yaml(text)) }, choice);
+  const shown = textOf({ [getPartRequestKey('resource', choice.type, choice.id)]: reported(yaml(text)) }, choice);
   expect(shown).toContain('mtu: 1420');
   expect(shown).toContain('privateKey: ●●● hidden');
   expect(shown).toContain('they need the role os:admin');
@@ -69,7 +69,7 @@ describe('a resource as YAML', () => {
   const text =
     'node: 192.168.1.101\nmetadata:\n    type: Members.cluster.talos.dev\n    id: ryzen\nspec:\n    hostname: ryzen\n    addresses:\n        - 192.168.1.101\n';
   const choice = { type: 'members.cluster.talos.dev', id: 'ryzen' };
-  const readings = { [wantedKey('resource', choice.type, choice.id)]: reported(yaml(text)) };
+  const readings = { [getPartRequestKey('resource', choice.type, choice.id)]: reported(yaml(text)) };
 
   it('is a row a line, as deep as it is indented', () => {
     const [section] = sheetOf('resources', readings, { choices: choose(choice) }).sections;
@@ -88,7 +88,7 @@ describe('a resource as YAML', () => {
   it('of a sensitive type hides its values, by the name that it has itself', () => {
     const secret = 'metadata:\n    type: OSRootSecrets.secrets.talos.dev\nspec:\n    issuingCA: s3cret\n';
     const asked = { type: 'osroot', id: 'os' };
-    const own = { [wantedKey('resource', 'osroot', 'os')]: reported(yaml(secret)) };
+    const own = { [getPartRequestKey('resource', 'osroot', 'os')]: reported(yaml(secret)) };
     expect(textOf(own, asked)).not.toContain('s3cret');
     expect(textOf(own, asked)).toContain('secrets are hidden');
     expect(textOf(own, { ...asked, showsSecrets: true })).toContain('s3cret');
@@ -125,7 +125,7 @@ describe('a resource as YAML', () => {
     const choice = { type: 'machineconfig', id: 'v1alpha1' };
     for (const text of [spec, spec.slice(0, 7), [...spec, '# s3cret-4']]) {
       const printed = `metadata:\n    type: MachineConfigs.config.talos.dev\nspec: ${JSON.stringify(text.join('\n'))}\n`;
-      const readings = { [wantedKey('resource', choice.type, choice.id)]: reported(yaml(printed)) };
+      const readings = { [getPartRequestKey('resource', choice.type, choice.id)]: reported(yaml(printed)) };
       expect(textOf(readings, choice)).not.toContain('s3cret');
       expect(textOf(readings, choice)).toContain('type: worker');
     }
@@ -143,7 +143,7 @@ describe('a resource as YAML', () => {
   ])('hides what %s may hold, though Talos does not call them sensitive', (type, spec) => {
     const asked = { type, id: 'x' };
     const own = {
-      [wantedKey('resource', type, 'x')]: reported(yaml(`metadata:\n    id: x\nspec:\n    ${spec}\n`)),
+      [getPartRequestKey('resource', type, 'x')]: reported(yaml(`metadata:\n    id: x\nspec:\n    ${spec}\n`)),
     };
     expect(textOf(own, asked)).not.toContain('s3cret');
     expect(textOf(own, { ...asked, showsSecrets: true })).toContain('s3cret');
@@ -159,7 +159,7 @@ describe('a table with secrets', () => {
 
   it('hides the columns that are called so', () => {
     const readings = {
-      [wantedKey('resourceTable', 'things')]: table(['NAME', 'JOIN TOKEN'], ['open', 's3cret']),
+      [getPartRequestKey('resourceTable', 'things')]: table(['NAME', 'JOIN TOKEN'], ['open', 's3cret']),
     };
     const text = textOf(readings, { type: 'things' });
     expect(text).toContain('open');
@@ -171,7 +171,7 @@ describe('a table with secrets', () => {
 
   it('hides a cell that looks like one', () => {
     const cmdline = 'talos.platform=metal siderolink.api=grpc://a.b?jointoken=s3cret';
-    const readings = { [wantedKey('resourceTable', 'cmdline')]: table(['CMDLINE'], [cmdline]) };
+    const readings = { [getPartRequestKey('resourceTable', 'cmdline')]: table(['CMDLINE'], [cmdline]) };
     expect(textOf(readings, { type: 'cmdline' })).not.toContain('s3cret');
     expect(textOf(readings, { type: 'cmdline' })).toContain('secrets are hidden');
     expect(textOf(readings, { type: 'cmdline', showsSecrets: true })).toContain('s3cret');
@@ -179,7 +179,7 @@ describe('a table with secrets', () => {
 
   it('hides the values of META by any name of the type', () => {
     for (const type of ['meta', 'mk', 'metakeys.runtime.talos.dev']) {
-      const readings = { [wantedKey('resourceTable', type)]: table(['VALUE'], ['s3cret']) };
+      const readings = { [getPartRequestKey('resourceTable', type)]: table(['VALUE'], ['s3cret']) };
       expect(textOf(readings, { type })).not.toContain('s3cret');
     }
   });
@@ -194,8 +194,8 @@ describe('a table with secrets', () => {
       columns: [],
     };
     const readings = {
-      [wantedKey('resourceTypes')]: reported([type]),
-      [wantedKey('resourceTable', 'things')]: table(['NAME'], ['s3cret']),
+      [getPartRequestKey('resourceTypes')]: reported([type]),
+      [getPartRequestKey('resourceTable', 'things')]: table(['NAME'], ['s3cret']),
     };
     expect(textOf(readings, { type: 'things' })).not.toContain('s3cret');
   });
@@ -205,7 +205,9 @@ describe('what is watched', () => {
   const piece = (event: string, id: string, spec: unknown) =>
     `${JSON.stringify({ event, metadata: { id, version: 2, updated: '2026-11-23T05:00:00Z' }, spec }, null, 4)}\n`;
   const watched = (stdout: string): Readings => ({
-    [wantedKey('resourceWatch', 'things')]: reported(partValue({ part: 'resourceWatch', words: ['things'] }, stdout)),
+    [getPartRequestKey('resourceWatch', 'things')]: reported(
+      partValue({ part: 'resourceWatch', words: ['things'] }, stdout),
+    ),
   });
   const choice = { type: 'things', isWatched: true };
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { tabText } from '../../../source/commands/tabs/output.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { securityTab } from '../../../source/views/tabs/security-tab.ts';
-import { initialChoices } from '../../../source/views/tabs/tab.ts';
-import { getPartCommand, type PartRequest, want, wantedKey } from '../../../source/views/tabs/wanted.ts';
+import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
+import { getPartCommand, getPartRequestKey, type PartRequest, partRequest } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
@@ -31,10 +31,10 @@ const resources = (...list: readonly Listed[]): string =>
     .join('');
 
 const read = (part: PartRequest, stdout: string): Readings => ({
-  [wantedKey(part.part)]: reported(partValue(part, stdout)),
+  [getPartRequestKey(part.part)]: reported(partValue(part, stdout)),
 });
 const stateOf = (spec: object): Readings =>
-  read(want('securityState'), resources(['securitystate', { secureBoot: false, ...spec }]));
+  read(partRequest('securityState'), resources(['securitystate', { secureBoot: false, ...spec }]));
 
 /** The line of this name, as "glyph and words [tone]". */
 function lineOf(what: string, readings: Readings, state: ClusterState = onTalos('v1.13.1')): string {
@@ -95,7 +95,7 @@ describe('what Talos tells of the boot', () => {
   });
 
   it('is said to lack where it may not be read, and nothing is claimed', () => {
-    const denied = { [wantedKey('securityState')]: notTold('permission', 'not authorized') };
+    const denied = { [getPartRequestKey('securityState')]: notTold('permission', 'not authorized') };
     expect(lineOf('security state', denied)).toBe('– not allowed: not authorized [dim]');
     expect(lineOf('secure boot', denied)).toBe('none');
     expect(sheetOf('security', denied).summary).toBe('as os:admin');
@@ -103,7 +103,8 @@ describe('what Talos tells of the boot', () => {
 });
 
 describe('the arguments of the kernel', () => {
-  const cmdline = (text: string): Readings => read(want('kernelProtection'), resources(['cmdline', { cmdline: text }]));
+  const cmdline = (text: string): Readings =>
+    read(partRequest('kernelProtection'), resources(['cmdline', { cmdline: text }]));
 
   it('are named where they weaken it, the last of two', () => {
     const weak = cmdline('pti=on mitigations=off nokaslr module.sig_enforce=0 module.sig_enforce=1');
@@ -128,18 +129,22 @@ describe('the arguments of the kernel', () => {
   it('stand in a file before Talos 1.11, for os:admin only', () => {
     const state = onTalos('v1.10.9');
     const commands = (node: ClusterState) =>
-      securityTab.parts(initialChoices, node.nodes.byId[ryzen] ?? null).map((part) => getPartCommand(part).join(' '));
+      securityTab
+        .parts(initialTabChoices, node.nodes.byId[ryzen] ?? null)
+        .map((part) => getPartCommand(part).join(' '));
     expect(commands(state)).toContain('read /proc/cmdline');
     expect(commands(onTalos('v1.11.0'))).toContain('get cmdline -o json');
-    expect(lineOf('kernel arguments', read(want('kernelProtectionFile'), 'nopti\n'), state)).toContain('▲ nopti');
-    const denied = { [wantedKey('kernelProtectionFile')]: notTold('permission', 'not authorized') };
+    expect(lineOf('kernel arguments', read(partRequest('kernelProtectionFile'), 'nopti\n'), state)).toContain(
+      '▲ nopti',
+    );
+    const denied = { [getPartRequestKey('kernelProtectionFile')]: notTold('permission', 'not authorized') };
     expect(lineOf('kernel arguments', denied, state)).toBe('– not allowed: not authorized [dim]');
   });
 });
 
 describe('the encryption of disks', () => {
   const volume = (spec: object) => ({ type: 'partition', phase: 'ready', ...spec });
-  const volumes = (...list: readonly Listed[]): Readings => read(want('encryption'), resources(...list));
+  const volumes = (...list: readonly Listed[]): Readings => read(partRequest('encryption'), resources(...list));
 
   it('is told of each volume, STATE first, and not of what never is encrypted', () => {
     const readings = volumes(
@@ -172,7 +177,7 @@ describe('the encryption of disks', () => {
   it('is told by the mounts before Talos 1.8', () => {
     const mount = { source: '/dev/dm-1', target: '/var', filesystemType: 'xfs', options: [] };
     const readings = read(
-      want('mountEncryption'),
+      partRequest('mountEncryption'),
       resources(
         ['EPHEMERAL', { ...mount, encrypted: true, encryptionProviders: ['luks2'] }],
         ['STATE', { ...mount, encrypted: false }],
@@ -247,7 +252,7 @@ describe('without the screen', () => {
     const cluster = clusterOf(nodes);
     const { text } = tabText(
       nodes.map((node) => ({ node, state: { address: node.address, readings: stateOf({}) } })),
-      { tab: 'security', section: null, choices: initialChoices, nodes: [] },
+      { tab: 'security', section: null, choices: initialTabChoices, nodes: [] },
       cluster,
       readAt,
     );

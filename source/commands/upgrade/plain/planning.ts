@@ -10,7 +10,7 @@ import { selectNodes } from '../../../state/selectors.ts';
 import { AppError } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { roleText } from '../../../ui/format/cells.ts';
-import { pathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
+import { upgradePathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
 import { lineToText } from '../../../ui/text/lines.ts';
 import type { Dialogue } from '../../shared/dialogue.ts';
 import { option, type Question, type QuestionOption } from '../../shared/question.ts';
@@ -102,7 +102,7 @@ const upgraded = ({ nodes }: UpgradePlan): readonly NodePlan[] => nodes.filter((
 /** Lists the upgrade path, then the nodes in order, including those that are not upgraded. */
 function planLines(plan: UpgradePlan): readonly string[] {
   const going = upgraded(plan);
-  const steps = plan.path.steps.length > 1 ? pathLines(plan.path, Number.POSITIVE_INFINITY).map(lineToText) : [];
+  const steps = plan.path.steps.length > 1 ? upgradePathLines(plan.path, Number.POSITIVE_INFINITY).map(lineToText) : [];
   return [
     `path: ${upgradePathText(plan.path, plan.step)}`,
     ...steps.map((step) => `step ${step.trim()}`),

@@ -1,7 +1,7 @@
 import { listOpenBlockers } from '../../../domain/preflight/finding.ts';
 import type { Check, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { Finding } from '../../../domain/preflight/survey.ts';
-import { planVerdict } from '../../../ui/pages/plan-lines.ts';
+import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
 import { option } from '../../shared/question.ts';
 import { backOption, type Planning, pick } from './planning.ts';
 
@@ -72,7 +72,7 @@ interface LastPrintedPlan {
 function preflightStatusLines({ plan }: LastPrintedPlan): readonly string[] {
   if (!plan) return [];
   const reading = listPendingCheckTitles(plan);
-  return [reading.length > 0 ? `still loading: ${reading.join(', ')}` : planVerdict(plan).text];
+  return [reading.length > 0 ? `still loading: ${reading.join(', ')}` : longVerdictLabel(plan).text];
 }
 
 interface Watch {
@@ -164,7 +164,7 @@ export async function preflight(planning: Planning, given: UpgradeChoices): Prom
   for (;;) {
     const { known, stop } = watchChecks(planning, choices, printed);
     await known;
-    const chosen = await pick(planning, 'preflight', [planVerdict(upgrade.plan(choices)).text], options);
+    const chosen = await pick(planning, 'preflight', [longVerdictLabel(upgrade.plan(choices)).text], options);
     stop();
     if (chosen === 3) return { next: 'quit' };
     if (chosen === 4) return { next: 'nodes', choices };
@@ -177,6 +177,6 @@ export async function preflight(planning: Planning, given: UpgradeChoices): Prom
     if (chosen !== 0) continue;
     const plan = upgrade.plan(choices);
     if (plan.verdict === 'ready') return { next: 'commands', choices };
-    await dialogue.say([`cannot continue: ${planVerdict(plan).text}`]);
+    await dialogue.say([`cannot continue: ${longVerdictLabel(plan).text}`]);
   }
 }

@@ -6,7 +6,7 @@ import { waitForState } from '../../../state/pause.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
-import { planVerdict } from '../../../ui/pages/plan-lines.ts';
+import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
 import { finishRun, waitForRunLookup } from '../../run/run-flow.ts';
 import { option } from '../../shared/question.ts';
 import { askForTarget, chooseNodes, type Planning, pick } from './planning.ts';
@@ -40,7 +40,7 @@ async function startRun(planning: Planning, choices: UpgradeChoices): Promise<'b
     if (chosen === 1) return 'preflight';
     if (chosen !== 0) return 'quit';
     const plan = upgrade.plan(choices);
-    const refusal = plan.verdict === 'ready' ? upgrade.run.begin(choices) : planVerdict(plan).text;
+    const refusal = plan.verdict === 'ready' ? upgrade.run.begin(choices) : longVerdictLabel(plan).text;
     if (refusal === null) return 'begun';
     await dialogue.say([`the run was not started: ${refusal}`]);
   }

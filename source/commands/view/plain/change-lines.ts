@@ -1,6 +1,6 @@
 import type { HealthObservation, NoticedChange } from '../../../domain/changes/looks.ts';
 import { formatShortList } from '../../../domain/words.ts';
-import { clockTime } from '../../../views/words.ts';
+import { formatClockTime } from '../../../views/words.ts';
 
 /** A message about a node or about etcd. */
 interface Line {
@@ -26,7 +26,7 @@ function describeCordonChange(before: HealthObservation, now: HealthObservation)
 
 /** One change may produce several messages, e.g. a new version and that the node is healthy again. */
 function describeChange({ before, now, since }: NoticedChange, isShort: boolean): readonly Line[] {
-  const start = ` since ${clockTime(since)}`;
+  const start = ` since ${formatClockTime(since)}`;
   if (!now) return before ? [{ name: before.name, words: `no longer listed${start}` }] : [];
   const { name, version } = now;
   if (!before) return [{ name, words: describeHealth(now, start, isShort) }];

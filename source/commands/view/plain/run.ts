@@ -14,7 +14,7 @@ import { waitUntilFullyRead } from '../../../state/settled.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { exitCodes } from '../../../text/errors.ts';
 import { headerTexts } from '../../../ui/format/header.ts';
-import { releaseLines } from '../../../views/releases.ts';
+import { dueReleaseLines } from '../../../views/releases.ts';
 import { plainText } from '../../shared/dialogue.ts';
 import { findPlainly, openPrint, warn } from '../../shared/print.ts';
 import { readDeadlineMs } from '../../shared/read-cluster.ts';
@@ -56,7 +56,7 @@ export function summaryLines(state: ClusterState): readonly string[] {
     ...unhealthyLines(observations),
     ...dataLines(null, state),
     ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
-    ...releaseLines(selectReleaseNotices(state)),
+    ...dueReleaseLines(selectReleaseNotices(state)),
     ...(incomplete === null ? [] : [`nodes may be missing: ${incomplete}`]),
     'Changes follow. Ctrl+C quits.',
   ];

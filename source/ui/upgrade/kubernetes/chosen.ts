@@ -2,24 +2,25 @@ import type { PowerPlan } from '../../../domain/power/types.ts';
 import type { UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { KubernetesUpgrade } from '../../../domain/upgrade-k8s/images.ts';
 import type { Screen } from '../../core/screen.ts';
-import { type PowerNow, powerNow } from '../../power/plan.ts';
+import { getPowerPageData, type PowerPageData } from '../../power/plan.ts';
 
 /** A Kubernetes upgrade is planned as an `apply` of new images. */
-export type KubernetesNow = PowerNow & { readonly upgrade: KubernetesUpgrade };
+export type KubernetesPlanState = PowerPageData & { readonly upgrade: KubernetesUpgrade };
 
 /** Returns the Kubernetes upgrade that the wizard is planning, or null if it is planning a Talos upgrade. */
-export function chosenKubernetes(screen: Screen): KubernetesNow | null {
+export function getKubernetesPlan(screen: Screen): KubernetesPlanState | null {
   const task = screen.view.getState().power?.request.task;
   const upgrade = task?.kind === 'apply' ? task.upgrade : undefined;
-  const now = upgrade && powerNow(screen);
-  return now ? { ...now, upgrade } : null;
+  const state = upgrade && getPowerPageData(screen);
+  return state ? { ...state, upgrade } : null;
 }
 
-export const wizardPlan = (screen: Screen): UpgradePlan | PowerPlan => chosenKubernetes(screen)?.plan ?? screen.plan();
+export const getWizardPlan = (screen: Screen): UpgradePlan | PowerPlan =>
+  getKubernetesPlan(screen)?.plan ?? screen.plan();
 
 /** The plan is not saved for later, because its new configurations are generated only once. */
-export function forgetKubernetes(screen: Screen): void {
-  if (!chosenKubernetes(screen)) return;
+export function discardKubernetesPlan(screen: Screen): void {
+  if (!getKubernetesPlan(screen)) return;
   screen.view.setState(({ upgrade }) => ({
     power: null,
     upgrade: { ...upgrade, page: upgrade.page === 'run' ? 'run' : 'target', planPage: 'target' },

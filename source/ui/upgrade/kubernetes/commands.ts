@@ -4,13 +4,13 @@ import { type KubernetesUpgrade, resolveKubernetesTarget } from '../../../domain
 import { planNextKubernetesUpgrade } from '../../../domain/upgrade-k8s/offers.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import type { Screen } from '../../core/screen.ts';
-import { changePage, closePageField, keepField, openPageField } from '../../pages/commands.ts';
+import { closePageField, openPageField, showFieldError, updatePageView } from '../../pages/commands.ts';
 import type { FieldDefinition } from '../../pages/page.ts';
-import { goToPage } from '../../pages/upgrade-view.ts';
+import { goToWizardPage } from '../../pages/upgrade-view.ts';
 import { findPowerPageBlocker } from '../../power/commands.ts';
-import { chooseTarget, stepPage } from '../commands.ts';
-import { firstKubernetesKey, targetCursor, targetRows } from '../target-page.ts';
-import { nodeVersions, stagesOnPath } from './targets.ts';
+import { chooseTarget, goToAdjacentPage } from '../commands.ts';
+import { firstKubernetesRowKey, getTargetCursorIndex, listTargetRows } from '../target-page.ts';
+import { getNodeVersions, getUpgradeStages } from './targets.ts';
 
 /** Kubernetes is upgraded as a whole, so a view that is limited to some nodes blocks the upgrade. */
 export function findKubernetesBlocker(screen: Screen): string | null {
@@ -22,7 +22,7 @@ export function findKubernetesBlocker(screen: Screen): string | null {
 }
 
 /** Makes the upgrade the wizard's target and shows its nodes. */
-export function openKubernetes(screen: Screen, upgrade: KubernetesUpgrade): void {
+export function openKubernetesPlan(screen: Screen, upgrade: KubernetesUpgrade): void {
   const task = {
     kind: 'apply',
     source: 'upgrade',
@@ -33,50 +33,50 @@ export function openKubernetes(screen: Screen, upgrade: KubernetesUpgrade): void
   const request = { task: { ...task, upgrade }, addresses: screen.cluster().nodes.ids, overrides: [] };
   screen.sources.power.prepare(request);
   screen.view.setState({ power: { request, isDrainChosen: false } });
-  for (const page of ['plan', 'preflight'] as const) changePage(screen, page, { cursor: null });
-  goToPage(screen, 'nodes');
+  for (const page of ['plan', 'preflight'] as const) updatePageView(screen, page, { cursor: null });
+  goToWizardPage(screen, 'nodes');
 }
 
-export const upgradeTowards = (screen: Screen, goal: string): KubernetesUpgrade =>
-  planNextKubernetesUpgrade(goal, nodeVersions(screen), screen.upgrade.releases);
+export const getNextUpgradeTowards = (screen: Screen, goal: string): KubernetesUpgrade =>
+  planNextKubernetesUpgrade(goal, getNodeVersions(screen), screen.upgrade.releases);
 
 /** Plans the first step of the path to this version, which may be a Talos upgrade. */
 function planPathTo(screen: Screen, goal: string): void {
-  const [first] = stagesOnPath(screen, goal);
+  const [first] = getUpgradeStages(screen, goal);
   if (first?.kind === 'talos') {
     chooseTarget(screen, { version: first.to, image: null });
-    stepPage(screen, 1);
+    goToAdjacentPage(screen, 1);
     screen.showNote(`Kubernetes ${goal} needs a newer Talos, so Talos ${first.to} comes first`);
     return;
   }
   const blocker = findKubernetesBlocker(screen);
-  if (blocker === null) openKubernetes(screen, upgradeTowards(screen, goal));
+  if (blocker === null) openKubernetesPlan(screen, getNextUpgradeTowards(screen, goal));
   else screen.showNote(blocker);
 }
 
 /** Returns false if the selected row is a Talos target. */
-export function chooseKubernetes(screen: Screen): boolean {
-  const { kubernetes } = targetRows(screen)[targetCursor(screen)] ?? {};
+export function chooseKubernetesTarget(screen: Screen): boolean {
+  const { kubernetes } = listTargetRows(screen)[getTargetCursorIndex(screen)] ?? {};
   if (kubernetes === undefined) return false;
   if (kubernetes === null) openPageField(screen, 'target', 'kubernetes');
   else planPathTo(screen, kubernetes);
   return true;
 }
 
-export function showKubernetes(screen: Screen): void {
-  changePage(screen, 'target', { cursor: firstKubernetesKey });
+export function goToKubernetesTargets(screen: Screen): void {
+  updatePageView(screen, 'target', { cursor: firstKubernetesRowKey });
 }
 
-export const kubernetesField: FieldDefinition = {
+export const kubernetesVersionField: FieldDefinition = {
   label: () => ' upgrade Kubernetes to:',
   hint: () => 'e.g. v1.36.3, or 1.36 for its latest patch',
   submit(screen, field) {
     const typed = field.state.text.trim();
     const target = /^v?\d+\.\d+(\.\d+(-[\w.]+)?)?$/.test(typed)
-      ? resolveKubernetesTarget(typed, nodeVersions(screen).kubernetes, screen.upgrade.releases)
+      ? resolveKubernetesTarget(typed, getNodeVersions(screen).kubernetes, screen.upgrade.releases)
       : { problem: 'type a version, e.g. v1.36.3' };
     if ('problem' in target) {
-      keepField(screen, 'target', field, target.problem);
+      showFieldError(screen, 'target', field, target.problem);
       return;
     }
     closePageField(screen, 'target');

@@ -4,19 +4,19 @@ import { recoveryNounByTask } from '../../../domain/recovery/session.ts';
 import type { ManifestsOutcome, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-guide.ts';
 import { sanitizeLine } from '../../../text/sanitize.ts';
 import { wizardPages } from '../../core/page-names.ts';
-import { type Binding, planned, type Screen } from '../../core/screen.ts';
-import { changePage, openPage, openPageField, pageView } from '../../pages/commands.ts';
-import { confirmField } from '../../pages/confirm-field.ts';
+import { defineKeyAction, type KeyBinding, type Screen } from '../../core/screen.ts';
+import { getPageViewState, openPage, openPageField, updatePageView } from '../../pages/commands.ts';
+import { defineConfirmField } from '../../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../../pages/page.ts';
-import { openSession } from '../../recovery/commands.ts';
-import { exactCommandLines } from '../../text/commands.ts';
-import { blank, hanging, type Line, span, statusGlyphs, toLine } from '../../text/lines.ts';
-import { resultLines } from '../../text/summary.ts';
+import { getActiveRecovery } from '../../recovery/commands.ts';
+import { fullCommandLines } from '../../text/commands.ts';
+import { blankLine, type Line, span, statusGlyphs, toLine, wrapHanging } from '../../text/lines.ts';
+import { resultSummaryLines } from '../../text/summary.ts';
 import { findKubernetesBlocker } from './commands.ts';
 
 const getProgress = (screen: Screen) => screen.sources.manifests.getState();
 
-const headlines: Readonly<Record<ManifestsOutcome, string>> = {
+const headlineByOutcome: Readonly<Record<ManifestsOutcome, string>> = {
   updated: 'The manifests are updated.',
   current: 'The manifests are up to date.',
   'not due': 'The control planes differ in their Kubernetes version, or could not be read. Finish the upgrade first.',
@@ -26,9 +26,9 @@ const headlines: Readonly<Record<ManifestsOutcome, string>> = {
 /** The question is shown at the top of the details, because the page header has little space. */
 function questionLines({ text, command }: ManifestsQuestion, columns: number): readonly Line[] {
   return [
-    ...text.flatMap((one) => hanging(' ', sanitizeLine(one), columns)),
-    ...(command === null ? [] : [blank, ...exactCommandLines(command, columns)]),
-    blank,
+    ...text.flatMap((one) => wrapHanging(' ', sanitizeLine(one), columns)),
+    ...(command === null ? [] : [blankLine, ...fullCommandLines(command, columns)]),
+    blankLine,
   ];
 }
 
@@ -38,35 +38,35 @@ function answerHintLines(
   isTyping: boolean,
   columns: number,
 ): readonly Line[] {
-  if (isTyping) return hanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
+  if (isTyping) return wrapHanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
   const decline = key === 'delete objects' ? 'delete nothing' : 'leave the manifests as they are';
   const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
-  return hanging(' ', `${agree}. Press ${actionKeyLabel('decline', 'n')} to ${decline}.`, columns, 'accent');
+  return wrapHanging(' ', `${agree}. Press ${actionKeyLabel('decline', 'n')} to ${decline}.`, columns, 'accent');
 }
 
 /** Shows the open question, the work in progress or the result. */
 function statusLines(screen: Screen, columns: number): readonly Line[] {
   const { question, work, end } = getProgress(screen);
-  if (question) return answerHintLines(question, pageView(screen, 'manifests').field !== null, columns);
+  if (question) return answerHintLines(question, getPageViewState(screen, 'manifests').field !== null, columns);
   if (work) {
-    const took = formatDuration(Math.max(0, screen.now() - work.since));
-    return hanging(` ${statusGlyphs.reading} `, `${work.words} · ${took}`, columns, 'reading');
+    const elapsed = formatDuration(Math.max(0, screen.now() - work.since));
+    return wrapHanging(` ${statusGlyphs.reading} `, `${work.words} · ${elapsed}`, columns, 'reading');
   }
-  if (end === null) return hanging(' ', `Press ${actionKeyLabel('refresh', 'r')} to check the manifests.`, columns);
+  if (end === null) return wrapHanging(' ', `Press ${actionKeyLabel('refresh', 'r')} to check the manifests.`, columns);
   const isComplete = end === 'updated' || end === 'current';
   const next = isComplete ? [] : [{ key: actionKeyLabel('refresh', 'r'), does: 'check again' }];
-  return resultLines({ isComplete, headline: headlines[end], left: [], facts: [], next }, columns);
+  return resultSummaryLines({ isComplete, headline: headlineByOutcome[end], left: [], facts: [], next }, columns);
 }
 
-function content(screen: Screen, columns: number): PageContent {
+function manifestsContent(screen: Screen, columns: number): PageContent {
   const { lines, question, end } = getProgress(screen);
   const outputLines = lines
-    .filter((line) => end === null || line !== headlines[end])
-    .flatMap((line) => hanging(line.startsWith(' ') ? '   ' : ' ', sanitizeLine(line.trim()), columns));
+    .filter((line) => end === null || line !== headlineByOutcome[end])
+    .flatMap((line) => wrapHanging(line.startsWith(' ') ? '   ' : ' ', sanitizeLine(line.trim()), columns));
   const details = [...(question ? questionLines(question, columns) : []), ...outputLines];
   const head = [
     toLine(' Manifests of kube-proxy, CoreDNS and the network', 'bold'),
-    blank,
+    blankLine,
     ...statusLines(screen, columns),
   ];
   return {
@@ -80,7 +80,7 @@ function content(screen: Screen, columns: number): PageContent {
 }
 
 function answerQuestion(screen: Screen, isAgreed: boolean): void {
-  changePage(screen, 'manifests', { top: 0 });
+  updatePageView(screen, 'manifests', { top: 0 });
   screen.sources.manifests.answer(isAgreed);
 }
 
@@ -90,9 +90,9 @@ export const manifestsPage: PageDefinition = {
     ...wizardPages.map((name, index) => span(`  ${index + 1} ${name} `, 'dim')),
     span(` ▸${wizardPages.length + 1} manifests`, 'accent'),
   ],
-  content,
+  content: manifestsContent,
   isTicking: (screen) => getProgress(screen).work !== null,
-  field: confirmField('manifests', {
+  field: defineConfirmField('manifests', {
     ask(screen) {
       const { word = null, purpose = '' } = getProgress(screen).question ?? {};
       return word === null ? null : { word, purpose };
@@ -118,13 +118,13 @@ function openManifests(screen: Screen): void {
 /** An update that is in progress can always be viewed. */
 function findManifestsBlocker(screen: Screen): string | null {
   if (getProgress(screen).work !== null) return null;
-  const task = openSession(screen)?.request.task;
+  const task = getActiveRecovery(screen)?.request.task;
   if (task) return `the ${recoveryNounByTask[task]} is in progress`;
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
   return isLooking ? 'still looking for an unfinished run of this cluster' : findKubernetesBlocker(screen);
 }
 
-export const manifestsBindings: readonly Binding[] = [
+export const manifestsBindings: readonly KeyBinding[] = [
   {
     name: 'manifests',
     keys: ['m'],
@@ -140,7 +140,7 @@ export const manifestsBindings: readonly Binding[] = [
     focus: ['manifests'],
     footer: 'continue',
     description: 'show the changes, or open the confirmation field',
-    ...planned((screen) => {
+    ...defineKeyAction((screen) => {
       const { question } = getProgress(screen);
       if (question === null) return 'nothing to confirm';
       const open = () =>
@@ -155,7 +155,9 @@ export const manifestsBindings: readonly Binding[] = [
     footer: 'no',
     description: 'keep the objects, or leave the manifests as they are',
     yields: true,
-    ...planned((screen) => (getProgress(screen).question ? () => answerQuestion(screen, false) : 'nothing to decline')),
+    ...defineKeyAction((screen) =>
+      getProgress(screen).question ? () => answerQuestion(screen, false) : 'nothing to decline',
+    ),
   },
   {
     name: 'refresh',
@@ -164,7 +166,7 @@ export const manifestsBindings: readonly Binding[] = [
     footer: 'refresh',
     description: 'check the manifests again',
     yields: true,
-    ...planned((screen) =>
+    ...defineKeyAction((screen) =>
       getProgress(screen).work || getProgress(screen).question
         ? 'the update has not ended'
         : (findManifestsBlocker(screen) ?? (() => openManifests(screen))),

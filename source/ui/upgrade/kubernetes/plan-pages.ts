@@ -13,54 +13,54 @@ import { pluralize } from '../../../domain/words.ts';
 import { sanitizeLine } from '../../../text/sanitize.ts';
 import { displayWidth } from '../../../text/width.ts';
 import type { Screen } from '../../core/screen.ts';
-import { fitNames, roleText } from '../../format/cells.ts';
-import { choiceDetails, choiceLines } from '../../pages/choice-rows.ts';
-import { pageView } from '../../pages/commands.ts';
+import { fitNodeNames, roleText } from '../../format/cells.ts';
+import { choiceDetailLines, choiceLines } from '../../pages/choice-rows.ts';
+import { getPageViewState } from '../../pages/commands.ts';
 import type { PageContent } from '../../pages/page.ts';
 import { findingLines, summarizeNodeFindings } from '../../pages/plan-lines.ts';
 import { listPowerOptions, type PowerOption } from '../../power/options.ts';
-import { findingsAbout } from '../../power/plan.ts';
-import { type ColumnLayout, cellText, columnGap, placeColumns } from '../../text/columns.ts';
-import type { StepText } from '../../text/commands.ts';
-import { type Line, labelled, lineToText, span, statusGlyphs } from '../../text/lines.ts';
-import { chosenKubernetes, type KubernetesNow } from './chosen.ts';
-import { nodeVersions } from './targets.ts';
+import { listFindingsForNode } from '../../power/plan.ts';
+import { type ColumnLayout, columnGap, formatCell, layoutColumns } from '../../text/columns.ts';
+import type { PlannedStepText } from '../../text/commands.ts';
+import { type Line, labelledLines, lineToText, span, statusGlyphs } from '../../text/lines.ts';
+import { getKubernetesPlan, type KubernetesPlanState } from './chosen.ts';
+import { getNodeVersions } from './targets.ts';
 
-const getPlannedSteps = (screen: Screen, { plan }: KubernetesNow) =>
+const getPlannedSteps = (screen: Screen, { plan }: KubernetesPlanState) =>
   orderKubernetesSteps(plan.nodes, screen.upgrade.survey.getState());
 
-const optionsIn = ({ request, capabilities: abilities, plan }: KubernetesNow) =>
-  listPowerOptions(request.task, abilities).filter(
+const getPlanOptions = ({ request, capabilities, plan }: KubernetesPlanState) =>
+  listPowerOptions(request.task, capabilities).filter(
     ({ key }) => key !== 'workers' || plan.nodes.some(({ role }) => role === 'worker'),
   );
 
 /** Returns undefined if the cursor is on a node. */
-export function optionAtCursor(screen: Screen): PowerOption | undefined {
-  const now = chosenKubernetes(screen);
-  if (!now) return undefined;
-  const options = optionsIn(now);
-  const { cursor } = pageView(screen, 'plan');
-  return options.find(({ key }) => key === cursor) ?? (now.plan.nodes.length === 0 ? options[0] : undefined);
+export function getOptionAtCursor(screen: Screen): PowerOption | undefined {
+  const state = getKubernetesPlan(screen);
+  if (!state) return undefined;
+  const options = getPlanOptions(state);
+  const { cursor } = getPageViewState(screen, 'plan');
+  return options.find(({ key }) => key === cursor) ?? (state.plan.nodes.length === 0 ? options[0] : undefined);
 }
 
 /** Returns undefined if the cursor is on an option. */
-export function kubernetesNode(screen: Screen, { plan: { nodes } }: KubernetesNow): PowerNodePlan | undefined {
-  const { cursor } = pageView(screen, 'plan');
-  return optionAtCursor(screen) ? undefined : (nodes.find(({ address }) => address === cursor) ?? nodes[0]);
+export function getNodeAtCursor(screen: Screen, { plan: { nodes } }: KubernetesPlanState): PowerNodePlan | undefined {
+  const { cursor } = getPageViewState(screen, 'plan');
+  return getOptionAtCursor(screen) ? undefined : (nodes.find(({ address }) => address === cursor) ?? nodes[0]);
 }
 
 const maxNameWidth = 20;
-const markWidth = 3;
+const cursorMarkWidth = 3;
 /** The columns are the position in the order, the name, the role and the components. */
-const rowColumns: readonly ColumnLayout[] = [{ align: 'right' }, {}, { dropOrder: 1 }, {}];
+const nodeColumnLayouts: readonly ColumnLayout[] = [{ align: 'right' }, {}, { dropOrder: 1 }, {}];
 
-function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly Line[] {
-  const { nodes, checks } = now.plan;
-  const names = fitNames(nodes, maxNameWidth);
-  const steps = Map.groupBy(getPlannedSteps(screen, now), ({ node }) => node);
+function nodeRows(screen: Screen, state: KubernetesPlanState, columns: number): readonly Line[] {
+  const { nodes, checks } = state.plan;
+  const names = fitNodeNames(nodes, maxNameWidth);
+  const steps = Map.groupBy(getPlannedSteps(screen, state), ({ node }) => node);
   const isReading = checks.some(({ id, status }) => id === 'configuration' && status === 'reading');
   const rows = nodes.map((node, index) => {
-    const { text, tone } = summarizeNodeFindings(findingsAbout(now.plan, node.address));
+    const { text, tone } = summarizeNodeFindings(listFindingsForNode(state.plan, node.address));
     const parts = (steps.get(node) ?? []).map(({ part }) => kubernetesPartLabels[part]).join(', ');
     const rest = [
       ...(text === '' ? [] : [span(`${text}  `, tone)]),
@@ -69,48 +69,53 @@ function nodeRows(screen: Screen, now: KubernetesNow, columns: number): readonly
     return { cells: [String(index + 1), names[index] ?? node.name, roleText(node.role), lineToText(rest)], rest };
   });
   const all = rows.map(({ cells }) => cells);
-  const placed = placeColumns(rowColumns, all, columns - markWidth).slice(0, -1);
+  const placed = layoutColumns(nodeColumnLayouts, all, columns - cursorMarkWidth).slice(0, -1);
   return rows.map(({ cells, rest }) => [
-    ...placed.map((column) => span(cellText(cells, column) + ' '.repeat(columnGap))),
+    ...placed.map((column) => span(formatCell(cells, column) + ' '.repeat(columnGap))),
     ...rest,
   ]);
 }
 
-function nodeDetails(screen: Screen, now: KubernetesNow, node: PowerNodePlan, columns: number): readonly Line[] {
+function nodeDetailLines(
+  screen: Screen,
+  state: KubernetesPlanState,
+  node: PowerNodePlan,
+  columns: number,
+): readonly Line[] {
   const changeState = screen.upgrade.survey.getState().changes?.[node.address];
   const differences = changeState?.kind === 'ready' ? changeState.change.differences : [];
   const width = Math.max(...Object.values(kubernetesPartLabels).map(displayWidth)) + 1;
   const images = kubernetesParts.flatMap((part) => {
     const change = differences.find((one) => findChangedKubernetesParts([one]).includes(part));
     return change
-      ? labelled(kubernetesPartLabels[part], sanitizeLine(String(change.folder)), columns, 'plain', width)
+      ? labelledLines(kubernetesPartLabels[part], sanitizeLine(String(change.folder)), columns, 'plain', width)
       : [];
   });
   const confirmHint = node.confirmation === 'y' ? 'type y' : 'type the node’s name';
   return [
-    ...findingsAbout(now.plan, node.address).flatMap((one) =>
+    ...listFindingsForNode(state.plan, node.address).flatMap((one) =>
       findingLines({ ...one, canOverride: false }, null, columns),
     ),
     ...images,
-    ...(node.place === null ? [] : labelled('place', node.place, columns, 'plain', width)),
-    ...labelled('to confirm', confirmHint, columns, 'dim', width),
+    ...(node.place === null ? [] : labelledLines('place', node.place, columns, 'plain', width)),
+    ...labelledLines('to confirm', confirmHint, columns, 'dim', width),
   ];
 }
 
-function headerLines(screen: Screen, { upgrade }: KubernetesNow, columns: number) {
+function headerLines(screen: Screen, { upgrade }: KubernetesPlanState, columns: number) {
   const running = new Set(
-    nodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutTagVariant(one))),
+    getNodeVersions(screen).kubernetes.flatMap((one) => (one === null ? [] : withoutTagVariant(one))),
   );
   const goal = upgrade.way ? `, on the way to ${upgrade.way.to}` : '';
   return [
-    ...labelled(
+    ...labelledLines(
       upgrade.way ? 'this step' : 'upgrade',
       `Kubernetes ${[...running].join(', ')} → ${upgrade.to}${goal}`,
       columns,
       'bold',
     ),
-    ...labelled('order', 'one image on one node at a time; page 4 lists the steps', columns),
-    ...labelled(
+    ...labelledLines('order', 'one image on one node at a time; page 4 lists the steps', columns),
+    ...labelledLines(
       'on trial',
       `Talos reverts an image that is not healthy within ${formatTrialDuration(imageTrialSeconds)}`,
       columns,
@@ -118,30 +123,30 @@ function headerLines(screen: Screen, { upgrade }: KubernetesNow, columns: number
     // Only an upgrade to a new minor has this option.
     ...(upgrade.drain === undefined
       ? []
-      : labelled('no way back', 'Kubernetes cannot return to an older minor', columns)),
+      : labelledLines('no way back', 'Kubernetes cannot return to an older minor', columns)),
   ];
 }
 
 /** Lists the options, then the nodes with the components that get a new image. */
-export function kubernetesNodes(screen: Screen, now: KubernetesNow, columns: number): PageContent {
-  const options = optionsIn(now);
-  const addresses = now.plan.nodes.map(({ address }) => address);
-  const option = optionAtCursor(screen);
-  const node = kubernetesNode(screen, now);
+export function kubernetesNodesContent(screen: Screen, state: KubernetesPlanState, columns: number): PageContent {
+  const options = getPlanOptions(state);
+  const addresses = state.plan.nodes.map(({ address }) => address);
+  const option = getOptionAtCursor(screen);
+  const node = getNodeAtCursor(screen, state);
   return {
-    head: headerLines(screen, now, columns),
-    rows: [...choiceLines(options), ...nodeRows(screen, now, columns)],
+    head: headerLines(screen, state, columns),
+    rows: [...choiceLines(options), ...nodeRows(screen, state, columns)],
     keys: [...options.map(({ key }) => key), ...addresses],
     ...(node && { initial: node.address }),
     title: node ? [...new Set([node.name, node.address])].join(' · ') : (option?.label ?? ''),
-    details: node ? nodeDetails(screen, now, node, columns) : option ? choiceDetails(option, columns) : [],
+    details: node ? nodeDetailLines(screen, state, node, columns) : option ? choiceDetailLines(option, columns) : [],
   };
 }
 
 /** Each step has two commands: one tries the image, and the other makes it permanent. */
-export function kubernetesCommands(screen: Screen, now: KubernetesNow): readonly StepText[] {
-  const steps = getPlannedSteps(screen, now);
-  const isDrained = (part: KubernetesPart): boolean => part === 'kubelet' && now.upgrade.drain === true;
+export function describeKubernetesSteps(screen: Screen, state: KubernetesPlanState): readonly PlannedStepText[] {
+  const steps = getPlannedSteps(screen, state);
+  const isDrained = (part: KubernetesPart): boolean => part === 'kubelet' && state.upgrade.drain === true;
   return steps.map(({ node: { name, command }, part }, index) => ({
     title: `${index + 1} of ${steps.length}: ${kubernetesPartLabels[part]} on ${name}`,
     notes: [
@@ -153,7 +158,7 @@ export function kubernetesCommands(screen: Screen, now: KubernetesNow): readonly
 }
 
 /** Returns a talos-tui command, because the run's commands read a configuration that only talos-tui has. */
-export function kubernetesCommandTexts({ plan, upgrade }: KubernetesNow): readonly string[] {
+export function kubernetesScriptLines({ plan, upgrade }: KubernetesPlanState): readonly string[] {
   const flags = [...(upgrade.drain ? ['--drain'] : []), ...(upgrade.workersInRow ? ['--workers-in-a-row'] : [])];
   return [
     `# upgrade Kubernetes to ${upgrade.to} on ${pluralize(plan.nodes.length, 'node')}`,

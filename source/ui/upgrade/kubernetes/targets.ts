@@ -8,24 +8,24 @@ import { planUpgradeStages, type UpgradeStage } from '../../../domain/upgrade-k8
 import { pluralize } from '../../../domain/words.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import type { Screen } from '../../core/screen.ts';
-import { hanging, type Line } from '../../text/lines.ts';
+import { type Line, wrapHanging } from '../../text/lines.ts';
 
-export function nodeVersions(screen: Screen): NodeVersions {
+export function getNodeVersions(screen: Screen): NodeVersions {
   const nodes = selectNodes(screen.cluster().nodes);
   return { talos: nodes.map(getTalosVersion), kubernetes: nodes.map(getKubernetesVersion) };
 }
 
-export const stagesOnPath = (screen: Screen, goal: string): readonly UpgradeStage[] =>
-  planUpgradeStages(goal, nodeVersions(screen), screen.upgrade.releases);
+export const getUpgradeStages = (screen: Screen, goal: string): readonly UpgradeStage[] =>
+  planUpgradeStages(goal, getNodeVersions(screen), screen.upgrade.releases);
 
-const isRunning = (screen: Screen, goal: string): boolean =>
-  nodeVersions(screen).kubernetes.every((one) => one !== null && withoutTagVariant(one) === goal);
+const isAtVersion = (screen: Screen, goal: string): boolean =>
+  getNodeVersions(screen).kubernetes.every((one) => one !== null && withoutTagVariant(one) === goal);
 
-export function kubernetesCells(screen: Screen, goal: string): readonly [string, string, string] {
-  const stages = stagesOnPath(screen, goal);
+export function kubernetesTargetCells(screen: Screen, goal: string): readonly [string, string, string] {
+  const stages = getUpgradeStages(screen, goal);
   const talos = stages.findLast(({ kind }) => kind === 'talos');
   const steps = stages.at(-1)?.to === goal ? pluralize(stages.length, 'step') : 'no path';
-  const isPatch = nodeVersions(screen).kubernetes.every(
+  const isPatch = getNodeVersions(screen).kubernetes.every(
     (one) => one === null || getMinorVersion(one) === getMinorVersion(goal),
   );
   const note = talos
@@ -33,7 +33,7 @@ export function kubernetesCells(screen: Screen, goal: string): readonly [string,
     : isPatch
       ? `patch of ${getMinorVersion(goal)}`
       : 'newer minor';
-  return [`Kubernetes ${goal}`, isRunning(screen, goal) ? 'up to date' : steps, note];
+  return [`Kubernetes ${goal}`, isAtVersion(screen, goal) ? 'up to date' : steps, note];
 }
 
 function stageText(screen: Screen, { kind, to }: UpgradeStage): string {
@@ -44,8 +44,8 @@ function stageText(screen: Screen, { kind, to }: UpgradeStage): string {
 
 /** Lists the upgrades that lead to this Kubernetes version, and the range that the running Talos supports. */
 export function kubernetesPathLines(screen: Screen, goal: string, columns: number): readonly Line[] {
-  const stages = stagesOnPath(screen, goal);
-  const supported = [...new Set(nodeVersions(screen).talos.map((one) => getMinorVersion(one ?? '')))].flatMap(
+  const stages = getUpgradeStages(screen, goal);
+  const supported = [...new Set(getNodeVersions(screen).talos.map((one) => getMinorVersion(one ?? '')))].flatMap(
     (minor) => {
       const range = minor === null ? null : findRelease(screen.upgrade.releases, `v${minor}.0`)?.kubernetesRange;
       return range ? [`Talos ${minor} supports Kubernetes ${range.oldest} to ${range.newest}.`] : [];
@@ -56,12 +56,12 @@ export function kubernetesPathLines(screen: Screen, goal: string, columns: numbe
     ...(stages.length > 1 ? ['You plan and run one step at a time.'] : []),
     `After the upgrade, ${actionKeyLabel('manifests', 'm')} updates the manifests of kube-proxy, CoreDNS and the network.`,
   ];
-  const end = isRunning(screen, goal)
+  const end = isAtVersion(screen, goal)
     ? 'All kubelets run this version.'
     : 'No known Talos release supports this version.';
   return [
-    ...stages.flatMap((stage, index) => hanging(` ${index + 1}  `, stageText(screen, stage), columns)),
-    ...(stages.at(-1)?.to === goal ? [] : hanging(' ', end, columns)),
-    ...notes.flatMap((note) => hanging(' ', note, columns, 'dim')),
+    ...stages.flatMap((stage, index) => wrapHanging(` ${index + 1}  `, stageText(screen, stage), columns)),
+    ...(stages.at(-1)?.to === goal ? [] : wrapHanging(' ', end, columns)),
+    ...notes.flatMap((note) => wrapHanging(' ', note, columns, 'dim')),
   ];
 }
