@@ -1,16 +1,16 @@
-import { commands } from '../../source/commands/all.ts';
-import { type HelpPage, type Options, ownOptions, withSubcommands } from '../../source/commands/command.ts';
-import { exitCodeTexts } from '../../source/commands/help.ts';
+import { allCommands } from '../../source/commands/all.ts';
+import { getOwnOptions, type HelpPage, type OptionSpecs, withSubcommands } from '../../source/commands/command.ts';
+import { exitCodeDescriptions } from '../../source/commands/help.ts';
 import { sharedOptions } from '../../source/commands/options.ts';
 
-const namesOf = (options: Options): string =>
+const namesOf = (options: OptionSpecs): string =>
   Object.keys(options)
     .map((name) => `\`--${name}\``)
     .join(', ');
 
 function commandRow(page: HelpPage): string {
   const { name, words = '', summary } = page;
-  const own = namesOf(ownOptions(page));
+  const own = namesOf(getOwnOptions(page));
   return `- \`${`${name} ${words}`.trim()}\`: ${summary}${own && ` (${own})`}`;
 }
 
@@ -18,8 +18,8 @@ function commandRow(page: HelpPage): string {
 export const commandReference = (): string =>
   [
     '## Commands',
-    commands.flatMap(withSubcommands).map(commandRow).join('\n'),
+    allCommands.flatMap(withSubcommands).map(commandRow).join('\n'),
     `Global options: ${namesOf(sharedOptions)}.`,
     '## Exit codes',
-    exitCodeTexts.map(([code, text]) => `- \`${code}\`: ${text}`).join('\n'),
+    exitCodeDescriptions.map(([code, text]) => `- \`${code}\`: ${text}`).join('\n'),
   ].join('\n\n');

@@ -3,7 +3,7 @@ import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { scripts } from '../../source/commands/completion/run.ts';
+import { completionScriptByShell } from '../../source/commands/completion/run.ts';
 
 const architectures: Readonly<Record<string, string>> = { 'linux-x64': 'amd64', 'linux-arm64': 'arm64' };
 
@@ -42,9 +42,9 @@ Description: ${description}
 `,
     );
     put('usr/share/man/man1/talos-tui.1.gz', gzipSync(readFileSync('dist/talos-tui.1'), { level: 9 }));
-    put('usr/share/bash-completion/completions/talos-tui', scripts.bash);
-    put('usr/share/zsh/vendor-completions/_talos-tui', scripts.zsh);
-    put('usr/share/fish/vendor_completions.d/talos-tui.fish', scripts.fish);
+    put('usr/share/bash-completion/completions/talos-tui', completionScriptByShell.bash);
+    put('usr/share/zsh/vendor-completions/_talos-tui', completionScriptByShell.zsh);
+    put('usr/share/fish/vendor_completions.d/talos-tui.fish', completionScriptByShell.fish);
     const copyright = licences.map((file) => readFileSync(file, 'utf8')).join('\n\n');
     put('usr/share/doc/talos-tui/copyright', copyright);
     const program = join(root, 'usr/bin/talos-tui');

@@ -1,47 +1,47 @@
-import { nodeChanges } from './actions/command.ts';
-import { apply, upgradeKubernetes } from './apply/command.ts';
+import { nodeChangeCommands } from './actions/command.ts';
+import { applyCliCommand, upgradeKubernetesCommand } from './apply/command.ts';
 import type { AnyCommand } from './command.ts';
-import { completion } from './completion/command.ts';
-import { convert } from './convert/command.ts';
-import { deploy } from './deploy/command.ts';
-import { docs } from './docs/command.ts';
-import { extensions } from './extensions/command.ts';
-import { health } from './health/command.ts';
-import { kubeconfig } from './kubeconfig/command.ts';
-import { logs } from './logs/command.ts';
-import { nodes } from './nodes/command.ts';
-import { replace } from './recovery/command.ts';
-import { support } from './support/command.ts';
+import { completionCommand } from './completion/command.ts';
+import { convertCommand } from './convert/command.ts';
+import { deployCliCommand } from './deploy/command.ts';
+import { docsCommand } from './docs/command.ts';
+import { extensionsCommand } from './extensions/command.ts';
+import { healthCliCommand } from './health/command.ts';
+import { kubeconfigCliCommand } from './kubeconfig/command.ts';
+import { logsCommand } from './logs/command.ts';
+import { nodesCommand } from './nodes/command.ts';
+import { replaceCommand } from './recovery/command.ts';
+import { supportCliCommand } from './support/command.ts';
 import { tabCommandList } from './tabs/command.ts';
-import { talosconfig } from './talosconfig/command.ts';
-import { timeline } from './timeline/command.ts';
-import { trust } from './trust/command.ts';
-import { upgrade } from './upgrade/command.ts';
-import { doctor, drift, etcd, services } from './views/command.ts';
+import { talosconfigCliCommand } from './talosconfig/command.ts';
+import { timelineCommand } from './timeline/command.ts';
+import { trustCliCommand } from './trust/command.ts';
+import { upgradeCliCommand } from './upgrade/command.ts';
+import { doctorCommand, driftCommand, etcdCliCommand, servicesCommand } from './views/command.ts';
 
 /** The commands appear in the help in this order. */
-export const commands: readonly AnyCommand[] = [
-  nodes,
-  doctor,
-  health,
-  timeline,
-  services,
-  drift,
-  apply,
-  convert,
-  etcd,
-  logs,
-  upgrade,
-  upgradeKubernetes,
-  extensions,
-  kubeconfig,
-  support,
-  ...nodeChanges,
-  replace,
+export const allCommands: readonly AnyCommand[] = [
+  nodesCommand,
+  doctorCommand,
+  healthCliCommand,
+  timelineCommand,
+  servicesCommand,
+  driftCommand,
+  applyCliCommand,
+  convertCommand,
+  etcdCliCommand,
+  logsCommand,
+  upgradeCliCommand,
+  upgradeKubernetesCommand,
+  extensionsCommand,
+  kubeconfigCliCommand,
+  supportCliCommand,
+  ...nodeChangeCommands,
+  replaceCommand,
   ...tabCommandList,
-  deploy,
-  talosconfig,
-  trust,
-  completion,
-  docs,
+  deployCliCommand,
+  talosconfigCliCommand,
+  trustCliCommand,
+  completionCommand,
+  docsCommand,
 ];

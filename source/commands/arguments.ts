@@ -1,18 +1,24 @@
 import { jumpModes } from '../config/names.ts';
 import type { SettingsFlags } from '../config/settings.ts';
-import { type Demo, demoNames, type ProgramOptions } from '../program/program-options.ts';
+import { type DemoChoice, demoNames, type ProgramOptions } from '../program/program-options.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { commands } from './all.ts';
-import { type AnyCommand, type HelpPage, type Values, withSubcommands } from './command.ts';
-import { findFirstPositionalIndex, parseOptions, parseUnfinished, respell, type sharedOptions } from './options.ts';
-import { aliasFor, commandHint, explainedBy } from './other-names.ts';
-import { parseOptionChoice, pointingToHelp, splitCommaLists, usage } from './usage.ts';
-import { view } from './view/command.ts';
+import { allCommands } from './all.ts';
+import { type AnyCommand, type HelpPage, type OptionValues, withSubcommands } from './command.ts';
+import {
+  findFirstPositionalIndex,
+  normalizeArgv,
+  parseOptions,
+  parsePartialCommandLine,
+  type sharedOptions,
+} from './options.ts';
+import { expandAlias, findHelpPageForSynonym, unknownCommandHint } from './other-names.ts';
+import { createUsageError, parseOptionChoice, splitCommaLists, withCommandHelpHint } from './usage.ts';
+import { liveViewCommand } from './view/command.ts';
 
-type Shared = Values<typeof sharedOptions>;
+type SharedOptionValues = OptionValues<typeof sharedOptions>;
 
-export interface Arguments {
+export interface ParsedArguments {
   readonly command: AnyCommand;
   /** The help page of the typed command, or null for the program's main help. */
   readonly page: HelpPage | null;
@@ -23,12 +29,12 @@ export interface Arguments {
   readonly instead: 'help' | 'version' | null;
 }
 
-function parseDemoOption(name: string | undefined): Demo | null {
+function parseDemoOption(name: string | undefined): DemoChoice | null {
   if (name === undefined) return null;
   if (name.includes('/') || name.endsWith('.json')) return { snapshot: name };
   const known = demoNames.find((candidate) => candidate === name);
   if (known) return known;
-  throw usage(
+  throw createUsageError(
     `unknown practice cluster ${JSON.stringify(sanitizeLine(name))}; use ${demoNames.join(', ')} or FILE.json`,
   );
 }
@@ -38,37 +44,40 @@ const defaultFramesPerSecond = 2;
 
 function parseFramesPerSecond(text: string | undefined): number {
   if (text === undefined) return defaultFramesPerSecond;
-  const wanted = /^\d*\.?\d+$/.test(text) ? Number(text) : Number.NaN;
-  if (wanted >= 0.1 && wanted <= 30) return wanted;
-  throw usage(`--fps takes a number from 0.1 to 30, not ${JSON.stringify(sanitizeLine(text))}`);
+  const requested = /^\d*\.?\d+$/.test(text) ? Number(text) : Number.NaN;
+  if (requested >= 0.1 && requested <= 30) return requested;
+  throw createUsageError(`--fps takes a number from 0.1 to 30, not ${JSON.stringify(sanitizeLine(text))}`);
 }
 
-const names = commands.map(({ name }) => name);
+const commandNames = allCommands.map(({ name }) => name);
 
 function findCommand([name]: readonly string[]): AnyCommand {
-  if (name === undefined) return view;
-  const known = commands.find((one) => one.name === name);
+  if (name === undefined) return liveViewCommand;
+  const known = allCommands.find((one) => one.name === name);
   if (known) return known;
-  throw usage(`unknown command ${JSON.stringify(sanitizeLine(name))}`, commandHint(name, names) ?? undefined);
+  throw createUsageError(
+    `unknown command ${JSON.stringify(sanitizeLine(name))}`,
+    unknownCommandHint(name, commandNames) ?? undefined,
+  );
 }
 
 /** Throws a usage error for an option that belongs only to other commands. */
-function refuseOptionsOfOthers(command: AnyCommand, values: object): void {
+function rejectForeignOptions(command: AnyCommand, values: object): void {
   for (const option of Object.keys(values)) {
-    const owners = commands.filter((one) => Object.hasOwn(one.options, option));
+    const owners = allCommands.filter((one) => Object.hasOwn(one.options, option));
     if (owners.length > 0 && !Object.hasOwn(command.options, option)) {
-      const alone = Object.hasOwn(view.options, option) ? 'without a command, or ' : '';
+      const alone = Object.hasOwn(liveViewCommand.options, option) ? 'without a command, or ' : '';
       const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(owners.map(({ name }) => name));
-      throw usage(`--${option} works only ${alone}with the command ${names}`);
+      throw createUsageError(`--${option} works only ${alone}with the command ${names}`);
     }
   }
 }
 
-function refuseOnce({ name, refusesOnce = 'it always prints once and exits' }: AnyCommand): void {
-  if (refusesOnce !== null) throw usage(`--once does not work with ${name}: ${refusesOnce}`);
+function rejectOnceOption({ name, refusesOnce = 'it always prints once and exits' }: AnyCommand): void {
+  if (refusesOnce !== null) throw createUsageError(`--once does not work with ${name}: ${refusesOnce}`);
 }
 
-function toConfigFlags(values: Shared, command: AnyCommand): SettingsFlags {
+function toConfigFlags(values: SharedOptionValues, command: AnyCommand): SettingsFlags {
   return {
     config: values.config,
     talosconfig: values.talosconfig,
@@ -83,9 +92,9 @@ function toConfigFlags(values: Shared, command: AnyCommand): SettingsFlags {
   };
 }
 
-function toProgramOptions(values: Shared, command: AnyCommand): ProgramOptions {
+function toProgramOptions(values: SharedOptionValues, command: AnyCommand): ProgramOptions {
   const demo = parseDemoOption(values.demo);
-  if (values.fault && !demo) throw usage('--fault works only with --demo');
+  if (values.fault && !demo) throw createUsageError('--fault works only with --demo');
   return {
     flags: toConfigFlags(values, command),
     framesPerSecond: parseFramesPerSecond(values.fps),
@@ -98,48 +107,48 @@ function toProgramOptions(values: Shared, command: AnyCommand): ProgramOptions {
 }
 
 /** Expands aliases recursively, because there can be several, as in `help dmesg`. */
-function withoutAliases(argv: readonly string[]): readonly string[] {
+function expandAliases(argv: readonly string[]): readonly string[] {
   const at = findFirstPositionalIndex(argv);
   if (at === null) return argv;
   const typed = argv[at] ?? '';
-  const meant = names.includes(typed) ? null : aliasFor(typed);
-  if (meant === null) return argv;
+  const expansion = commandNames.includes(typed) ? null : expandAlias(typed);
+  if (expansion === null) return argv;
   // Options go first, so that they also count before a `--`, and a later `--demo=NAME` wins.
-  const options = meant.filter((word) => word.startsWith('-'));
-  const words = meant.filter((word) => !word.startsWith('-'));
-  return withoutAliases([...options, ...argv.toSpliced(at, 1, ...words)]);
+  const options = expansion.filter((word) => word.startsWith('-'));
+  const words = expansion.filter((word) => !word.startsWith('-'));
+  return expandAliases([...options, ...argv.toSpliced(at, 1, ...words)]);
 }
 
-const helpPages = commands.flatMap(withSubcommands);
+const helpPages = allCommands.flatMap(withSubcommands);
 
 function findHelpPage([first = '', second]: readonly string[]): HelpPage | null {
   const named = (name: string | null) => helpPages.find((page) => page.name === name);
-  return named(`${first} ${second}`) ?? named(first) ?? named(explainedBy(first)) ?? null;
+  return named(`${first} ${second}`) ?? named(first) ?? named(findHelpPageForSynonym(first)) ?? null;
 }
 
-function read(argv: readonly string[], page: HelpPage | null): Arguments {
-  const { values, words } = parseOptions(argv, (page ?? view).options);
+function parseCommandLine(argv: readonly string[], page: HelpPage | null): ParsedArguments {
+  const { values, words } = parseOptions(argv, (page ?? liveViewCommand).options);
   const instead = values.help ? 'help' : values.version ? 'version' : null;
   // Help is printed even if the rest of the line is wrong.
   if (instead !== null) {
-    const command = commands.find((one) => one.name === words[0]) ?? view;
-    return { command, page, request: null, program: toProgramOptions({}, view), instead };
+    const command = allCommands.find((one) => one.name === words[0]) ?? liveViewCommand;
+    return { command, page, request: null, program: toProgramOptions({}, liveViewCommand), instead };
   }
-  const program = toProgramOptions(values, view);
+  const program = toProgramOptions(values, liveViewCommand);
   const command = findCommand(words);
-  refuseOptionsOfOthers(command, values);
-  if (values.once) refuseOnce(command);
+  rejectForeignOptions(command, values);
+  if (values.once) rejectOnceOption(command);
   const request = command.read(values, words.slice(1));
   return { command, page, request, program: { ...program, flags: toConfigFlags(values, command) }, instead };
 }
 
 /** @throws AppError `configuration` for invalid usage (exit code 64) */
-export function readArguments(typed: readonly string[]): Arguments {
-  const argv = withoutAliases(respell(typed));
-  const page = findHelpPage(parseUnfinished(argv).words);
+export function readArguments(typed: readonly string[]): ParsedArguments {
+  const argv = expandAliases(normalizeArgv(typed));
+  const page = findHelpPage(parsePartialCommandLine(argv).words);
   try {
-    return read(argv, page);
+    return parseCommandLine(argv, page);
   } catch (error) {
-    throw error instanceof AppError ? pointingToHelp(error, page?.name ?? null) : error;
+    throw error instanceof AppError ? withCommandHelpHint(error, page?.name ?? null) : error;
   }
 }

@@ -1,7 +1,7 @@
 import type { ProgramOptions } from '../program/program-options.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
 
-export interface Option {
+export interface OptionSpec {
   readonly type: 'string' | 'boolean';
   readonly short?: string;
   readonly multiple?: boolean;
@@ -18,17 +18,17 @@ export const overrideOption = {
   multiple: true,
   value: 'KEY',
   help: 'override the blocker with this key, as shown next to it; repeatable',
-} as const satisfies Option;
+} as const satisfies OptionSpec;
 
-export type Options = Readonly<Record<string, Option>>;
+export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
 
-type OptionValue<T extends Option> = T['type'] extends 'boolean'
+type OptionValue<T extends OptionSpec> = T['type'] extends 'boolean'
   ? boolean
   : T['multiple'] extends true
     ? readonly string[]
     : string;
 
-export type Values<T extends Options> = { readonly [K in keyof T]?: OptionValue<T[K]> | undefined };
+export type OptionValues<T extends OptionSpecs> = { readonly [K in keyof T]?: OptionValue<T[K]> | undefined };
 
 /** The values of the shared options, which every command may read. */
 export interface SharedValues {
@@ -41,7 +41,7 @@ export interface SharedValues {
 export type CommandGroup = 'cluster' | 'change' | 'machine' | 'setup';
 
 /** The content of `--help` for one command. The examples are in examples.ts. */
-export interface HelpPage<T extends Options = Options> {
+export interface HelpPage<T extends OptionSpecs = OptionSpecs> {
   readonly name: string;
   /** The positional arguments in the usage line, e.g. `[NODE…]`. */
   readonly words?: string;
@@ -57,7 +57,7 @@ export interface HelpPage<T extends Options = Options> {
  * Defines a command's name, options, help and behaviour. Each `command.ts` holds only what is needed to parse the
  * command line, and loads the code that runs the command on demand.
  */
-export interface Command<T extends Options, Request> extends HelpPage<T> {
+export interface Command<T extends OptionSpecs, Request> extends HelpPage<T> {
   readonly group: CommandGroup;
   /** The positional arguments that shell completion offers. */
   readonly choices?: readonly string[];
@@ -69,24 +69,24 @@ export interface Command<T extends Options, Request> extends HelpPage<T> {
    * @param words - the positional arguments after the command name
    * @throws AppError `configuration` for invalid usage
    */
-  read(values: Values<T> & SharedValues, words: readonly string[]): Request;
+  read(values: OptionValues<T> & SharedValues, words: readonly string[]): Request;
   /** Returns true if the command draws on the terminal, which must then be restored. The default is false. */
   draws?(request: Request): boolean;
   run(program: ProgramOptions, request: Request, shutdown: Shutdown): Promise<void>;
 }
 
 /** A command with its option and request types erased. */
-export type AnyCommand = Command<Options, unknown>;
+export type AnyCommand = Command<OptionSpecs, unknown>;
 
 /** Type-checks a command against its own options, then erases those types. */
-export function defineCommand<const T extends Options, Request>(command: Command<T, Request>): AnyCommand {
+export function defineCommand<const T extends OptionSpecs, Request>(command: Command<T, Request>): AnyCommand {
   return command as unknown as AnyCommand;
 }
 
 export const withSubcommands = (page: HelpPage): readonly HelpPage[] => [page, ...(page.subcommands ?? [])];
 
 /** Returns the page's options, except those that belong to a subcommand. */
-export function ownOptions({ options, subcommands = [] }: HelpPage): Options {
+export function getOwnOptions({ options, subcommands = [] }: HelpPage): OptionSpecs {
   const isOwn = (name: string): boolean => !subcommands.some((one) => Object.hasOwn(one.options, name));
   return Object.fromEntries(Object.entries(options).filter(([name]) => isOwn(name)));
 }

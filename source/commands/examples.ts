@@ -1,8 +1,8 @@
-export type Example = readonly [purpose: string, line: string];
+export type HelpExample = readonly [purpose: string, line: string];
 
 /** Builds the examples for a command that lists something on every node. */
-const listing = (name: string, what: string): readonly Example[] => [
-  [`Show the ${what} of one node`, `talos-tui ${name} ryzen`],
+const buildListingExamples = (name: string, subject: string): readonly HelpExample[] => [
+  [`Show the ${subject} of one node`, `talos-tui ${name} ryzen`],
   ['Print them for all nodes, as JSON', `talos-tui ${name} --json`],
 ];
 
@@ -10,7 +10,7 @@ const listing = (name: string, what: string): readonly Example[] => [
  * The examples are separate from the commands, because only the help needs to load them. The node names come from the
  * practice cluster.
  */
-export const examples: Readonly<Record<string, readonly Example[]>> = {
+export const examplesByHelpPage: Readonly<Record<string, readonly HelpExample[]>> = {
   view: [
     ['Open the live view of your current context', 'talos-tui'],
     ['Explore a practice cluster with a failed node', 'talos-tui --demo --fault node-down:intel'],
@@ -34,7 +34,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Run all checks', 'talos-tui health'],
     ['Check only Talos, e.g. while Kubernetes is down', 'talos-tui health --talos'],
   ],
-  services: listing('services', 'services'),
+  services: buildListingExamples('services', 'services'),
   drift: [
     ['Compare all nodes with your configuration files', 'talos-tui drift'],
     ['Compare one node with the files in ./talos', 'talos-tui drift intel --folder ./talos'],
@@ -114,19 +114,19 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Show the steps and what blocks them', 'talos-tui replace intel --dry-run'],
     ['Remove the dead node', 'talos-tui replace intel'],
   ],
-  overview: listing('overview', 'details'),
-  disks: listing('disks', 'disks'),
+  overview: buildListingExamples('overview', 'details'),
+  disks: buildListingExamples('disks', 'disks'),
   processes: [
     ['List the processes of one node', 'talos-tui processes ryzen'],
     ['Sort them by memory', 'talos-tui processes ryzen --sort memory'],
   ],
-  containers: listing('containers', 'containers'),
-  network: listing('network', 'network settings'),
-  links: listing('links', 'links'),
-  addresses: listing('addresses', 'addresses'),
-  routes: listing('routes', 'routes'),
-  resolvers: listing('resolvers', 'DNS and time servers'),
-  connections: listing('connections', 'connections'),
+  containers: buildListingExamples('containers', 'containers'),
+  network: buildListingExamples('network', 'network settings'),
+  links: buildListingExamples('links', 'links'),
+  addresses: buildListingExamples('addresses', 'addresses'),
+  routes: buildListingExamples('routes', 'routes'),
+  resolvers: buildListingExamples('resolvers', 'DNS and time servers'),
+  connections: buildListingExamples('connections', 'connections'),
   config: [
     ['Show the configuration of one node', 'talos-tui config ryzen'],
     ['Include its secrets', 'talos-tui config ryzen --show-secrets'],
@@ -135,8 +135,8 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     ['List the Kubernetes images on one node', 'talos-tui images ryzen'],
     ['List the images of Talos itself', 'talos-tui images ryzen --namespace system'],
   ],
-  diagnostics: listing('diagnostics', 'diagnostics'),
-  security: listing('security', 'security settings'),
+  diagnostics: buildListingExamples('diagnostics', 'diagnostics'),
+  security: buildListingExamples('security', 'security settings'),
   files: [
     ['List /var on all nodes', 'talos-tui files'],
     ['List /var/log on one node', 'talos-tui files /var/log -n ryzen'],

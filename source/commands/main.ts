@@ -1,26 +1,26 @@
 import { printExitMessage, restoreTerminal } from '../terminal/restore.ts';
 import { createShutdown, type Shutdown } from '../terminal/shutdown.ts';
 import { AppError, exitCodes, formatAppError } from '../text/errors.ts';
-import type { Arguments } from './arguments.ts';
-import { pointingToHelp } from './usage.ts';
+import type { ParsedArguments } from './arguments.ts';
+import { withCommandHelpHint } from './usage.ts';
 
 /** Every error goes through the shutdown, because child processes would keep the program running. */
-function fail(error: unknown, { page }: Arguments, shutdown: Shutdown): void {
+function shutDownWithError(error: unknown, { page }: ParsedArguments, shutdown: Shutdown): void {
   if (!(error instanceof AppError)) {
     shutdown.begin({ kind: 'bug', error });
     return;
   }
   const exitCode = error.kind === 'configuration' ? exitCodes.usage : exitCodes.nothingRead;
-  shutdown.begin({ kind: 'quit', exitCode, message: formatAppError(pointingToHelp(error, page?.name ?? null)) });
+  shutdown.begin({ kind: 'quit', exitCode, message: formatAppError(withCommandHelpHint(error, page?.name ?? null)) });
 }
 
 /** Runs a command. The program exits only through the shutdown. */
-export async function main(args: Arguments): Promise<void> {
+export async function main(args: ParsedArguments): Promise<void> {
   const { command, request, program } = args;
   // Plain output leaves the terminal unchanged, and must not be mixed with escape sequences.
   const restore = command.draws?.(request) ? restoreTerminal : () => true;
   const { debug } = program;
   const shutdown = createShutdown({ process, restoreTerminal: restore, print: printExitMessage, debug });
   shutdown.listen();
-  await command.run(program, request, shutdown).catch((error: unknown) => fail(error, args, shutdown));
+  await command.run(program, request, shutdown).catch((error: unknown) => shutDownWithError(error, args, shutdown));
 }

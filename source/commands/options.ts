@@ -2,9 +2,9 @@ import { parseArgs } from 'node:util';
 import { findSimilarName, jumpModes } from '../config/names.ts';
 import { demoNames } from '../program/program-options.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { commands } from './all.ts';
-import type { Option, Options, Values } from './command.ts';
-import { usage } from './usage.ts';
+import { allCommands } from './all.ts';
+import type { OptionSpec, OptionSpecs, OptionValues } from './command.ts';
+import { createUsageError } from './usage.ts';
 
 /** Every command accepts these options. */
 export const sharedOptions = {
@@ -74,45 +74,45 @@ export const sharedOptions = {
   debug: { type: 'boolean', help: 'print stack traces of internal errors' },
   help: { type: 'boolean', short: 'h', help: 'show help' },
   version: { type: 'boolean', short: 'v', help: 'print the version of talos-tui' },
-} as const satisfies Options;
+} as const satisfies OptionSpecs;
 
 /** An option may come before its command, so the parser must know the options of all commands. */
-const options: Options = Object.assign({}, ...commands.map((one) => one.options), sharedOptions);
+const allOptions: OptionSpecs = Object.assign({}, ...allCommands.map((one) => one.options), sharedOptions);
 
 /** The values of these options may start with a minus, which people use to mean "ago", as in -10m. */
-const timeOptions: readonly string[] = ['--since', '--until'];
+const timeOptionNames: readonly string[] = ['--since', '--until'];
 
 /** These options are also valid without a value. */
-const bare: Readonly<Record<string, string>> = { '--demo': '--demo=homelab', '--folder': '--folder=' };
+const bareOptionExpansions: Readonly<Record<string, string>> = { '--demo': '--demo=homelab', '--folder': '--folder=' };
 
-const isBare = (word: string, next: string | undefined): boolean =>
+const isBareOption = (word: string, next: string | undefined): boolean =>
   word === '--demo' || (word === '--folder' && (next === undefined || next.startsWith('-')));
 
 /** Returns true if `word` is the value of the preceding option, although parseArgs would not treat it so. */
 const isDetachedValue = (option: string, word: string): boolean =>
-  timeOptions.includes(option) ? /^-\d/.test(word) : option === '--demo' && demoNames.some((name) => name === word);
+  timeOptionNames.includes(option) ? /^-\d/.test(word) : option === '--demo' && demoNames.some((name) => name === word);
 
 /**
  * Rewrites the forms that parseArgs cannot express: `--demo` with an optional value, `--folder` without a value, and
  * times that start with a minus.
  */
-export function respell(argv: readonly string[]): readonly string[] {
+export function normalizeArgv(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--');
   const words: string[] = [];
   argv.forEach((word, index) => {
     const before = argv[index - 1] ?? '';
     const isOption = end < 0 || index < end;
     if (isOption && isDetachedValue(before, word)) words.splice(-1, 1, `${before}=${word}`);
-    else words.push(isOption && isBare(word, argv[index + 1]) ? (bare[word] ?? word) : word);
+    else words.push(isOption && isBareOption(word, argv[index + 1]) ? (bareOptionExpansions[word] ?? word) : word);
   });
   return words;
 }
 
 /** Suggests "--level" for `-l` or `--levle`. It lists several options if any of them could be meant. */
-function nearest(name: string, own: Options): string {
+function similarOptionHint(name: string, own: OptionSpecs): string {
   const names = Object.keys({ ...own, ...sharedOptions });
-  const meant = name.length === 1 ? names.filter((one) => one.startsWith(name)) : [findSimilarName(name, names)];
-  const known = meant.flatMap((one) => (one === null ? [] : `--${one}`));
+  const suggestions = name.length === 1 ? names.filter((one) => one.startsWith(name)) : [findSimilarName(name, names)];
+  const known = suggestions.flatMap((one) => (one === null ? [] : `--${one}`));
   return known.length === 0 ? '' : `: did you mean ${known.join(' or ')}?`;
 }
 
@@ -126,9 +126,9 @@ interface OptionToken {
 }
 
 /** Returns a clearer usage error than parseArgs would give, or null if the option is valid. */
-function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own: Options): string | null {
-  const type = Object.hasOwn(options, name) ? options[name]?.type : undefined;
-  if (type === undefined) return `unknown option ${sanitizeLine(rawName)}${nearest(name, own)}`;
+function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own: OptionSpecs): string | null {
+  const type = Object.hasOwn(allOptions, name) ? allOptions[name]?.type : undefined;
+  if (type === undefined) return `unknown option ${sanitizeLine(rawName)}${similarOptionHint(name, own)}`;
   if (type === 'boolean') return value === undefined ? null : `--${name} does not take a value`;
   if (value === undefined) return `--${name} needs a value`;
   const isLikeOption = !inlineValue && value.length > 1 && value.startsWith('-');
@@ -136,35 +136,40 @@ function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own
   return `--${name} needs a value; if it starts with -, write --${name}=${sanitizeLine(value)}`;
 }
 
-interface Typed {
+interface ParsedOptions {
   /** The values by option name, covering the options of all commands. */
-  readonly values: Values<Options> & Values<typeof sharedOptions>;
+  readonly values: OptionValues<OptionSpecs> & OptionValues<typeof sharedOptions>;
   readonly words: readonly string[];
 }
 
 /** A command line whose last word is incomplete, as in shell completion. */
-interface Unfinished {
+interface PartialCommandLine {
   /** The option that takes the last word as its value, or null if the last word is not a value. */
-  readonly option: Option | null;
+  readonly option: OptionSpec | null;
   /** The values of the other options. */
   readonly values: Readonly<Record<string, unknown>>;
   /** The positional arguments. */
   readonly words: readonly string[];
 }
 
-export function parseUnfinished(argv: readonly string[]): Unfinished {
-  const config = { args: [...respell(argv)], options, allowPositionals: true, strict: false } as const;
+export function parsePartialCommandLine(argv: readonly string[]): PartialCommandLine {
+  const config = {
+    args: [...normalizeArgv(argv)],
+    options: allOptions,
+    allowPositionals: true,
+    strict: false,
+  } as const;
   const { tokens, values, positionals } = parseArgs({ ...config, tokens: true });
   const last = tokens.at(-1);
   if (last?.kind !== 'option') return { option: null, values, words: positionals };
   const { [last.name]: _, ...others } = values;
-  const option = last.value === undefined ? null : (options[last.name] ?? null);
+  const option = last.value === undefined ? null : (allOptions[last.name] ?? null);
   return { option, values: others, words: positionals };
 }
 
 /** Returns null if there is no positional argument. `argv` must have passed through `normalizeArgv`. */
 export function findFirstPositionalIndex(argv: readonly string[]): number | null {
-  const { tokens } = parseArgs({ args: [...argv], options, strict: false, tokens: true });
+  const { tokens } = parseArgs({ args: [...argv], options: allOptions, strict: false, tokens: true });
   return tokens.find(({ kind }) => kind === 'positional')?.index ?? null;
 }
 
@@ -173,13 +178,13 @@ export function findFirstPositionalIndex(argv: readonly string[]): number | null
  * @param own - the command's own options, which are suggested for a misspelt option
  * @throws AppError `configuration` for an unknown option or an invalid value
  */
-export function parseOptions(argv: readonly string[], own: Options): Typed {
-  const config = { args: [...argv], options, allowPositionals: true } as const;
+export function parseOptions(argv: readonly string[], own: OptionSpecs): ParsedOptions {
+  const config = { args: [...argv], options: allOptions, allowPositionals: true } as const;
   const { tokens } = parseArgs({ ...config, strict: false, tokens: true });
   for (const token of tokens) {
     const problem = token.kind === 'option' ? findOptionError(token, own) : null;
-    if (problem !== null) throw usage(problem);
+    if (problem !== null) throw createUsageError(problem);
   }
   const { values, positionals } = parseArgs({ ...config, strict: true });
-  return { values: values as Typed['values'], words: positionals };
+  return { values: values as ParsedOptions['values'], words: positionals };
 }

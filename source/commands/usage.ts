@@ -2,17 +2,19 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 /** A usage error whose only remedy is to read the help. */
-class SeeHelp extends AppError {}
+class SeeHelpError extends AppError {}
 
 /** A usage error ends the program with exit code 64. */
-export function usage(message: string, hint?: string): AppError {
-  if (hint === undefined) return new SeeHelp('configuration', message, 'see talos-tui --help');
+export function createUsageError(message: string, hint?: string): AppError {
+  if (hint === undefined) return new SeeHelpError('configuration', message, 'see talos-tui --help');
   return new AppError('configuration', message, hint);
 }
 
 /** If the error points to the general help, points it to the help of the command `name` (null for none). */
-export function pointingToHelp(error: AppError, name: string | null): AppError {
-  return error instanceof SeeHelp && name !== null ? usage(error.message, `see talos-tui ${name} --help`) : error;
+export function withCommandHelpHint(error: AppError, name: string | null): AppError {
+  return error instanceof SeeHelpError && name !== null
+    ? createUsageError(error.message, `see talos-tui ${name} --help`)
+    : error;
 }
 
 /** As with talosctl, `-n a,b -n c` names three nodes. */
@@ -28,7 +30,7 @@ export function parseNodeArguments(words: readonly string[]): readonly string[] 
 /** @throws AppError `configuration` if `words` is not empty */
 export function rejectExtraArguments(command: string, words: readonly string[], hint: string): void {
   if (words.length === 0) return;
-  throw usage(`${command} does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}${hint}`);
+  throw createUsageError(`${command} does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}${hint}`);
 }
 
 /** @throws AppError `configuration` if the value is not in `known` */
@@ -39,7 +41,7 @@ export function parseOptionChoice<T extends string>(
 ): T | null {
   if (given === undefined) return null;
   const match = known.find((one) => one === given);
-  if (match === undefined) throw usage(`--${option} takes ${known.join(', ')}`);
+  if (match === undefined) throw createUsageError(`--${option} takes ${known.join(', ')}`);
   return match;
 }
 
@@ -47,12 +49,12 @@ export function parseOptionChoice<T extends string>(
 export const hasTerminal = (): boolean => process.stdin.isTTY === true && process.stdout.isTTY === true;
 
 /** A dumb terminal cannot move its cursor, so it gets the same output as a pipe. */
-export const hasCursor = (): boolean => process.env.TERM !== 'dumb';
+export const canMoveCursor = (): boolean => process.env.TERM !== 'dumb';
 
-export function needsTerminal(otherwise: string): void {
-  if (!hasTerminal()) throw usage(otherwise);
+export function requireTerminal(message: string): void {
+  if (!hasTerminal()) throw createUsageError(message);
 }
 
-export function needsCursor(otherwise: string): void {
-  if (!hasCursor()) throw usage(otherwise);
+export function requireCursorControl(message: string): void {
+  if (!canMoveCursor()) throw createUsageError(message);
 }

@@ -5,7 +5,7 @@ import { readTalosctlVersion } from '../talosctl/program-version.ts';
 import type { TalosctlRunner } from '../talosctl/runner.ts';
 import type { Transport } from './way.ts';
 
-export interface OpenClient {
+export interface TalosClientHandle {
   readonly client: TalosClient;
   /** Reads the version of another talosctl program. Its process is stopped along with the others. */
   readonly readProgramVersion: (path: string, signal: AbortSignal) => ReturnType<typeof readTalosctlVersion>;
@@ -17,27 +17,27 @@ export interface OpenClient {
  * @param notAfter - returns when the client certificate expires, in ms since the epoch, or null if unknown
  * @param note - logs a command that may change something; if it throws, the command does not run
  */
-export function openClient(
+export function openTalosClient(
   transport: Transport,
   talosctlPath: string,
   notAfter: () => number | null,
   note: (call: AuditedCall) => void,
-): OpenClient {
+): TalosClientHandle {
   const runner = createAuditedRunner(withExpiredCertDetection(transport.open(talosctlPath), notAfter), note);
   const others = new Set<TalosctlRunner>();
   let version: string | undefined;
   return {
     client: createTalosClient(runner, () => version),
     async readProgramVersion(path, signal) {
-      const its = transport.open(path);
-      others.add(its);
+      const programRunner = transport.open(path);
+      others.add(programRunner);
       try {
-        const result = await readTalosctlVersion(its, signal);
+        const result = await readTalosctlVersion(programRunner, signal);
         if (path === talosctlPath && 'version' in result) version = result.version;
         return result;
       } finally {
-        others.delete(its);
-        await its.stop();
+        others.delete(programRunner);
+        await programRunner.stop();
       }
     },
     async stop() {

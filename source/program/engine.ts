@@ -25,22 +25,22 @@ import type { ContainerName } from '../talosctl/parse/containers.ts';
 import type { NodeFailure } from '../talosctl/reading.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { openClient } from './client.ts';
+import { openTalosClient } from './client.ts';
 import { openSurvey } from './preflight/survey.ts';
-import { readyzThrough } from './readyz.ts';
+import { createReadyzChecker } from './readyz.ts';
 import type { RememberedNodes } from './remembered.ts';
-import { dialled, startNodes, type Transport } from './way.ts';
+import { getInitialNodes, type Transport, withDialer } from './way.ts';
 
 /** Each poll costs only one system call. */
-const intervalMs = 5000;
+const filePollIntervalMs = 5000;
 
 /** Calls back when the file is changed or replaced, even through a symbolic link. Deletion does not count. */
-function onReplaced(path: string, callback: () => void): { stop(): void } {
+function watchFileChanges(path: string, callback: () => void): { stop(): void } {
   const listener = (now: Stats, before: Stats): void => {
     const isSame = now.mtimeMs === before.mtimeMs && now.ino === before.ino && now.size === before.size;
     if (!isSame && now.nlink > 0) callback();
   };
-  watchFile(path, { interval: intervalMs, persistent: false }, listener);
+  watchFile(path, { interval: filePollIntervalMs, persistent: false }, listener);
   return { stop: () => unwatchFile(path, listener) };
 }
 
@@ -73,7 +73,7 @@ export interface Engine {
 }
 
 /** Throws an Error if there is no talosconfig, so callers must check for one first. */
-export function beginCluster(settings: Settings, remembered: RememberedNodes = {}): ClusterState {
+export function clusterStateFromSettings(settings: Settings, remembered: RememberedNodes = {}): ClusterState {
   const { context, readOnly, production, endpoints, roles, certificateNotAfter } = settings;
   if (context === null) throw new Error('no talosconfig');
   // The name is sanitised for the terminal. talosctl gets the original name from the settings.
@@ -83,7 +83,7 @@ export function beginCluster(settings: Settings, remembered: RememberedNodes = {
     readOnly,
     production,
     endpoints,
-    ...startNodes(settings),
+    ...getInitialNodes(settings),
     roles,
     certificateNotAfter,
     now: Date.now(),
@@ -92,11 +92,15 @@ export function beginCluster(settings: Settings, remembered: RememberedNodes = {
 }
 
 /** Rereads a talosconfig that was replaced at run time, since talosctl uses its new certificate from then on anyway. */
-async function reload(store: ClusterStore, feed: ClusterFeed, settle: () => Promise<Settings>): Promise<void> {
+async function reloadTalosconfig(
+  store: ClusterStore,
+  feed: ClusterFeed,
+  settle: () => Promise<Settings>,
+): Promise<void> {
   try {
     const settings = await settle();
     const { endpoints, roles, certificateNotAfter } = settings;
-    const replaced = { endpoints, roles, certificateNotAfter, ...startNodes(settings) };
+    const replaced = { endpoints, roles, certificateNotAfter, ...getInitialNodes(settings) };
     updateStore(store, (state) => applyReloadedTalosconfig(state, replaced));
     feed.replaceEndpoints(endpoints);
   } catch (error) {
@@ -131,40 +135,40 @@ function openLogs(
 }
 
 /** A similar round-trip time does not count as an update. */
-function isSteady(before: LinkState | undefined, now: LinkState): boolean {
+function isLinkStateSimilar(before: LinkState | undefined, now: LinkState): boolean {
   if (before?.kind !== 'up' || now.kind !== 'up') return false;
-  const [then = null, roundTrip] = [before.roundTripMs, now.roundTripMs];
-  return then !== null && roundTrip !== null && Math.abs(then - roundTrip) < Math.max(20, then / 3);
+  const [previous = null, roundTrip] = [before.roundTripMs, now.roundTripMs];
+  return previous !== null && roundTrip !== null && Math.abs(previous - roundTrip) < Math.max(20, previous / 3);
 }
 
 /** Mirrors the state of the connection to the jump host into the cluster store. */
-function showJump(store: ClusterStore, { getState, subscribe, sshTarget }: SshLink): () => void {
+function syncJumpHostState(store: ClusterStore, { getState, subscribe, sshTarget }: SshLink): () => void {
   const destination = sanitizeLine(sshTarget.host.destination);
   const show = (): void =>
     updateStore(store, (cluster) => {
       const state = getState();
-      return isSteady(cluster.jump?.state, state) ? cluster : { ...cluster, jump: { destination, state } };
+      return isLinkStateSimilar(cluster.jump?.state, state) ? cluster : { ...cluster, jump: { destination, state } };
     });
   show();
   return subscribe(show);
 }
 
 /** This is imported lazily, because TLS and HTTP are not needed earlier. */
-const reader = () => import('../kubernetes/read-kubernetes.ts');
+const importKubernetesReader = () => import('../kubernetes/read-kubernetes.ts');
 
 /** Storage is only read once Kubernetes has responded, so even a snapshot can afford this timeout. */
-const storageMs = 10_000;
+const storageTimeoutMs = 10_000;
 
 /** Storage is read with the kubeconfig of a request that Kubernetes has just responded to. */
-function openStorage(store: ClusterStore, { transport, settings, showsHealth, readsStorage }: EngineOptions) {
+function openStorageWatch(store: ClusterStore, { transport, settings, showsHealth, readsStorage }: EngineOptions) {
   const storage = watchStorage(store, async (kubeconfig, limits) =>
-    (await reader()).readStorageSystems(kubeconfig, dialled(transport, limits)),
+    (await importKubernetesReader()).readStorageSystems(kubeconfig, withDialer(transport, limits)),
   );
   const readStorage = (kubeconfig: string): void => {
-    if (showsHealth || readsStorage) void storage.read(kubeconfig, storageMs);
+    if (showsHealth || readsStorage) void storage.read(kubeconfig, storageTimeoutMs);
   };
-  const requestReadyz: ReturnType<typeof readyzThrough> = async (kubeconfig, ...rest) => {
-    const response = await readyzThrough(transport)(kubeconfig, ...rest);
+  const requestReadyz: ReturnType<typeof createReadyzChecker> = async (kubeconfig, ...rest) => {
+    const response = await createReadyzChecker(transport)(kubeconfig, ...rest);
     // If the user has named the nodes, the Node objects are never listed.
     if (settings.nodesFrom === 'configuration' && response.kind === 'serving') readStorage(kubeconfig);
     return response;
@@ -173,17 +177,21 @@ function openStorage(store: ClusterStore, { transport, settings, showsHealth, re
 }
 
 /** @param shouldCache - reuses the first kubeconfig, for a command that reads the cluster only once */
-function openKubeconfigs(survey: SurveyReader, store: ClusterStore, isKept: boolean): Engine['readKubeconfig'] {
-  let kept: ReadResult<string> | undefined;
+function createKubeconfigReader(
+  survey: SurveyReader,
+  store: ClusterStore,
+  shouldCache: boolean,
+): Engine['readKubeconfig'] {
+  let cached: ReadResult<string> | undefined;
   return async (signal) => {
-    const result = kept ?? (await fetchAdminKubeconfig(survey, store, signal));
-    if (isKept && 'value' in result) kept = result;
+    const result = cached ?? (await fetchAdminKubeconfig(survey, store, signal));
+    if (shouldCache && 'value' in result) cached = result;
     return result;
   };
 }
 
 /** An API server that has lost etcd takes 2 s to report it. Behind a firewall, a snapshot waits for the full timeout. */
-const readyzMs = { usual: 8000, snapshot: 3000 };
+const readyzTimeoutsMs = { usual: 8000, snapshot: 3000 };
 
 interface EngineOptions {
   readonly settings: Settings;
@@ -206,14 +214,14 @@ interface EngineOptions {
 
 /** Assembles the engine and starts reading at once. Throws an Error if there is no talosconfig. */
 export function startEngine(options: EngineOptions): Engine {
-  const { settings, transport, stateFolder, settleAgain, keepUpdated: keepUp } = options;
+  const { settings, transport, stateFolder, settleAgain, keepUpdated } = options;
   const { talosconfig, endpoints, context } = settings;
   if (!talosconfig) throw new Error('no talosconfig');
   const audit = withAuditIds(openAuditLog(stateFolder), talosconfig.clusterKey, () => store.getState());
   const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
-  const store = createClusterStore(beginCluster(settings, options.remembered));
+  const store = createClusterStore(clusterStateFromSettings(settings, options.remembered));
   const notAfter = () => store.getState().certificateNotAfter;
-  const opened = openClient(transport, settings.talosctlPath, notAfter, note);
+  const opened = openTalosClient(transport, settings.talosctlPath, notAfter, note);
   const { client, stop } = opened;
   const feed = createClusterFeed({
     client,
@@ -221,28 +229,31 @@ export function startEngine(options: EngineOptions): Engine {
     endpoints,
     poll: settings.poll,
     fixedNodes: settings.nodesFrom === 'configuration',
-    isSnapshot: !keepUp && options.showsHealth === true,
+    isSnapshot: !keepUpdated && options.showsHealth === true,
   });
   feed.start();
-  if (keepUp) feed.keepUpdated();
-  const silence = keepUp ? null : failSilentNodesEarly(store, getMaxCpuWaitMs);
+  if (keepUpdated) feed.keepUpdated();
+  const silence = keepUpdated ? null : failSilentNodesEarly(store, getMaxCpuWaitMs);
   const { log, archive, logTail } = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
-  const readKubeconfig = openKubeconfigs(survey, store, !keepUp);
-  const { storage, readStorage, requestReadyz } = openStorage(store, options);
+  const readKubeconfig = createKubeconfigReader(survey, store, !keepUpdated);
+  const { storage, readStorage, requestReadyz } = openStorageWatch(store, options);
   const kubernetesNodes = createKubernetesNodePoller({
     cluster: store,
     feed,
     readKubeconfig,
     async listMachines(kubeconfig, limits) {
-      const machines = await (await reader()).listKubernetesMachines(kubeconfig, dialled(transport, limits));
+      const machines = await (await importKubernetesReader()).listKubernetesMachines(
+        kubeconfig,
+        withDialer(transport, limits),
+      );
       readStorage(kubeconfig);
       return machines;
     },
     fixedNodes: settings.nodesFrom === 'configuration',
-    isSnapshot: !keepUp,
+    isSnapshot: !keepUpdated,
   });
-  if (keepUp) kubernetesNodes.keepUpdated();
+  if (keepUpdated) kubernetesNodes.keepUpdated();
   const apiServers = watchApiServers({
     cluster: store,
     client,
@@ -252,14 +263,14 @@ export function startEngine(options: EngineOptions): Engine {
       readFromNodes: feed.readFromNodes,
       readKubeconfig,
       requestReadyz,
-      timeoutMs: keepUp ? readyzMs.usual : readyzMs.snapshot,
+      timeoutMs: keepUpdated ? readyzTimeoutsMs.usual : readyzTimeoutsMs.snapshot,
     }),
     fixedNodes: settings.nodesFrom === 'configuration',
   });
-  if (keepUp) apiServers.keepUpdated(options.showsHealth ?? false);
-  const first: (() => Promise<void>)[] = [];
-  const unwatch = transport.link === null ? () => {} : showJump(store, transport.link);
-  const watch = onReplaced(talosconfig.path, () => void reload(store, feed, settleAgain));
+  if (keepUpdated) apiServers.keepUpdated(options.showsHealth ?? false);
+  const stopHooks: (() => Promise<void>)[] = [];
+  const unwatch = transport.link === null ? () => {} : syncJumpHostState(store, transport.link);
+  const watch = watchFileChanges(talosconfig.path, () => void reloadTalosconfig(store, feed, settleAgain));
   return {
     store,
     feed,
@@ -278,9 +289,9 @@ export function startEngine(options: EngineOptions): Engine {
       const { values, errors } = await feed.ask(address, client.readContainers);
       return values.get(address) ?? errors.get(address) ?? [];
     },
-    beforeStop: (run) => first.push(run),
+    beforeStop: (run) => stopHooks.push(run),
     async stop() {
-      await Promise.all(first.map((run) => run()));
+      await Promise.all(stopHooks.map((run) => run()));
       watch.stop();
       unwatch();
       logTail.stop();
@@ -299,7 +310,7 @@ export function startEngine(options: EngineOptions): Engine {
  * Waits until everything has been read, including nodes that only Kubernetes lists.
  * @returns false if the deadline (in ms from now) came first, in which case the store has partial data
  */
-export async function whenWhole(
+export async function waitForAllNodesRead(
   { store, kubernetesNodes }: Pick<Engine, 'store' | 'kubernetesNodes'>,
   deadlineMs: number,
 ): Promise<boolean> {

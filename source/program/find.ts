@@ -16,13 +16,13 @@ import type { Downloader } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { PracticeFaults } from '../ui/core/screen.ts';
-import { flagsFor, type Origin, pinned } from './contexts/other-contexts.ts';
-import { findByJump, type JumpSetup, type TerminalHandover } from './jump/find-by-jump.ts';
-import type { Addressed } from './machine-names.ts';
-import type { Demo, ProgramOptions } from './program-options.ts';
-import { readRemembered } from './remembered-file.ts';
-import { nameInCommands } from './shown-command.ts';
-import { createLocalTransport, type Transport, throughOmni } from './way.ts';
+import { getFlagsForContext, type StartupOptions, withPinnedContext } from './contexts/other-contexts.ts';
+import { type JumpSetup, resolveJumpSetup, type TerminalHandover } from './jump/find-by-jump.ts';
+import type { ResolvedSettings } from './machine-names.ts';
+import type { DemoChoice, ProgramOptions } from './program-options.ts';
+import { readRememberedCluster } from './remembered-file.ts';
+import { configureCommandLines } from './shown-command.ts';
+import { createLocalTransport, type Transport, withOmniSignIn } from './way.ts';
 
 function isExecutable(file: string): boolean {
   try {
@@ -88,7 +88,7 @@ export interface ClusterSetup {
 }
 
 /** Describes what is missing and where it was searched for. */
-export interface Missing extends Failure {
+export interface MissingPrerequisite extends Failure {
   readonly searched: readonly SearchedLocation[];
 }
 
@@ -99,52 +99,56 @@ export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practic
  * @param handOver - lends the terminal to ssh while it connects to a jump host
  * @throws AppError if the configuration is invalid or the jump host refuses the connection
  */
-export async function find(
-  wanted: ProgramOptions,
-  demo: Demo | null,
+export async function resolveClusterSetup(
+  options: ProgramOptions,
+  demo: DemoChoice | null,
   handOver: TerminalHandover,
 ): Promise<ClusterSetup> {
   const places = getHostEnvironment();
   const setup =
     demo === null
-      ? await findReal(wanted, places, handOver, null)
+      ? await resolveRealCluster(options, places, handOver, null)
       : // The simulator is imported lazily, because a real cluster does not need it.
-        await (await import('./practice/find-practice.ts')).findPractice(wanted, demo, places);
+        await (await import('./practice/find-practice.ts')).createPracticeSetup(options, demo, places);
   // The output of CLI commands also mentions keys of the live view.
   setCustomKeys(setup.settings.keys);
-  if (demo !== null) nameInCommands(null);
+  if (demo !== null) configureCommandLines(null);
   return setup;
 }
 
 /** The name resolver is only loaded if a node is given by name. */
-async function addressed(settings: Settings, transport: Transport, places: HostEnvironment): Promise<Addressed> {
+async function resolveNodeAddresses(
+  settings: Settings,
+  transport: Transport,
+  places: HostEnvironment,
+): Promise<ResolvedSettings> {
   if (settings.nodes.every((node) => isIpAddress(toCanonicalHost(node)))) return { settings, typedNames: new Map() };
-  const { withAddresses } = await import('./machine-names.ts');
-  const remembered = readRemembered(getStateFolder(places), settings).nodes;
-  return withAddresses({ settings, transport, remembered });
+  const { resolveNodeAddresses } = await import('./machine-names.ts');
+  const remembered = readRememberedCluster(getStateFolder(places), settings).nodes;
+  return resolveNodeAddresses({ settings, transport, remembered });
 }
 
 /** @param origin - the program's startup options, if another context is being opened now */
-async function findReal(
-  wanted: ProgramOptions,
+async function resolveRealCluster(
+  options: ProgramOptions,
   places: HostEnvironment,
   handOver: TerminalHandover,
-  origin: Origin | null,
+  origin: StartupOptions | null,
 ): Promise<ClusterSetup> {
-  const { flags } = wanted;
-  const newTalosconfig = wanted.createsTalosconfig && getExplicitTalosconfigPath(places, flags.talosconfig);
+  const { flags } = options;
+  const newTalosconfig = options.createsTalosconfig && getExplicitTalosconfigPath(places, flags.talosconfig);
   const isInstalled = (file: string): boolean => getSearchedPathsIfMissing(file, process.env.PATH) === null;
   const {
     settings: typed,
     transport: byJump,
     settle,
     openLink,
-  } = await findByJump({ ...places, flags, newTalosconfig }, handOver, isInstalled);
+  } = await resolveJumpSetup({ ...places, flags, newTalosconfig }, handOver, isInstalled);
   // In remote mode, `talosctlPath` may be a path on the jump host.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const program = { file: own, leadingArguments: [], environment: {} };
-  const transport = throughOmni(typed, byJump ?? createLocalTransport(typed, program));
-  nameInCommands({
+  const transport = withOmniSignIn(typed, byJump ?? createLocalTransport(typed, program));
+  configureCommandLines({
     settings: typed,
     // This is a getter because only a talosconfig has an identity, and the first deployment starts without one.
     get identity() {
@@ -155,7 +159,7 @@ async function findReal(
   });
   const first = origin ?? { flags, context: typed.context };
   const closeLink = (): void | Promise<void> => transport.link?.close();
-  const { settings, typedNames } = await addressed(typed, transport, places);
+  const { settings, typedNames } = await resolveNodeAddresses(typed, transport, places);
   return {
     settings,
     typedNames,
@@ -163,19 +167,29 @@ async function findReal(
     program,
     openLink,
     ownTalosconfig: settings.talosconfig?.path ?? newTalosconfig ?? getDefaultTalosconfigPath(places),
-    settleAgain: async () => (await addressed(await settle(pinned(flags, settings)), transport, places)).settings,
+    settleAgain: async () =>
+      (await resolveNodeAddresses(await settle(withPinnedContext(flags, settings)), transport, places)).settings,
     beforeKubernetes: async () => {},
     faults: null,
     stateFolder: getStateFolder(places),
     practiceFingerprint: null,
     practiceConfiguration: null,
-    reopen: () => findReal(wanted, places, handOver, origin),
+    reopen: () => resolveRealCluster(options, places, handOver, origin),
     others: {
       async look(context) {
-        const its = await resolveSettings({ ...places, flags: flagsFor(first, settings, context) });
-        return { settings: its, transport: throughOmni(its, createLocalTransport(its, program)) };
+        const otherSettings = await resolveSettings({ ...places, flags: getFlagsForContext(first, settings, context) });
+        return {
+          settings: otherSettings,
+          transport: withOmniSignIn(otherSettings, createLocalTransport(otherSettings, program)),
+        };
       },
-      open: (context) => findReal({ ...wanted, flags: flagsFor(first, settings, context) }, places, handOver, first),
+      open: (context) =>
+        resolveRealCluster(
+          { ...options, flags: getFlagsForContext(first, settings, context) },
+          places,
+          handOver,
+          first,
+        ),
     },
     leave: closeLink,
     remove: closeLink,
@@ -183,34 +197,34 @@ async function findReal(
 }
 
 /** Returns null if there is both a talosconfig and a talosctl that can be started. */
-export function whatIsMissing({ settings, transport }: ClusterSetup): Missing | null {
+export function findMissingPrerequisite({ settings, transport }: ClusterSetup): MissingPrerequisite | null {
   if (!settings.talosconfig) {
     const message = 'No talosconfig was found.';
     const hint = 'Lost it? `talos-tui talosconfig` creates a new one from your cluster’s secrets.';
     return { kind: 'configuration', message, hint, searched: settings.searched };
   }
-  return missingProgram(transport.file);
+  return checkTalosctlInstalled(transport.file);
 }
 
 /** Returns null if talosctl can be started, or else a failure that says where it was searched for. */
-export function missingProgram(file: string): Missing | null {
+export function checkTalosctlInstalled(file: string): MissingPrerequisite | null {
   const places = getSearchedPathsIfMissing(file, process.env.PATH);
   if (!places) return null;
-  const unusable = places.find((place) => existsSync(place));
+  const unusable = places.find((candidate) => existsSync(candidate));
   return {
     kind: 'talosctl-missing',
     message: sanitizeLine(unusable ? `talosctl is not executable: ${unusable}` : `talosctl was not found: ${file}`),
     hint: unusable
       ? `Run \`chmod +x\` on it, or set another path with --talosctl PATH or in config.json.`
       : 'Install talosctl, or set its path with --talosctl PATH or in config.json.',
-    searched: [...new Set(places)].map((place) => ({
-      place: sanitizeLine(place),
-      found: existsSync(place) ? 'not executable' : 'no such file',
+    searched: [...new Set(places)].map((candidate) => ({
+      place: sanitizeLine(candidate),
+      found: existsSync(candidate) ? 'not executable' : 'no such file',
     })),
   };
 }
 
-export function missingLines({ message, hint, searched }: Missing): readonly string[] {
+export function missingPrerequisiteLines({ message, hint, searched }: MissingPrerequisite): readonly string[] {
   const places = searched.map((search) => `- ${formatSearchedLocation(search)}`);
   const lines = [message, 'Searched, in this order:', ...places, ...(hint === null ? [] : [hint])];
   return lines.map(sanitizeLine);

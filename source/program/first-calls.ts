@@ -4,11 +4,11 @@ import { defaultCallTimeoutMs } from '../state/channel.ts';
 import { createEndpointSelector } from '../state/endpoints.ts';
 import { planFirstReads } from '../state/opening.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from '../talosctl/runner.ts';
-import { startNodes, type Transport } from './way.ts';
+import { getInitialNodes, type Transport } from './way.ts';
 
 /** Lists the first calls that an engine with these settings makes (state/opening.ts). */
-export function firstCalls(settings: Settings): readonly [RunnerCall, ...RunnerCall[]] {
-  const { nodes } = startNodes(settings);
+export function listStartupCalls(settings: Settings): readonly [RunnerCall, ...RunnerCall[]] {
+  const { nodes } = getInitialNodes(settings);
   const { machineStatus, services, members } = planFirstReads(nodes);
   const endpoints = createEndpointSelector(settings.endpoints);
   const call = (
@@ -33,16 +33,16 @@ export function firstCalls(settings: Settings): readonly [RunnerCall, ...RunnerC
 const getCallKey = ({ command, nodes, endpoint, timeoutMs }: RunnerCall): string =>
   JSON.stringify([command, nodes, endpoint, timeoutMs]);
 
-export interface Started {
+export interface PrefetchedCalls {
   /** The first use of a prefetched call gets its response. Any other call runs as usual. */
   readonly runner: TalosctlRunner;
   /** This is the response to the first call. */
   readonly firstAnswer: Promise<CallResult>;
 }
 
-export function startCalls(runner: TalosctlRunner, calls: readonly [RunnerCall, ...RunnerCall[]]): Started {
+export function prefetchCalls(runner: TalosctlRunner, calls: readonly [RunnerCall, ...RunnerCall[]]): PrefetchedCalls {
   const started = new Map<string, { readonly answer: Promise<CallResult>; readonly abort: AbortController }>();
-  const answers = calls.map((call) => {
+  const responses = calls.map((call) => {
     const abort = new AbortController();
     const response = runner.run({ ...call, signal: abort.signal });
     // A rejected call is forgotten, because it will be rejected again when it is really made.
@@ -50,7 +50,7 @@ export function startCalls(runner: TalosctlRunner, calls: readonly [RunnerCall, 
     started.set(getCallKey(call), { answer: response, abort });
     return response;
   });
-  const taking: TalosctlRunner = {
+  const prefetching: TalosctlRunner = {
     ...runner,
     run(call) {
       const known = started.get(getCallKey(call));
@@ -62,7 +62,7 @@ export function startCalls(runner: TalosctlRunner, calls: readonly [RunnerCall, 
       return known.answer.finally(() => call.signal?.removeEventListener('abort', stop));
     },
   };
-  return { runner: taking, firstAnswer: answers[0] as Promise<CallResult> };
+  return { runner: prefetching, firstAnswer: responses[0] as Promise<CallResult> };
 }
 
 /** Holds the transport for one engine, and the pending machine status response. */
@@ -73,12 +73,12 @@ export interface StartupPrefetch {
 
 /** Starts the first talosctl calls while the rest of the program loads, which takes longer. */
 export async function prefetchStartupCalls(transport: Transport, settings: Settings): Promise<StartupPrefetch> {
-  const calls = firstCalls(settings);
-  const { runner, firstAnswer } = startCalls(transport.open(settings.talosctlPath), calls);
+  const calls = listStartupCalls(settings);
+  const { runner, firstAnswer } = prefetchCalls(transport.open(settings.talosctlPath), calls);
   let first: TalosctlRunner | null = runner;
   // Each call starts in its own turn of the event loop.
   for (const _ of calls) await setImmediate();
-  const once: Transport = {
+  const prefetchTransport: Transport = {
     ...transport,
     open(path) {
       if (first === null || path !== settings.talosctlPath) return transport.open(path);
@@ -87,5 +87,5 @@ export async function prefetchStartupCalls(transport: Transport, settings: Setti
       return taken;
     },
   };
-  return { transport: once, machineStatus: firstAnswer };
+  return { transport: prefetchTransport, machineStatus: firstAnswer };
 }

@@ -5,7 +5,7 @@ import type { ClusterState } from '../state/cluster.ts';
 import type { ClusterSetup } from './find.ts';
 
 /** Reads the changes that talos-tui made to the cluster, oldest first. `mapChangesToNodes` maps them to current machines. */
-export function readHistory(
+export function readChangeHistory(
   { stateFolder, settings }: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
   { clusterName }: Pick<ClusterState, 'clusterName'>,
 ): readonly PastChange[] {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { getEnvVariable, getStateFolder, type HostEnvironment } from '../config/paths.ts';
 import type { SettingsFlags } from '../config/settings.ts';
 import { hashText } from '../domain/hash.ts';
-import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembered.ts';
+import { parseRememberedNodes, type RememberedNodes, type SavedNodeNames } from './remembered.ts';
 
 /** Records the first request and the nodes of the last start with the same flags and working directory. */
 export interface LastStart {
@@ -16,29 +16,29 @@ export interface LastStart {
 }
 
 /** Lists each file that affects the settings, with its stamp at the time. */
-type Sources = readonly (readonly [path: string, state: string])[];
+type ConfigFileStamps = readonly (readonly [path: string, state: string])[];
 
 /** This is the form in which a `LastStart` is saved to disk. */
-export interface KeptStart extends Omit<LastStart, 'remembered'> {
+export interface SavedStart extends Omit<LastStart, 'remembered'> {
   readonly format: 1;
-  readonly names: KeptNodes;
+  readonly names: SavedNodeNames;
   readonly key: string;
-  readonly sources: Sources;
+  readonly sources: ConfigFileStamps;
 }
 
 /** A start whose key hashes to the same file replaces the earlier one. */
-const places = 64;
+const maxCacheFiles = 64;
 const maxFileBytes = 200_000;
 /** Together with the flags, these variables decide which configuration is read. */
-const variables = ['TALOS_TUI_CONFIG', 'TALOSCONFIG', 'TALOS_HOME', 'XDG_CONFIG_HOME', 'PATH'] as const;
+const configEnvVariables = ['TALOS_TUI_CONFIG', 'TALOSCONFIG', 'TALOS_HOME', 'XDG_CONFIG_HOME', 'PATH'] as const;
 
-export function startKey(at: HostEnvironment, flags: SettingsFlags): string {
-  const environment = variables.map((name) => getEnvVariable(at, name));
-  return JSON.stringify([flags, at.workingDirectory, at.homeDirectory, ...environment]);
+export function buildStartKey(locations: HostEnvironment, flags: SettingsFlags): string {
+  const environment = configEnvVariables.map((name) => getEnvVariable(locations, name));
+  return JSON.stringify([flags, locations.workingDirectory, locations.homeDirectory, ...environment]);
 }
 
-export const getStartCachePath = (at: HostEnvironment, key: string): string =>
-  path.join(getStateFolder(at), 'starts', `${hashText(key) % places}.json`);
+export const getStartCachePath = (locations: HostEnvironment, key: string): string =>
+  path.join(getStateFolder(locations), 'starts', `${hashText(key) % maxCacheFiles}.json`);
 
 /** Returns a string that changes whenever the file does. */
 export function readFileStamp(file: string): string {
@@ -46,22 +46,22 @@ export function readFileStamp(file: string): string {
   return stats ? [stats.mtimeMs, stats.size, stats.ino].join(' ') : 'missing';
 }
 
-const isText = (value: unknown): value is string => typeof value === 'string';
-const areTexts = (value: unknown): value is readonly string[] => Array.isArray(value) && value.every(isText);
+const isString = (value: unknown): value is string => typeof value === 'string';
+const isStringArray = (value: unknown): value is readonly string[] => Array.isArray(value) && value.every(isString);
 
 /** Returns null if no such start was saved, or if its configuration has changed since. */
-export function readLastStart(at: HostEnvironment, flags: SettingsFlags): LastStart | null {
+export function readLastStart(locations: HostEnvironment, flags: SettingsFlags): LastStart | null {
   try {
-    const key = startKey(at, flags);
-    const file = getStartCachePath(at, key);
+    const key = buildStartKey(locations, flags);
+    const file = getStartCachePath(locations, key);
     if (statSync(file).size > maxFileBytes) return null;
-    const entry = JSON.parse(readFileSync(file, 'utf8')) as Partial<KeptStart>;
+    const entry = JSON.parse(readFileSync(file, 'utf8')) as Partial<SavedStart>;
     const { format, sources = [], context, nodes, names, file: program, args } = entry;
     if (format !== 1 || entry.key !== key || sources.some(([source, state]) => readFileStamp(source) !== state)) {
       return null;
     }
-    const isWhole = isText(context) && areTexts(nodes) && isText(program) && areTexts(args);
-    return isWhole ? { context, nodes, remembered: parseRemembered(names), file: program, args } : null;
+    const isComplete = isString(context) && isStringArray(nodes) && isString(program) && isStringArray(args);
+    return isComplete ? { context, nodes, remembered: parseRememberedNodes(names), file: program, args } : null;
   } catch {
     return null;
   }

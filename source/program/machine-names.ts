@@ -9,18 +9,18 @@ import { abortableDelay } from '../state/pause.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../talosctl/reading.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { isCalled, nearestName, nodeNamesText, onlyNode } from './node-names.ts';
+import { findClosestName, formatNodeList, hasNameOrAddress, pickNodeByName } from './node-names.ts';
 import type { RememberedNodes } from './remembered.ts';
-import { dialled, type Transport } from './way.ts';
+import { type Transport, withDialer } from './way.ts';
 
 /** The next endpoint is tried in parallel after this long without a response. */
-const nextMs = 700;
+const nextEndpointDelayMs = 700;
 /** This is short because names are resolved before anything else is read. */
 const requestTimeoutMs = 5000;
 const dnsTimeoutMs = 1000;
 const maxNodesToQuery = 3;
 
-export interface NameSources {
+export interface NameLookupContext {
   readonly settings: Settings;
   readonly transport: Transport;
   /** These are the machines' names from the last start. */
@@ -31,7 +31,7 @@ export interface NameSources {
  * An endpoint may be a tunnel or load balancer, which cannot be addressed as a node. Known nodes are therefore queried
  * through it too.
  */
-function listEndpointNodePairs({ settings, remembered }: NameSources): readonly (readonly [string, string])[] {
+function listEndpointNodePairs({ settings, remembered }: NameLookupContext): readonly (readonly [string, string])[] {
   const { endpoints, nodes, talosconfig } = settings;
   const all = [...nodes, ...(talosconfig?.nodes ?? []), ...Object.keys(remembered)].map(toCanonicalHost);
   const known = [...new Set(all.filter(isIpAddress))].slice(0, maxNodesToQuery);
@@ -43,30 +43,33 @@ function listEndpointNodePairs({ settings, remembered }: NameSources): readonly 
 
 /** Returns the first response, because every control plane has the same lists. */
 async function readFromAnyNode<T>(
-  sources: NameSources,
+  context: NameLookupContext,
   read: (node: string, via: RequestOptions) => Promise<Reading<T>>,
 ): Promise<T | null> {
   const done = new AbortController();
-  const answers = listEndpointNodePairs(sources).map(async ([endpoint, node], index) => {
-    await abortableDelay(index * nextMs, done.signal);
+  const responses = listEndpointNodePairs(context).map(async ([endpoint, node], index) => {
+    await abortableDelay(index * nextEndpointDelayMs, done.signal);
     const via = { endpoint, timeoutMs: requestTimeoutMs, signal: done.signal };
     const value = done.signal.aborted ? undefined : (await read(node, via)).values.get(node);
     if (value === undefined) throw new Error('no value');
     return value;
   });
-  const first = await Promise.any(answers).catch(() => null);
+  const first = await Promise.any(responses).catch(() => null);
   done.abort();
   return first;
 }
 
-async function readKubernetes(client: TalosClient, sources: NameSources): Promise<readonly KubernetesMachine[] | null> {
-  const { settings, transport } = sources;
+async function readKubernetesMachines(
+  client: TalosClient,
+  context: NameLookupContext,
+): Promise<readonly KubernetesMachine[] | null> {
+  const { settings, transport } = context;
   if (settings.roles?.includes('os:admin') === false) return null;
-  const kubeconfig = await readFromAnyNode(sources, (node, via) => client.readKubeconfig(node, 'file', via));
+  const kubeconfig = await readFromAnyNode(context, (node, via) => client.readKubeconfig(node, 'file', via));
   if (kubeconfig === null) return null;
   const { listKubernetesMachines } = await import('../kubernetes/read-kubernetes.ts');
   const limits = { signal: AbortSignal.timeout(requestTimeoutMs), timeoutMs: requestTimeoutMs };
-  return listKubernetesMachines(kubeconfig, dialled(transport, limits)).catch(() => null);
+  return listKubernetesMachines(kubeconfig, withDialer(transport, limits)).catch(() => null);
 }
 
 /** A machine's name in this computer's DNS may differ from its own host name. */
@@ -86,12 +89,12 @@ function buildNodeRecords(lists: MembershipLists, { endpoints }: Settings): read
 }
 
 /** A machine that is off may be in no list. Its old address is used only if no other machine has it now. */
-function rememberedAddress(name: string, remembered: RememberedNodes, machines: readonly NodeRecord[]): string | null {
-  const called = Object.entries(remembered)
+function findCachedAddress(name: string, remembered: RememberedNodes, machines: readonly NodeRecord[]): string | null {
+  const matches = Object.entries(remembered)
     .map(([address, one]) => ({ ...createNodeRecord(address, []), announced: { ...one, addresses: [] } }))
-    .filter((node) => isCalled(node, name));
-  const [only, another] = called;
-  const isFree = !machines.some((machine) => only && isCalled(machine, only.address));
+    .filter((node) => hasNameOrAddress(node, name));
+  const [only, another] = matches;
+  const isFree = !machines.some((machine) => only && hasNameOrAddress(machine, only.address));
   return only && !another && isFree ? only.address : null;
 }
 
@@ -107,14 +110,17 @@ export interface ResolvedMachines {
  * knows them.
  * @throws AppError `configuration` if several machines share a name
  */
-export async function findMachines(names: readonly string[], sources: NameSources): Promise<ResolvedMachines> {
-  const { settings, transport, remembered } = sources;
+export async function resolveMachineNames(
+  names: readonly string[],
+  context: NameLookupContext,
+): Promise<ResolvedMachines> {
+  const { settings, transport, remembered } = context;
   const addresses = new Map(names.filter((name) => isIpAddress(toCanonicalHost(name))).map((name) => [name, name]));
   const missing = (): readonly string[] => names.filter((name) => !addresses.has(name));
   if (missing().length === 0 || !settings.talosconfig) return { addresses, machines: [] };
 
   let machines: readonly NodeRecord[] = [];
-  async function note(find: (name: string) => Promise<string | null> | string | null): Promise<void> {
+  async function resolveMissing(find: (name: string) => Promise<string | null> | string | null): Promise<void> {
     await Promise.all(
       missing().map(async (name) => {
         const address = await find(name);
@@ -122,48 +128,48 @@ export async function findMachines(names: readonly string[], sources: NameSource
       }),
     );
   }
-  const listed = (name: string): string | null => {
-    const called = machines.filter((machine) => isIpAddress(machine.address) && isCalled(machine, name));
-    return onlyNode(name, called)?.address ?? null;
+  const findListedAddress = (name: string): string | null => {
+    const matches = machines.filter((machine) => isIpAddress(machine.address) && hasNameOrAddress(machine, name));
+    return pickNodeByName(name, matches)?.address ?? null;
   };
 
   const runner = transport.open(settings.talosctlPath);
   const client = createTalosClient(runner);
   try {
-    const members = await readFromAnyNode(sources, client.readMembers);
+    const members = await readFromAnyNode(context, client.readMembers);
     machines = members === null ? [] : buildNodeRecords({ members, etcdMembers: null }, settings);
-    await note(listed);
-    if (transport.link === null && !transport.isPractice) await note(resolveByDns);
+    await resolveMissing(findListedAddress);
+    if (transport.link === null && !transport.isPractice) await resolveMissing(resolveByDns);
     if (missing().length > 0 && members !== null) {
       const [etcdMembers, kubernetes] = await Promise.all([
-        readFromAnyNode(sources, client.readEtcdMembers),
-        readKubernetes(client, sources),
+        readFromAnyNode(context, client.readEtcdMembers),
+        readKubernetesMachines(client, context),
       ]);
       machines = buildNodeRecords({ members, etcdMembers, kubernetes }, settings);
-      await note(listed);
+      await resolveMissing(findListedAddress);
     }
   } finally {
     await runner.stop();
   }
-  await note((name) => rememberedAddress(name, remembered, machines));
+  await resolveMissing((name) => findCachedAddress(name, remembered, machines));
   return { addresses, machines };
 }
 
-export interface Addressed {
+export interface ResolvedSettings {
   readonly settings: Settings;
   /** Maps each node's address to the name that the user typed for it. */
   readonly typedNames: ReadonlyMap<string, string>;
 }
 
 /** Replaces host names in the settings with addresses. Unknown names stay, so that talosctl reports them. */
-export async function withAddresses(sources: NameSources): Promise<Addressed> {
-  const { settings } = sources;
-  const { addresses, machines } = await findMachines(settings.nodes, sources);
+export async function resolveNodeAddresses(context: NameLookupContext): Promise<ResolvedSettings> {
+  const { settings } = context;
+  const { addresses, machines } = await resolveMachineNames(settings.nodes, context);
   const toAddress = (name: string): string => addresses.get(name) ?? name;
   const unknown = machines.length === 0 ? [] : settings.nodes.filter((name) => !addresses.has(name));
   const warnings = unknown.map((name) => {
-    const meant = nearestName(name, machines.map(nodeName));
-    const help = meant === null ? `nodes: ${nodeNamesText(machines)}` : `did you mean ${meant}?`;
+    const suggestion = findClosestName(name, machines.map(nodeName));
+    const help = suggestion === null ? `nodes: ${formatNodeList(machines)}` : `did you mean ${suggestion}?`;
     return `the cluster has no node ${JSON.stringify(sanitizeLine(name))}; ${help}`;
   });
   return {

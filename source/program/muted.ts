@@ -5,17 +5,17 @@ import { hashText } from '../domain/hash.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ClusterSetup } from './find.ts';
 
-type Setup = Pick<ClusterSetup, 'stateFolder' | 'settings'>;
-type Cluster = Pick<ClusterState, 'clusterKey' | 'context'>;
+type MuteSetup = Pick<ClusterSetup, 'stateFolder' | 'settings'>;
+type ClusterIdentity = Pick<ClusterState, 'clusterKey' | 'context'>;
 
 /** A cluster without a CA, as with Omni, can be identified only by its context. */
-const mutedFile = ({ stateFolder }: Setup, { clusterKey, context }: Cluster): string =>
+const getMutedFilePath = ({ stateFolder }: MuteSetup, { clusterKey, context }: ClusterIdentity): string =>
   path.join(stateFolder, 'muted', `${clusterKey ?? `context-${hashText(context).toString(16)}`}.json`);
 
 /** Returns the IDs of the findings muted on the screen. A missing or damaged file mutes nothing. */
-export function readMutedIds(setup: Setup, cluster: Cluster): readonly string[] {
+export function readMutedIds(setup: MuteSetup, cluster: ClusterIdentity): readonly string[] {
   try {
-    const { findings } = JSON.parse(readFileSync(mutedFile(setup, cluster), 'utf8'));
+    const { findings } = JSON.parse(readFileSync(getMutedFilePath(setup, cluster), 'utf8'));
     return findings.filter((id: unknown) => typeof id === 'string');
   } catch {
     return [];
@@ -23,14 +23,18 @@ export function readMutedIds(setup: Setup, cluster: Cluster): readonly string[] 
 }
 
 /** @throws any file system error */
-export async function writeMutedIds(setup: Setup, cluster: Cluster, findings: readonly string[]): Promise<void> {
-  const file = mutedFile(setup, cluster);
+export async function writeMutedIds(
+  setup: MuteSetup,
+  cluster: ClusterIdentity,
+  findings: readonly string[],
+): Promise<void> {
+  const file = getMutedFilePath(setup, cluster);
   await makePrivateFolder(path.dirname(file));
   await replaceFileAtomically(file, (opened) => opened.writeFile(`${JSON.stringify({ findings })}\n`));
 }
 
 /** Returns the names muted in config.json and the IDs of individually muted findings. */
-export const readMuted = (setup: Setup, cluster: Cluster): readonly string[] => [
+export const readAllMuted = (setup: MuteSetup, cluster: ClusterIdentity): readonly string[] => [
   ...setup.settings.doctor.muted,
   ...readMutedIds(setup, cluster),
 ];

@@ -8,7 +8,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 const maxNodesInError = 20;
 
 /** Returns text such as "ryzen (10.0.0.1), intel (10.0.0.2)". */
-export function nodeNamesText(nodes: readonly NodeRecord[]): string {
+export function formatNodeList(nodes: readonly NodeRecord[]): string {
   return formatShortList(nodes.map(nameWithAddress), maxNodesInError);
 }
 
@@ -19,7 +19,7 @@ function listNamesAndAddresses(node: NodeRecord): readonly string[] {
 }
 
 /** A short host name also matches. */
-export function isCalled(node: NodeRecord, name: string): boolean {
+export function hasNameOrAddress(node: NodeRecord, name: string): boolean {
   return listNamesAndAddresses(node).some((one) => isSameHostName(one, name));
 }
 
@@ -27,19 +27,19 @@ export function isCalled(node: NodeRecord, name: string): boolean {
  * Picks the intended node among those that match a name. A full name wins over a short one.
  * @throws AppError `configuration` if the name is ambiguous
  */
-export function onlyNode(name: string, called: readonly NodeRecord[]): NodeRecord | undefined {
+export function pickNodeByName(name: string, matches: readonly NodeRecord[]): NodeRecord | undefined {
   const isExactly = (one: string): boolean => toCanonicalHost(one) === toCanonicalHost(name);
-  const exact = called.find(({ address }) => isExactly(address));
-  if (exact || called.length < 2) return exact ?? called[0];
-  const whole = called.filter((node) => listNamesAndAddresses(node).some(isExactly));
-  if (whole.length === 1) return whole[0];
-  const message = `several nodes are called ${JSON.stringify(sanitizeLine(name))}: ${nodeNamesText(called)}`;
+  const exact = matches.find(({ address }) => isExactly(address));
+  if (exact || matches.length < 2) return exact ?? matches[0];
+  const fullMatches = matches.filter((node) => listNamesAndAddresses(node).some(isExactly));
+  if (fullMatches.length === 1) return fullMatches[0];
+  const message = `several nodes are called ${JSON.stringify(sanitizeLine(name))}: ${formatNodeList(matches)}`;
   throw new AppError('configuration', message, 'use its IP address');
 }
 
-const sorted = (text: string): string => [...text.toLowerCase()].toSorted().join('');
+const sortLetters = (text: string): string => [...text.toLowerCase()].toSorted().join('');
 
 /** Also matches a name whose letters are in the wrong order (`etdc`). Returns null if no name is close. */
-export function nearestName(wanted: string, names: readonly string[]): string | null {
-  return findSimilarName(wanted, names) ?? names.find((name) => sorted(name) === sorted(wanted)) ?? null;
+export function findClosestName(typed: string, names: readonly string[]): string | null {
+  return findSimilarName(typed, names) ?? names.find((name) => sortLetters(name) === sortLetters(typed)) ?? null;
 }

@@ -3,28 +3,28 @@ import { getUserConfigPath, type HostEnvironment } from '../config/paths.ts';
 import type { Settings, SettingsFlags } from '../config/settings.ts';
 import { getTrustListPath, trustedFoldersFile } from '../config/trust.ts';
 import { buildTalosctlArguments } from '../talosctl/commands.ts';
-import { firstCalls } from './first-calls.ts';
-import { getStartCachePath, type KeptStart, readFileStamp, startKey } from './last-start.ts';
-import type { KeptNodes } from './remembered.ts';
-import { keepForNextStart } from './remembered-file.ts';
-import { startNodes, type Transport } from './way.ts';
+import { listStartupCalls } from './first-calls.ts';
+import { buildStartKey, getStartCachePath, readFileStamp, type SavedStart } from './last-start.ts';
+import type { SavedNodeNames } from './remembered.ts';
+import { saveForNextStart } from './remembered-file.ts';
+import { getInitialNodes, type Transport } from './way.ts';
 
-export interface NotedStart {
+export interface StartCacheEntry {
   readonly file: string;
   /** The node names are left out because they are not known yet. */
-  readonly kept: Omit<KeptStart, 'names'>;
+  readonly kept: Omit<SavedStart, 'names'>;
 }
 
 /** The entry lets the next start work before it reads its configuration. It is null with a jump host or Omni. */
-export function describeStart(
+export function buildStartCacheEntry(
   at: HostEnvironment,
   flags: SettingsFlags,
   settings: Settings,
   transport: Transport,
-): NotedStart | null {
+): StartCacheEntry | null {
   const { context, talosconfig, configFile } = settings;
   if (!talosconfig || context === null || transport.link !== null || talosconfig.isOmni) return null;
-  const [call] = firstCalls(settings);
+  const [call] = listStartupCalls(settings);
   const files = [
     talosconfig.path,
     configFile,
@@ -32,13 +32,13 @@ export function describeStart(
     path.join(at.workingDirectory, 'config.json'),
     getTrustListPath(at, trustedFoldersFile),
   ];
-  const key = startKey(at, flags);
+  const key = buildStartKey(at, flags);
   const kept = {
     format: 1,
     key,
     sources: [...new Set(files)].flatMap((file) => (file === null ? [] : ([[file, readFileStamp(file)]] as const))),
     context,
-    nodes: startNodes(settings).nodes,
+    nodes: getInitialNodes(settings).nodes,
     file: transport.file,
     args: buildTalosctlArguments(call.command, call, transport.identity),
   } as const;
@@ -46,7 +46,7 @@ export function describeStart(
 }
 
 /** Saves only the names of the nodes that are shown first, out of those of the whole cluster. */
-export function noteStart({ file, kept }: NotedStart, { at, nodes }: KeptNodes): Promise<void> {
+export function saveStartCacheEntry({ file, kept }: StartCacheEntry, { at, nodes }: SavedNodeNames): Promise<void> {
   const names = { at, nodes: nodes.filter(([address]) => kept.nodes.includes(address)) };
-  return keepForNextStart(file, { ...kept, names });
+  return saveForNextStart(file, { ...kept, names });
 }

@@ -7,7 +7,7 @@ export const demoNames = ['homelab', 'storage', 'fleet', 'aged', 'bare', '1.14']
 type DemoName = (typeof demoNames)[number];
 
 /** Selects a built-in practice cluster, or one built from a snapshot file that `--json` printed. */
-export type Demo = DemoName | { readonly snapshot: string };
+export type DemoChoice = DemoName | { readonly snapshot: string };
 
 /** These options are common to all commands, and hold the values as typed. */
 export interface ProgramOptions {
@@ -18,7 +18,7 @@ export interface ProgramOptions {
   readonly once: boolean;
   readonly json: boolean;
   /** Selects a practice cluster. This is null for a real cluster. */
-  readonly demo: Demo | null;
+  readonly demo: DemoChoice | null;
   /** These are the faults to inject into the practice cluster, as typed. */
   readonly faults: readonly string[];
   readonly debug: boolean;
@@ -27,7 +27,7 @@ export interface ProgramOptions {
 }
 
 /** Holds the upgrade options as typed. Nodes are given by name or address. */
-export interface WantedUpgrade {
+export interface UpgradeArguments {
   /** This is a full version, or a minor version that stands for its latest patch. */
   readonly to: string | null;
   readonly image: string | null;
@@ -39,7 +39,7 @@ export interface WantedUpgrade {
   readonly order: UpgradeOrder | null;
 }
 
-export interface WantedDeployment {
+export interface DeployArguments {
   /** Lists the addresses of the machines to deploy. */
   readonly deploy: readonly string[];
   /** If true, the first machine replaces a dead control plane. */
@@ -47,4 +47,4 @@ export interface WantedDeployment {
 }
 
 /** The screen can open on the upgrade wizard or a deployment instead of the live view. */
-export type FirstPage = { readonly upgrade: WantedUpgrade } | WantedDeployment;
+export type FirstPage = { readonly upgrade: UpgradeArguments } | DeployArguments;

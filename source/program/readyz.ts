@@ -1,8 +1,8 @@
 import type { ApiServerProberOptions } from '../state/health/ask-servers.ts';
-import { dialled, type Transport } from './way.ts';
+import { type Transport, withDialer } from './way.ts';
 
 /** Checks whether one API server is ready, through the jump host if any. TLS and HTTP load on first use. */
-export const readyzThrough =
+export const createReadyzChecker =
   (transport: Transport): ApiServerProberOptions['requestReadyz'] =>
   async (kubeconfig, server, limits) =>
-    (await import('../kubernetes/readyz.ts')).checkReadyz(kubeconfig, server, dialled(transport, limits));
+    (await import('../kubernetes/readyz.ts')).checkReadyz(kubeconfig, server, withDialer(transport, limits));

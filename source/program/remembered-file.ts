@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { makePrivateFolder, replaceFileAtomically } from '../config/private-file.ts';
 import type { Settings } from '../config/settings.ts';
-import { type KeptNodes, parseRemembered, type RememberedNodes } from './remembered.ts';
+import { parseRememberedNodes, type RememberedNodes, type SavedNodeNames } from './remembered.ts';
 
 const maxFileBytes = 200_000;
 
@@ -23,41 +23,41 @@ export interface RememberedCluster {
   readonly view: Readonly<Record<string, unknown>>;
 }
 
-const nothing: RememberedCluster = { nodes: {}, view: {} };
+const emptyRememberedCluster: RememberedCluster = { nodes: {}, view: {} };
 
 /** A missing, damaged or foreign file is treated as empty. */
-export function readRemembered(stateFolder: string, settings: Settings): RememberedCluster {
+export function readRememberedCluster(stateFolder: string, settings: Settings): RememberedCluster {
   try {
     const file = getCacheFilePath(stateFolder, settings);
-    if (statSync(file).size > maxFileBytes) return nothing;
-    const kept = JSON.parse(readFileSync(file, 'utf8'));
-    return { nodes: parseRemembered(kept), view: typeof kept.view === 'object' ? { ...kept.view } : {} };
+    if (statSync(file).size > maxFileBytes) return emptyRememberedCluster;
+    const data = JSON.parse(readFileSync(file, 'utf8'));
+    return { nodes: parseRememberedNodes(data), view: typeof data.view === 'object' ? { ...data.view } : {} };
   } catch {
-    return nothing;
+    return emptyRememberedCluster;
   }
 }
 
 /** The file only helps the next start, so a failure to write it is not an error. */
-export async function keepForNextStart(file: string, kept: object): Promise<void> {
+export async function saveForNextStart(file: string, data: object): Promise<void> {
   try {
     await makePrivateFolder(path.dirname(file));
-    await replaceFileAtomically(file, (opened) => opened.writeFile(JSON.stringify(kept)));
+    await replaceFileAtomically(file, (opened) => opened.writeFile(JSON.stringify(data)));
   } catch {
     // The disk may be full, or the home directory read-only.
   }
 }
 
 /** @param now.before - the names loaded at startup, which are saved again if no node has reported its name */
-export function writeRemembered(
+export function saveRememberedCluster(
   stateFolder: string,
   settings: Settings,
-  now: { readonly names: KeptNodes; readonly before: RememberedNodes; readonly view: object },
+  now: { readonly names: SavedNodeNames; readonly before: RememberedNodes; readonly view: object },
 ): Promise<void> {
   const old = Object.entries(now.before);
-  const before: KeptNodes = {
+  const before: SavedNodeNames = {
     at: old[0]?.[1].at ?? 0,
     nodes: old.map(([address, { hostname, role }]) => [address, hostname, role]),
   };
   const names = now.names.nodes.length > 0 ? now.names : before;
-  return keepForNextStart(getCacheFilePath(stateFolder, settings), { ...names, view: now.view });
+  return saveForNextStart(getCacheFilePath(stateFolder, settings), { ...names, view: now.view });
 }

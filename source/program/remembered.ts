@@ -6,7 +6,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 export type RememberedNodes = Readonly<Record<string, CachedNodeInfo>>;
 
 /** This is the form in which `RememberedNodes` is saved to disk. */
-export interface KeptNodes {
+export interface SavedNodeNames {
   /** This is in ms since the epoch. */
   readonly at: number;
   readonly nodes: readonly (readonly [address: string, hostname: string, role: NodeRole | null])[];
@@ -14,25 +14,25 @@ export interface KeptNodes {
 
 const maxSavedNodes = 1000;
 const maxHostnameLength = 253;
-const roles: readonly unknown[] = ['controlplane', 'worker', null] satisfies readonly (NodeRole | null)[];
+const validRoles: readonly unknown[] = ['controlplane', 'worker', null] satisfies readonly (NodeRole | null)[];
 
-function readEntry(entry: unknown, at: number): readonly [string, CachedNodeInfo] | null {
+function parseNodeEntry(entry: unknown, at: number): readonly [string, CachedNodeInfo] | null {
   if (!Array.isArray(entry)) return null;
   const [address, hostname, role] = entry as readonly unknown[];
-  if (typeof address !== 'string' || typeof hostname !== 'string' || !roles.includes(role)) return null;
+  if (typeof address !== 'string' || typeof hostname !== 'string' || !validRoles.includes(role)) return null;
   const name = sanitizeLine(hostname).slice(0, maxHostnameLength);
   return name === '' ? null : [address, { hostname: name, role: role as NodeRole | null, at }];
 }
 
 /** The input comes from a file, so anything damaged or unrecognised is ignored. */
-export function parseRemembered(kept: unknown): RememberedNodes {
-  const { at, nodes } = (kept ?? {}) as Readonly<Record<string, unknown>>;
+export function parseRememberedNodes(saved: unknown): RememberedNodes {
+  const { at, nodes } = (saved ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof at !== 'number' || !(at <= Date.now()) || !Array.isArray(nodes)) return {};
-  const entries = nodes.slice(0, maxSavedNodes).map((entry) => readEntry(entry, at));
+  const entries = nodes.slice(0, maxSavedNodes).map((entry) => parseNodeEntry(entry, at));
   return Object.fromEntries(entries.filter((entry) => entry !== null));
 }
 
-export function toKeep({ nodes: { ids, byId } }: ClusterState, now: number): KeptNodes {
+export function toSavedNodeNames({ nodes: { ids, byId } }: ClusterState, now: number): SavedNodeNames {
   const nodes = ids.slice(0, maxSavedNodes).flatMap((id) => {
     const node = byId[id];
     const hostname = node ? getHostname(node) : null;

@@ -9,56 +9,56 @@ import { quoteForShell } from '../domain/shell-quote.ts';
 import { buildTalosctlArguments, type TalosctlIdentity } from '../talosctl/commands.ts';
 
 type ShellWords = readonly string[];
-type Flag = readonly [name: string, value: string | null | undefined];
+type FlagEntry = readonly [name: string, value: string | null | undefined];
 
 /** Appends the flags that have a value and are not already present. */
-const withFlags = (words: ShellWords, flags: readonly Flag[]): ShellWords => [
+const withFlags = (words: ShellWords, flags: readonly FlagEntry[]): ShellWords => [
   ...words,
   ...flags.flatMap(([name, value]) => (value && !words.includes(name) ? [name, value] : [])),
 ];
 
 /** Another talos-tui process needs these flags to open the same cluster. */
-let ownFlags: readonly Flag[] = [];
+let talosTuiFlags: readonly FlagEntry[] = [];
 
 /** `trust --folder` may have no value, so that flag stays last. */
-function talosTui(words: ShellWords): string {
+function formatTalosTuiCommand(words: ShellWords): string {
   const isBare = words.at(-1) === '--folder';
-  const named = withFlags(isBare ? words.slice(0, -1) : words, ownFlags);
+  const named = withFlags(isBare ? words.slice(0, -1) : words, talosTuiFlags);
   return quoteForShell([talosTuiProgramName, ...named, ...(isBare && !named.includes('--folder') ? ['--folder'] : [])]);
 }
 
-const kubectlIn = (context: string, words: ShellWords): string =>
+const formatKubectlCommand = (context: string, words: ShellWords): string =>
   quoteForShell(['kubectl', ...withFlags(words, [['--context', context]])]);
 
 /** Prefers the original file, because the copy on a jump host is deleted when the program exits. */
-const lastingTalosconfig = ({ talosconfig, jump }: TalosctlIdentity): string => jump?.sentFrom ?? talosconfig;
+const getPermanentTalosconfig = ({ talosconfig, jump }: TalosctlIdentity): string => jump?.sentFrom ?? talosconfig;
 
 /** Returns null for a talosconfig on the jump host, which only config.json can name; the flag takes local files. */
-const talosconfigHere = (identity: TalosctlIdentity): string | null =>
-  identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined ? null : lastingTalosconfig(identity);
+const getLocalTalosconfig = (identity: TalosctlIdentity): string | null =>
+  identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined ? null : getPermanentTalosconfig(identity);
 
 const socksPort = 1080;
 
 /** Returns a line that runs talosctl from this machine, even if the cluster is behind a jump host. */
-function talosctlFromHere([program = '', ...words]: ShellWords, { jump }: TalosctlIdentity): string {
-  const here = quoteForShell([program, ...words]);
-  if (!jump) return here;
+function formatTalosctlCommand([program = '', ...words]: ShellWords, { jump }: TalosctlIdentity): string {
+  const localLine = quoteForShell([program, ...words]);
+  if (!jump) return localLine;
   // These subcommands read or edit the talosconfig itself.
-  const isOfFile = words[0] === 'config' && words[1] !== 'new';
+  const isConfigCommand = words[0] === 'config' && words[1] !== 'new';
   if (jump.mode === 'forward') {
     // The tunnel closes after a minute, or once talosctl has finished with it.
     const tunnel = quoteForShell(['ssh', '-fD', String(socksPort), ...jump.ssh, 'sleep', '60']);
-    return isOfFile ? here : `${tunnel}; HTTPS_PROXY=socks5://127.0.0.1:${socksPort} ${here}`;
+    return isConfigCommand ? localLine : `${tunnel}; HTTPS_PROXY=socks5://127.0.0.1:${socksPort} ${localLine}`;
   }
   const { ssh, sentFrom } = jump;
   // The remote shell expands "~/" only outside quotes.
-  const there = (args: ShellWords): string =>
+  const formatRemote = (args: ShellWords): string =>
     program.startsWith('~/') ? `~/${quoteForShell([program.slice(2), ...args])}` : quoteForShell([program, ...args]);
-  if (sentFrom === undefined) return quoteForShell(['ssh', ...ssh, there(words)]);
-  if (isOfFile) return quoteForShell(['talosctl', ...words]);
+  if (sentFrom === undefined) return quoteForShell(['ssh', ...ssh, formatRemote(words)]);
+  if (isConfigCommand) return quoteForShell(['talosctl', ...words]);
   // talosctl opens its talosconfig more than once, so it cannot read it from a pipe.
   const args = words.toSpliced(words.indexOf('--talosconfig'), 2);
-  const script = `f=$(mktemp) && trap "rm $f" EXIT && cat >$f && ${there(args)} --talosconfig $f`;
+  const script = `f=$(mktemp) && trap "rm $f" EXIT && cat >$f && ${formatRemote(args)} --talosconfig $f`;
   return `${quoteForShell(['ssh', ...ssh, script])} < ${quoteForShell([sentFrom])}`;
 }
 
@@ -70,35 +70,37 @@ export function getPlannedCommandWords(
   const { context } = identity;
   if (program === talosTuiProgramName) {
     const named = withFlags(command, [
-      ['--talosconfig', talosconfigHere(identity)],
+      ['--talosconfig', getLocalTalosconfig(identity)],
       ['--context', context],
     ]);
-    return [program, ...withFlags(named, ownFlags)];
+    return [program, ...withFlags(named, talosTuiFlags)];
   }
-  const lasting = { talosconfig: lastingTalosconfig(identity), context };
-  return [program, ...buildTalosctlArguments(command, { endpoint, nodes: [node] }, lasting)];
+  const permanent = { talosconfig: getPermanentTalosconfig(identity), context };
+  return [program, ...buildTalosctlArguments(command, { endpoint, nodes: [node] }, permanent)];
 }
 
 /** Returns a shell command line that still works after this program has exited. */
-export function shownCommand(command: PlannedCommand, identity: TalosctlIdentity): string {
+export function formatPlannedCommand(command: PlannedCommand, identity: TalosctlIdentity): string {
   const words = getPlannedCommandWords(command, identity);
-  return command.program === talosTuiProgramName ? quoteForShell(words) : talosctlFromHere(words, identity);
+  return command.program === talosTuiProgramName ? quoteForShell(words) : formatTalosctlCommand(words, identity);
 }
 
 /** Returns the file that talosctl uses when no flag is given. */
-function usualTalosconfig(places: HostEnvironment): string {
-  const named = getEnvVariable(places, 'TALOSCONFIG');
-  return named ? expandPath(named, places.workingDirectory, places.homeDirectory) : getDefaultTalosconfigPath(places);
+function getDefaultTalosconfig(locations: HostEnvironment): string {
+  const named = getEnvVariable(locations, 'TALOSCONFIG');
+  return named
+    ? expandPath(named, locations.workingDirectory, locations.homeDirectory)
+    : getDefaultTalosconfigPath(locations);
 }
 
-interface NamedCluster {
+interface CommandLineContext {
   readonly settings: Pick<Settings, 'talosconfig' | 'talosctlPath' | 'endpoints' | 'configFile' | 'configDirectory'>;
   readonly identity: TalosctlIdentity;
   readonly flags: SettingsFlags;
   readonly places: HostEnvironment;
 }
 
-const ownFiles = ({ flags, settings }: NamedCluster): readonly Flag[] => [
+const getPathFlags = ({ flags, settings }: CommandLineContext): readonly FlagEntry[] => [
   ['--config', flags.config && settings.configFile],
   ['--talosctl', flags.talosctl && settings.talosctlPath],
   ['--folder', flags.folder && settings.configDirectory],
@@ -108,43 +110,47 @@ const ownFiles = ({ flags, settings }: NamedCluster): readonly Flag[] => [
  * Makes every suggested command target this cluster, with only the flags that it needs.
  * @param cluster - null if no other program could reach it, as with a practice cluster
  */
-export function nameInCommands(cluster: NamedCluster | null): void {
+export function configureCommandLines(cluster: CommandLineContext | null): void {
   if (!cluster?.settings.talosconfig) {
-    ownFlags = cluster ? [['--talosconfig', cluster.flags.talosconfig], ...ownFiles(cluster)] : [];
+    talosTuiFlags = cluster ? [['--talosconfig', cluster.flags.talosconfig], ...getPathFlags(cluster)] : [];
     setCommandFormatters({
-      talosTui,
+      talosTui: formatTalosTuiCommand,
       talosctl: (words) => quoteForShell(['talosctl', ...words]),
       // Without a context, a command copied from a practice cluster would change a real one.
-      kubectl: (words) => kubectlIn(cluster === null ? 'practice' : 'CONTEXT', words),
+      kubectl: (words) => formatKubectlCommand(cluster === null ? 'practice' : 'CONTEXT', words),
     });
     return;
   }
-  const { settings, identity, flags, places } = cluster;
+  const { settings, identity, flags, places: locations } = cluster;
   const { contextName, contextNames, nodes, endpoints: listed } = cluster.settings.talosconfig;
-  const file = lastingTalosconfig(identity);
+  const file = getPermanentTalosconfig(identity);
   const isRemote = identity.jump?.mode === 'remote';
-  const isUsual = file === usualTalosconfig(places);
-  const context: Flag = ['--context', contextNames.length > 1 ? identity.context : null];
+  const isDefault = file === getDefaultTalosconfig(locations);
+  const context: FlagEntry = ['--context', contextNames.length > 1 ? identity.context : null];
   const isListed = settings.endpoints.some((one) => listed.includes(one));
-  const endpoints: Flag = ['--endpoints', isListed ? null : settings.endpoints.join(',')];
-  ownFlags = [
-    ['--talosconfig', isUsual && !flags.talosconfig ? null : talosconfigHere(identity)],
+  const endpoints: FlagEntry = ['--endpoints', isListed ? null : settings.endpoints.join(',')];
+  talosTuiFlags = [
+    ['--talosconfig', isDefault && !flags.talosconfig ? null : getLocalTalosconfig(identity)],
     context,
     endpoints,
     ['--jump', flags.jump],
     ['--jump-mode', flags.jumpMode],
-    ...ownFiles(cluster),
+    ...getPathFlags(cluster),
   ];
-  const ofTalosctl: readonly Flag[] = [['--talosconfig', isUsual && !isRemote ? null : file], context, endpoints];
+  const talosctlFlags: readonly FlagEntry[] = [
+    ['--talosconfig', isDefault && !isRemote ? null : file],
+    context,
+    endpoints,
+  ];
   // An address behind a jump host may belong to a different machine on the local network.
   const addresses = identity.jump ? [] : [...listed, ...nodes];
-  let ofKubectl: string | undefined;
+  let kubeContext: string | undefined;
   setCommandFormatters({
-    talosTui,
+    talosTui: formatTalosTuiCommand,
     kubectl(words) {
-      ofKubectl ??= chooseKubectlContext(contextName, addresses, places);
-      return kubectlIn(ofKubectl, words);
+      kubeContext ??= chooseKubectlContext(contextName, addresses, locations);
+      return formatKubectlCommand(kubeContext, words);
     },
-    talosctl: (words) => talosctlFromHere([settings.talosctlPath, ...withFlags(words, ofTalosctl)], identity),
+    talosctl: (words) => formatTalosctlCommand([settings.talosctlPath, ...withFlags(words, talosctlFlags)], identity),
   });
 }

@@ -12,37 +12,39 @@ import type { FilesSource, PageSources, TabsSource } from '../ui/core/data-sourc
 import type { RunSource } from '../ui/core/screen.ts';
 import { openActions } from './actions/actions.ts';
 import { createConfigurationEditor } from './apply/edit-configuration.ts';
-import { openCertificate } from './certificate/certificate.ts';
-import { openContexts } from './contexts/contexts.ts';
-import { openConversions } from './convert/conversion.ts';
-import { changeMuted, openDoctor } from './doctor/doctor.ts';
+import { openCertificateSource } from './certificate/certificate.ts';
+import { openContextsSource } from './contexts/contexts.ts';
+import { openConversionSource } from './convert/conversion.ts';
+import { openDoctor, updateMutedFindings } from './doctor/doctor.ts';
 import { openDrift } from './drift/drift.ts';
 import type { Engine } from './engine.ts';
-import { getImageFactory, openExtensions } from './extensions/extensions.ts';
+import { getImageFactory, openExtensionsSource } from './extensions/extensions.ts';
 import type { ClusterSetup } from './find.ts';
-import { openKubeconfig } from './kubeconfig/kubeconfig.ts';
+import { openKubeconfigSource } from './kubeconfig/kubeconfig.ts';
 import { openMeters } from './meters/meters.ts';
 import { openRecoveries } from './recovery/recoveries.ts';
-import { openSnapshots, type Snapshots, snapshotSentences } from './recovery/snapshots.ts';
-import { openSupport } from './support/support.ts';
+import { describeSavedSnapshot, openSnapshotService, type SnapshotService } from './recovery/snapshots.ts';
+import { openSupportSource } from './support/support.ts';
 import { openPodReports } from './tabs/pod-reports.ts';
 import { openTimeline } from './timeline/timeline.ts';
-import type { OpenUpgrade } from './upgrade/upgrade.ts';
+import type { UpgradeServices } from './upgrade/upgrade.ts';
 
 /** In these conditions, a node's configuration differs from what it was before. */
-const changed: readonly NodeCondition[] = ['configured', 'staged', 'on trial', 'reverted'];
+const configChangeConditions: readonly NodeCondition[] = ['configured', 'staged', 'on trial', 'reverted'];
 
 /** Returns a string that changes whenever a run changes a node's configuration. */
 function getConfigChangesKey(view: RunView): string {
   if (view.kind !== 'ours' || view.run.state.plan.task.kind !== 'apply') return '';
   const { plan, nodes } = view.run.state;
   return nodes
-    .flatMap(({ condition }, at) => (changed.includes(condition) ? [`${plan.nodes[at]?.address} ${condition}`] : []))
+    .flatMap(({ condition }, at) =>
+      configChangeConditions.includes(condition) ? [`${plan.nodes[at]?.address} ${condition}`] : [],
+    )
     .join();
 }
 
 /** Calls `compare` whenever a run changes a node's configuration, as nothing else signals that. Returns a stop function. */
-export function compareAfterApply(
+export function watchAppliedConfigs(
   { getState, subscribe }: Pick<RunSource, 'getState' | 'subscribe'>,
   compare: () => void,
 ): () => void {
@@ -55,7 +57,7 @@ export function compareAfterApply(
 }
 
 /** Provides the data for the tabs of the node screen. It stops with the engine at the latest. */
-function openTabs(engine: Engine, setup: ClusterSetup): TabsSource {
+function openTabsSource(engine: Engine, setup: ClusterSetup): TabsSource {
   const { store: cluster, feed: channel, client, beforeStop } = engine;
   const { settings } = setup;
   const pods = openPodReports(engine, setup);
@@ -70,9 +72,9 @@ function openTabs(engine: Engine, setup: ClusterSetup): TabsSource {
   return {
     getState: store.getState,
     subscribe: store.subscribe,
-    want(wanted) {
-      want(wanted);
-      pods.want(wanted?.parts.some(({ part }) => part === 'podStats') ? wanted.address : null);
+    want(request) {
+      want(request);
+      pods.want(request?.parts.some(({ part }) => part === 'podStats') ? request.address : null);
     },
     again,
     readFile: files.read,
@@ -88,7 +90,7 @@ function openTabs(engine: Engine, setup: ClusterSetup): TabsSource {
 const snapshotCheckIntervalMs = 60_000;
 
 /** Rendering gets the last value read, so that it never waits for a slow or remote disk. */
-function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots, 'newest'>) {
+function createNewestSnapshotCache({ store }: Pick<Engine, 'store'>, snapshots: Pick<SnapshotService, 'newest'>) {
   let newest: NewestBackup | null | undefined;
   let checkedAt = 0;
   const refresh = (): void => {
@@ -113,19 +115,23 @@ function readNewest({ store }: Pick<Engine, 'store'>, snapshots: Pick<Snapshots,
 }
 
 /** Provides the sources that write local files, such as snapshots and support bundles, and the recovery tasks. */
-function openFiles(engine: Engine, setup: ClusterSetup, opened: OpenUpgrade): Pick<PageSources, 'files' | 'recovery'> {
-  const snapshots = openSnapshots(engine, setup);
-  const newest = readNewest(engine, snapshots);
+function openFileSources(
+  engine: Engine,
+  setup: ClusterSetup,
+  opened: UpgradeServices,
+): Pick<PageSources, 'files' | 'recovery'> {
+  const snapshots = openSnapshotService(engine, setup);
+  const newest = createNewestSnapshotCache(engine, snapshots);
   const files: FilesSource = {
     newestSnapshot: newest.get,
     snapshotPath: snapshots.suggestedPath,
     async takeSnapshot(address, path) {
       const taken = await snapshots.take(address, path);
       newest.look();
-      return 'snapshot' in taken ? { sentences: snapshotSentences(taken) } : taken;
+      return 'snapshot' in taken ? { sentences: describeSavedSnapshot(taken) } : taken;
     },
-    kubeconfig: openKubeconfig(engine, setup),
-    support: openSupport(engine, setup),
+    kubeconfig: openKubeconfigSource(engine, setup),
+    support: openSupportSource(engine, setup),
   };
   return {
     files,
@@ -134,7 +140,7 @@ function openFiles(engine: Engine, setup: ClusterSetup, opened: OpenUpgrade): Pi
 }
 
 /** A node is busy while a run is working on it. */
-function getNodeBusyReason({ upgrade }: OpenUpgrade, address: string): string | null {
+function getNodeBusyReason({ upgrade }: UpgradeServices, address: string): string | null {
   const view = upgrade.run.getState();
   if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
   const { plan, at } = view.run.state;
@@ -148,12 +154,12 @@ function getNodeBusyReason({ upgrade }: OpenUpgrade, address: string): string | 
 export function openPageSources(
   engine: Engine,
   setup: ClusterSetup,
-  opened: OpenUpgrade,
+  opened: UpgradeServices,
   onContext: (context: string) => void,
 ): PageSources {
   const { reader, source: drift } = openDrift(engine, opened.folder);
   reader.keepUpdated();
-  const stop = compareAfterApply(opened.upgrade.run, reader.again);
+  const stop = watchAppliedConfigs(opened.upgrade.run, reader.again);
   engine.beforeStop(async () => stop());
   const timeline = openTimeline(engine, setup);
   timeline.keepUpdated();
@@ -166,24 +172,24 @@ export function openPageSources(
       subscribe: doctor.store.subscribe,
       start: doctor.start,
       stop: doctor.close,
-      mute: (id) => changeMuted(doctor, engine, setup, id),
+      mute: (id) => updateMutedFindings(doctor, engine, setup, id),
     },
     timeline: {
       getState: timeline.store.getState,
       subscribe: timeline.store.subscribe,
       again: timeline.again,
     },
-    ...openFiles(engine, setup, opened),
-    tabs: openTabs(engine, setup),
+    ...openFileSources(engine, setup, opened),
+    tabs: openTabsSource(engine, setup),
     meters: openMeters(engine, setup),
     drift,
-    conversion: openConversions(engine, setup, reader),
-    extensions: openExtensions(getImageFactory(setup)),
-    certificate: openCertificate(engine, setup),
-    contexts: openContexts(engine, setup, onContext),
+    conversion: openConversionSource(engine, setup, reader),
+    extensions: openExtensionsSource(getImageFactory(setup)),
+    certificate: openCertificateSource(engine, setup),
+    contexts: openContextsSource(engine, setup, onContext),
     manifests: createManifestsUpdateSource(async (guide) => {
-      const { offerManifests } = await import('./upgrade-k8s/manifests.ts');
-      const end = await offerManifests({ engine, setup, upgrade: opened.upgrade, guide }, 'Kubernetes');
+      const { offerManifestsUpdate } = await import('./upgrade-k8s/manifests.ts');
+      const end = await offerManifestsUpdate({ engine, setup, upgrade: opened.upgrade, guide }, 'Kubernetes');
       // The nodes now have a new kube-proxy image, which the folder may lack.
       if (end === 'updated') reader.again();
       return end;

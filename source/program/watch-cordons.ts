@@ -15,26 +15,26 @@ export function watchCordons(
   stateFolder: string,
 ): () => void {
   const clusterId = (): string | null => getLastValue(surveyStore.getState().cluster.clusterId);
-  const set = (addresses: readonly string[]): void =>
+  const setOwnCordons = (addresses: readonly string[]): void =>
     updateSurvey(surveyStore, (survey) =>
       survey.ownCordons.join() === addresses.join() ? survey : { ...survey, ownCordons: addresses },
     );
 
   /** An active run cordons and uncordons nodes by itself. */
-  function isAtWork(): boolean {
+  function isRunActive(): boolean {
     const view = runner.getState();
     return view.kind === 'looking' || (view.kind !== 'none' && !('run' in view && view.run?.report));
   }
 
   function read(): void {
     const id = clusterId();
-    if (id !== null && !isAtWork()) set(listOwnCordons(stateFolder, id));
+    if (id !== null && !isRunActive()) setOwnCordons(listOwnCordons(stateFolder, id));
   }
 
-  function drop(): void {
+  function dropLiftedCordons(): void {
     const { ownCordons: known } = surveyStore.getState();
     const id = clusterId();
-    if (known.length === 0 || id === null || isAtWork()) return;
+    if (known.length === 0 || id === null || isRunActive()) return;
     const { byId } = store.getState().nodes;
     const lifted = known.filter((address) => {
       const fact = byId[address]?.facts.kubernetes;
@@ -59,8 +59,8 @@ export function watchCordons(
     }));
   }
 
-  const endings = [runner.subscribe(read), store.subscribe(drop)];
+  const unsubscribers = [runner.subscribe(read), store.subscribe(dropLiftedCordons)];
   return () => {
-    for (const end of endings) end();
+    for (const end of unsubscribers) end();
   };
 }

@@ -39,7 +39,7 @@ export const getTalosctlEnvironment = ({ talosconfig }: Settings): TalosctlExecu
   talosconfig?.isOmni ? noBrowserEnvironment : {};
 
 /** With an Omni context, all calls wait for a single sign-in. */
-export const throughOmni = ({ talosconfig }: Settings, transport: Transport): Transport =>
+export const withOmniSignIn = ({ talosconfig }: Settings, transport: Transport): Transport =>
   talosconfig?.isOmni ? { ...transport, open: (path) => createOmniRunner(transport.open(path)) } : transport;
 
 /** Sets `hasInput` if the step reads an unnamed file. */
@@ -48,18 +48,18 @@ export const getStepInputOption = (command: readonly string[]): Pick<StepCommand
 
 /** @param program - is started for the configured talosctl; for a practice cluster it is the simulator */
 export function createLocalTransport(settings: Settings, program: TalosctlExecutable): Transport {
-  const programAt = (path: string): TalosctlExecutable => {
-    const own = path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
-    return { ...own, environment: { ...getTalosctlEnvironment(settings), ...own.environment } };
+  const getProgram = (path: string): TalosctlExecutable => {
+    const base = path === settings.talosctlPath ? program : { file: path, leadingArguments: [], environment: {} };
+    return { ...base, environment: { ...getTalosctlEnvironment(settings), ...base.environment } };
   };
   return {
     file: program.file,
     get identity() {
       return getTalosIdentity(settings);
     },
-    open: (path) => createProcessRunner(programAt(path), getTalosIdentity(settings)),
+    open: (path) => createProcessRunner(getProgram(path), getTalosIdentity(settings)),
     step(path, command, target) {
-      const { file, leadingArguments, environment } = programAt(path);
+      const { file, leadingArguments, environment } = getProgram(path);
       const args = buildTalosctlArguments(command, target, getTalosIdentity(settings));
       return {
         file,
@@ -74,12 +74,12 @@ export function createLocalTransport(settings: Settings, program: TalosctlExecut
 }
 
 /** Adds the transport's `dial` function to the limits of a Kubernetes API request. */
-export function dialled<L extends object>({ dial }: Transport, limits: L): L & { readonly dial?: Dialer } {
+export function withDialer<L extends object>({ dial }: Transport, limits: L): L & { readonly dial?: Dialer } {
   return dial === null ? limits : { ...limits, dial };
 }
 
 /** Returns the nodes that the user named, or else the endpoints until the cluster reports its members. */
-export function startNodes(settings: Settings): {
+export function getInitialNodes(settings: Settings): {
   readonly nodes: readonly string[];
   readonly source: NodeSource;
 } {

@@ -8,4 +8,4 @@ export function withAllNodes(setup: ClusterSetup): ClusterSetup {
 }
 
 /** This allows two attempts (5 s each, plus a pause) for a node that drops packets, with time to spare. */
-export const readDeadlineMs = 45_000;
+export const clusterReadTimeoutMs = 45_000;

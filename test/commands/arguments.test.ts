@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../source/commands/arguments.ts';
-import { view } from '../../source/commands/view/command.ts';
+import { liveViewCommand } from '../../source/commands/view/command.ts';
 import { AppError } from '../../source/text/errors.ts';
 
 const programOf = (...argv: readonly string[]) => readArguments(argv).program;
@@ -8,7 +8,7 @@ const requestOf = (...argv: readonly string[]) => readArguments(argv).request;
 
 describe('the command line', () => {
   it('without anything is the view', () => {
-    expect(readArguments([]).command).toBe(view);
+    expect(readArguments([]).command).toBe(liveViewCommand);
     expect(programOf()).toMatchObject({
       once: false,
       json: false,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { convert, subsystemNames } from '../../source/commands/convert/command.ts';
+import { convertCommand, subsystemNames } from '../../source/commands/convert/command.ts';
 import { conversionJson } from '../../source/commands/convert/text.ts';
 import type { ConversionReport, ConvertedFile } from '../../source/domain/convert/conversion.ts';
 import { conversionLines, conversionWarningLines } from '../../source/domain/convert/lines.ts';
@@ -10,7 +10,7 @@ it('knows all parts by name, without loading the rules', () => {
 });
 
 it('reads what is asked for', () => {
-  const read = (values: object, words: readonly string[] = []) => convert.read(values as never, words);
+  const read = (values: object, words: readonly string[] = []) => convertCommand.read(values as never, words);
   expect(read({ only: ['time,kubelet'], offline: '1.14', 'dry-run': true })).toEqual({
     only: ['time', 'kubelet'],
     talosVersion: 'v1.14.0',

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { docs } from '../../source/commands/docs/command.ts';
-import { manualPages, pageNamed } from '../../source/commands/docs/pages.ts';
+import { docsCommand } from '../../source/commands/docs/command.ts';
+import { findManualPage, manualPages } from '../../source/commands/docs/pages.ts';
 
-const read = (...words: readonly string[]) => docs.read({}, words);
+const read = (...words: readonly string[]) => docsCommand.read({}, words);
 
 it('takes a page by its name, or as the documentation links it', () => {
   expect([read(), read('keys'), read('docs/keys.md')]).toEqual([null, 'keys', 'keys']);
@@ -15,7 +15,7 @@ it('takes a page by its name, or as the documentation links it', () => {
 it('takes the page names of earlier versions', () => {
   const released = `install practice keys configuration doctor health commands node logs upgrade upgrade-checks storage
     upgrade-kubernetes apply configuration-as-code convert deploy backup json jump-host omni notifications terminals`;
-  expect(released.split(/\s+/).filter((name) => pageNamed(name) === null)).toEqual([]);
+  expect(released.split(/\s+/).filter((name) => findManualPage(name) === null)).toEqual([]);
   expect(read('doctor')).toBe('troubleshooting');
 });
 
@@ -27,7 +27,7 @@ it('has the pages that messages name', () => {
     .filter((line) => !/^\s*(\/?\*|\/\/)/.test(line));
   const named = messages.flatMap((line) => [...line.matchAll(/talos-tui docs ([\w-]+)/g)].map(([, page]) => page));
   expect(named.length).toBeGreaterThan(5);
-  expect(named.filter((page) => pageNamed(page ?? '') === null)).toEqual([]);
+  expect(named.filter((page) => findManualPage(page ?? '') === null)).toEqual([]);
   // An installation need not have the files.
   expect(messages.filter((line) => /docs\/[\w/-]+\.md/.test(line))).toEqual([]);
 });

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import { commands } from '../../source/commands/all.ts';
+import { allCommands } from '../../source/commands/all.ts';
 import { readArguments } from '../../source/commands/arguments.ts';
-import { ownOptions, withSubcommands } from '../../source/commands/command.ts';
-import { examples } from '../../source/commands/examples.ts';
+import { getOwnOptions, withSubcommands } from '../../source/commands/command.ts';
+import { examplesByHelpPage } from '../../source/commands/examples.ts';
 import { formatHelp } from '../../source/commands/help.ts';
 import type { LogsRequest } from '../../source/commands/logs/command.ts';
-import { readWanted } from '../../source/commands/logs/wanted.ts';
+import { parseLogsQuery } from '../../source/commands/logs/wanted.ts';
 import { sharedOptions } from '../../source/commands/options.ts';
 import { parseFault } from '../../source/simulator/practice.ts';
 
-const pages = commands.flatMap(withSubcommands);
+const pages = allCommands.flatMap(withSubcommands);
 const helpFor = (...words: readonly string[]): string => formatHelp(readArguments([...words, '--help']).page);
 
 /** The arguments that a shell would pass to talos-tui. */
@@ -21,7 +21,7 @@ function argumentsOf(line: string): readonly string[] {
 it.each([null, ...pages].map((page) => [page?.name ?? 'view', page] as const))(
   '%s has two or three examples that it accepts',
   (name, page) => {
-    const own = examples[name] ?? [];
+    const own = examplesByHelpPage[name] ?? [];
     expect([2, 3]).toContain(own.length);
     for (const [, line] of own) {
       expect(formatHelp(page)).toContain(`$ ${line}\n`);
@@ -29,7 +29,7 @@ it.each([null, ...pages].map((page) => [page?.name ?? 'view', page] as const))(
       expect(read.page).toBe(page);
       // These are checked only when the command runs.
       read.program.faults.forEach(parseFault);
-      if (name === 'logs') readWanted(read.request as LogsRequest, Date.now());
+      if (name === 'logs') parseLogsQuery(read.request as LogsRequest, Date.now());
     }
   },
 );
@@ -39,7 +39,7 @@ it('lists every command and option, in at most 80 columns', () => {
   for (const name of Object.keys(sharedOptions)) expect(whole).toContain(`--${name}`);
   for (const page of pages) {
     expect(whole).toContain(`\n  ${page.name} `);
-    for (const name of Object.keys(ownOptions(page))) expect(formatHelp(page)).toContain(`--${name}`);
+    for (const name of Object.keys(getOwnOptions(page))) expect(formatHelp(page)).toContain(`--${name}`);
   }
   const lines = [null, ...pages].flatMap((page) => formatHelp(page).split('\n'));
   expect(lines.filter((line) => line.length > 80)).toEqual([]);

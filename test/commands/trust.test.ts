@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { consequences } from '../../source/commands/trust/run.ts';
+import { describeFolderCommand } from '../../source/commands/trust/run.ts';
 
 it.each([
   [['sops', '--decrypt', 'secrets.yaml'], 'once for each file', 'It decrypts these files.'],
@@ -7,5 +7,5 @@ it.each([
   [['sops', 'exec-env', 'x.env', './render.sh {node}'], 'once for each node', 'It generates machine configurations.'],
   [['./render.sh', '{node}'], 'once for each node', 'It generates machine configurations.'],
 ])('%j runs %s', (command, when, does) => {
-  expect(consequences(command)).toEqual({ when, does });
+  expect(describeFolderCommand(command)).toEqual({ when, does });
 });

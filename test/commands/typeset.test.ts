@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, it } from 'vitest';
-import { colourPen, plainPen, styledWidth } from '../../source/commands/docs/inline.ts';
+import { colourMarkdownStyles, plainMarkdownStyles, styledWidth } from '../../source/commands/docs/inline.ts';
 import { manualPages } from '../../source/commands/docs/pages.ts';
-import { typeset } from '../../source/commands/docs/typeset.ts';
+import { typesetMarkdown } from '../../source/commands/docs/typeset.ts';
 
 const plain = (columns: number, ...lines: readonly string[]): readonly string[] =>
-  typeset(lines.join('\n'), columns, plainPen).trimEnd().split('\n');
+  typesetMarkdown(lines.join('\n'), columns, plainMarkdownStyles).trimEnd().split('\n');
 
 it('underlines headings, wraps paragraphs and lists, and drops images and comments', () => {
   const page = [
@@ -57,7 +57,7 @@ it('never breaks a command, but moves its comment above it', () => {
 
 it.each(manualPages)('fits the page %s into 80 columns, without markup', (page) => {
   const prose = readFileSync(`docs/${page}.md`, 'utf8').replace(/^ *```.*?^ *```/gms, '');
-  const text = typeset(prose, 80, colourPen);
+  const text = typesetMarkdown(prose, 80, colourMarkdownStyles);
   expect(text.split('\n').filter((line) => styledWidth(line) > 80)).toEqual([]);
   expect(stripVTControlCharacters(text)).not.toMatch(/\]\(\S+\.(md|svg)|<!--|^#+ |\| -{3}|\*\*\w/m);
 });

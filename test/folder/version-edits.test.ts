@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { findVersionEdits, writeVersionEdits } from '../../source/folder/version-edits.ts';
-import { findVersions } from '../../source/program/drift/drift-source.ts';
+import { planVersionEdits } from '../../source/program/drift/drift-source.ts';
 import { copyOf, expectedOf, openCompared } from '../helpers/folders.ts';
 
 let copy: ReturnType<typeof copyOf> | null = null;
@@ -24,7 +24,7 @@ const upgraded = (text: string): string => text.replaceAll('v1.13.3', 'v1.13.4')
 async function find(top: string, onNode: (node: string) => string) {
   const { compare, folder } = openCompared(top, onNode, untrusted);
   const compared = await compare();
-  return findVersions(compared.state, folder.written());
+  return planVersionEdits(compared.state, folder.written());
 }
 
 const shown = (found: Awaited<ReturnType<typeof find>>): unknown =>

@@ -2,7 +2,7 @@ import { createStore } from 'zustand/vanilla';
 import type { DriftState, FolderView, NodeComparison } from '../../source/domain/drift/drift-state.ts';
 import { computeNodeDrift, type PendingConfigKind } from '../../source/domain/drift/node-drift.ts';
 import { buildPatchForNode } from '../../source/folder/patches.ts';
-import { patchQuestion } from '../../source/program/drift/assign-patches.ts';
+import { createPatchAssigner } from '../../source/program/drift/assign-patches.ts';
 import type { DriftSource } from '../../source/ui/core/data-sources.ts';
 import { documentsOf, publicKeyOf } from './configurations.ts';
 import { readAt } from './nodes.ts';
@@ -40,7 +40,7 @@ export function fakeDrift(state: Partial<DriftState> = {}) {
     subscribe: store.subscribe,
     refresh: () => asked.push('refresh'),
     patch: buildPatchForNode,
-    patches: patchQuestion({ store, read: async () => {} }, async () => ({
+    patches: createPatchAssigner({ store, read: async () => {} }, async () => ({
       async assign(_folder, answers) {
         asked.push(`assign ${JSON.stringify(answers)}`);
         return 'config.json';

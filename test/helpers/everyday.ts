@@ -1,4 +1,4 @@
-import { openExtensions } from '../../source/program/extensions/extensions.ts';
+import { openExtensionsSource } from '../../source/program/extensions/extensions.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import { createRecoveryManager } from '../../source/state/recovery/recoveries.ts';
 import { emptyTabsState } from '../../source/state/tabs/tab-store.ts';
@@ -43,7 +43,7 @@ export function fakeEveryday(given: Partial<PageSources> = {}): PageSources {
       stop: () => {},
       mute: unexpected('mute'),
     },
-    extensions: openExtensions({
+    extensions: openExtensionsSource({
       url: 'https://factory.talos.dev',
       download: unexpected('a request to the factory'),
     }),

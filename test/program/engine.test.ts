@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { getLastValue } from '../../source/domain/loaded.ts';
-import { startEngine, whenWhole } from '../../source/program/engine.ts';
+import { startEngine, waitForAllNodesRead } from '../../source/program/engine.ts';
 import { getSearchedPathsIfMissing } from '../../source/program/find.ts';
 import type { Transport } from '../../source/program/way.ts';
 import { fleetScenario } from '../../source/simulator/clusters.ts';
@@ -57,7 +57,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
     showsHealth,
   });
   let tookMs = 0;
-  void whenWhole(engine, 60_000).then(() => {
+  void waitForAllNodesRead(engine, 60_000).then(() => {
     tookMs = Date.now() - now;
   });
   while (tookMs === 0) await vi.advanceTimersByTimeAsync(100);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
-import { firstCalls, startCalls } from '../../source/program/first-calls.ts';
+import { listStartupCalls, prefetchCalls } from '../../source/program/first-calls.ts';
 import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { callText } from '../helpers/fake-runner.ts';
 import { addresses, type FeedLab, startLab } from '../helpers/feed-lab.ts';
@@ -25,7 +25,7 @@ it.each([[addresses], [[addresses[1]]]])('are those that an engine makes first (
   const poll = { probeTimeout: 5000 };
   const settings = { nodes, nodesFrom: 'talosconfig', endpoints: addresses, poll } as unknown as Settings;
   await vi.advanceTimersByTimeAsync(0);
-  const first = firstCalls(settings).map((call) => [callText(call), call.timeoutMs]);
+  const first = listStartupCalls(settings).map((call) => [callText(call), call.timeoutMs]);
   expect(made.sort()).toEqual(first.sort());
 });
 
@@ -34,7 +34,7 @@ const answer: CallResult = { stdout: 'text', stderr: '', exitCode: 0, durationMs
 
 function startOne() {
   const run = vi.fn((_: RunnerCall) => Promise.resolve(answer));
-  return { run, ...startCalls({ run, follow: vi.fn(), stop: vi.fn() }, [call]) };
+  return { run, ...prefetchCalls({ run, follow: vi.fn(), stop: vi.fn() }, [call]) };
 }
 
 it('answer the same call once, and no other', async () => {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import { readLastStart } from '../../source/program/last-start.ts';
-import { describeStart, noteStart } from '../../source/program/note-start.ts';
+import { buildStartCacheEntry, saveStartCacheEntry } from '../../source/program/note-start.ts';
 import { createLocalTransport } from '../../source/program/way.ts';
 
 let folder = '';
@@ -25,9 +25,9 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 async function start(flags = {}): Promise<void> {
   const settings = await resolveSettings({ ...at(), flags });
   const program = { file: settings.talosctlPath, leadingArguments: [], environment: {} };
-  const noted = describeStart(at(), flags, settings, createLocalTransport(settings, program));
+  const noted = buildStartCacheEntry(at(), flags, settings, createLocalTransport(settings, program));
   if (!noted) throw new Error('nothing to note');
-  await noteStart(noted, {
+  await saveStartCacheEntry(noted, {
     at: 1,
     nodes: [
       ['10.0.0.1', 'ryzen', 'worker'],

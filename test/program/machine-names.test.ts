@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
-import { type NameSources, withAddresses } from '../../source/program/machine-names.ts';
+import { type NameLookupContext, resolveNodeAddresses } from '../../source/program/machine-names.ts';
 import type { Transport } from '../../source/program/way.ts';
 import type { RunnerCall, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { answer, callText } from '../helpers/fake-runner.ts';
@@ -44,7 +44,7 @@ const members = [
 function cluster(
   nodes: readonly string[],
   tell: (call: RunnerCall) => string | null,
-  changes: Partial<NameSources> = {},
+  changes: Partial<NameLookupContext> = {},
   endpoints: readonly string[] = ['192.0.2.1', '192.0.2.2'],
 ) {
   const calls: string[] = [];
@@ -70,7 +70,7 @@ function cluster(
     roles: ['os:reader'],
   } as unknown as Settings;
   const transport = { open: () => runner, link: null, dial: null, ...changes.transport } as unknown as Transport;
-  return { calls, addressed: () => withAddresses({ settings, remembered: {}, ...changes, transport }) };
+  return { calls, addressed: () => resolveNodeAddresses({ settings, remembered: {}, ...changes, transport }) };
 }
 
 const listing = ({ command }: RunnerCall): string => (command.includes('members') ? members : '');

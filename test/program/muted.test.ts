@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readMuted, writeMutedIds } from '../../source/program/muted.ts';
+import { readAllMuted, writeMutedIds } from '../../source/program/muted.ts';
 
 it('keeps muted findings in a private file for each cluster, and a damaged one mutes nothing', async () => {
   const stateFolder = mkdtempSync(join(tmpdir(), 'muted-'));
@@ -13,9 +13,9 @@ it('keeps muted findings in a private file for each cluster, and a damaged one m
     { clusterKey: 'b', context: 'lab' },
   ];
   await writeMutedIds(setup, own, ['one']);
-  expect([readMuted(setup, own), readMuted(setup, other)]).toEqual([['cni', 'one'], ['cni']]);
+  expect([readAllMuted(setup, own), readAllMuted(setup, other)]).toEqual([['cni', 'one'], ['cni']]);
   const file = join(stateFolder, 'muted', 'a.json');
   expect(statSync(file).mode & 0o777).toBe(0o600);
   writeFileSync(file, '{"findings": 3}');
-  expect(readMuted(setup, own)).toEqual(['cni']);
+  expect(readAllMuted(setup, own)).toEqual(['cni']);
 });

@@ -4,8 +4,8 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { createNodeRecord, type NodeRecord } from '../../source/domain/node.ts';
-import { toKeep } from '../../source/program/remembered.ts';
-import { readRemembered, writeRemembered } from '../../source/program/remembered-file.ts';
+import { toSavedNodeNames } from '../../source/program/remembered.ts';
+import { readRememberedCluster, saveRememberedCluster } from '../../source/program/remembered-file.ts';
 import { createInitialClusterState } from '../../source/state/cluster.ts';
 
 const settings = { context: 'homelab', endpoints: ['10.0.0.1'] } as unknown as Settings;
@@ -24,14 +24,15 @@ function namesOf(...nodes: readonly NodeRecord[]) {
   const start = { context: 'homelab', readOnly: false, endpoints: [], nodes: [], roles: null } as const;
   const empty = createInitialClusterState({ ...start, source: 'talosconfig', certificateNotAfter: null, now: 0 });
   const byId = Object.fromEntries(nodes.map((node) => [node.address, node]));
-  return toKeep({ ...empty, nodes: { ids: nodes.map(({ address }) => address), byId } }, Date.now());
+  return toSavedNodeNames({ ...empty, nodes: { ids: nodes.map(({ address }) => address), byId } }, Date.now());
 }
 
 const view = { sort: { column: 'health', reversed: true }, filter: 'ryzen' };
 const nothing = { nodes: {}, view: {} };
 
 /** As when the live view of this cluster ends. */
-const write = (names: ReturnType<typeof namesOf>) => writeRemembered(folder, settings, { names, before: {}, view });
+const write = (names: ReturnType<typeof namesOf>) =>
+  saveRememberedCluster(folder, settings, { names, before: {}, view });
 
 const fileIn = (): string => path.join(folder, 'names', readdirSync(path.join(folder, 'names'))[0] ?? '');
 
@@ -39,12 +40,12 @@ describe('names from the last time', () => {
   it('are those of the same cluster, in a private file', async () => {
     await write(namesOf(named('10.0.0.1', 'ryzen'), named('10.0.0.2', null)));
     const at = expect.any(Number);
-    expect(readRemembered(folder, settings)).toEqual({
+    expect(readRememberedCluster(folder, settings)).toEqual({
       nodes: { '10.0.0.1': { hostname: 'ryzen', role: 'worker', at } },
       view,
     });
-    expect(readRemembered(folder, { ...settings, context: 'work' })).toEqual(nothing);
-    expect(readRemembered(folder, { ...settings, endpoints: ['10.0.0.9'] })).toEqual(nothing);
+    expect(readRememberedCluster(folder, { ...settings, context: 'work' })).toEqual(nothing);
+    expect(readRememberedCluster(folder, { ...settings, endpoints: ['10.0.0.9'] })).toEqual(nothing);
     expect(statSync(fileIn()).mode & 0o777).toBe(0o600);
   });
 
@@ -65,26 +66,26 @@ describe('names from the last time', () => {
   ])('are none in a file with %s', async (_, text) => {
     await write(namesOf(named('10.0.0.1', 'ryzen')));
     writeFileSync(fileIn(), text);
-    expect(readRemembered(folder, settings)).toEqual(nothing);
+    expect(readRememberedCluster(folder, settings)).toEqual(nothing);
   });
 
   it('stay while no node tells its name, and the view is new', async () => {
     await write(namesOf(named('10.0.0.1', 'ryzen')));
-    const { nodes } = readRemembered(folder, settings);
-    await writeRemembered(folder, settings, { names: namesOf(), before: nodes, view: { filter: 'intel' } });
-    expect(readRemembered(folder, settings)).toEqual({ nodes, view: { filter: 'intel' } });
+    const { nodes } = readRememberedCluster(folder, settings);
+    await saveRememberedCluster(folder, settings, { names: namesOf(), before: nodes, view: { filter: 'intel' } });
+    expect(readRememberedCluster(folder, settings)).toEqual({ nodes, view: { filter: 'intel' } });
   });
 
   it('cannot talk to the terminal', async () => {
     await write(namesOf(named('10.0.0.1', 'ryzen')));
     writeFileSync(fileIn(), '{"at":1,"nodes":[["10.0.0.1","\\u001b[31mry\\nzen\\u202e","worker"]]}');
-    expect(readRemembered(folder, settings).nodes['10.0.0.1']?.hostname).toBe('ry zen');
+    expect(readRememberedCluster(folder, settings).nodes['10.0.0.1']?.hostname).toBe('ry zen');
   });
 
   it('are not kept where nothing can be written, and that is no error', async () => {
     writeFileSync(path.join(folder, 'names'), '');
     chmodSync(path.join(folder, 'names'), 0o400);
     await write(namesOf(named('10.0.0.1', 'ryzen')));
-    expect(readRemembered(folder, settings)).toEqual(nothing);
+    expect(readRememberedCluster(folder, settings)).toEqual(nothing);
   });
 });

@@ -6,14 +6,14 @@ import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { getHostEnvironment } from '../../source/config/paths.ts';
 import type { SettingsFlags } from '../../source/config/settings.ts';
 import { kubectlLine, talosctlLine, talosTuiLine } from '../../source/domain/command-line.ts';
-import { nameInCommands, shownCommand } from '../../source/program/shown-command.ts';
+import { configureCommandLines, formatPlannedCommand } from '../../source/program/shown-command.ts';
 import type { TalosctlIdentity } from '../../source/talosctl/commands.ts';
 
 const home = mkdtempSync(path.join(tmpdir(), 'shown-'));
 const usual = path.join(home, '.talos', 'config');
 const odd = path.join(home, "kim's talosconfig");
 
-afterEach(() => nameInCommands(null));
+afterEach(() => configureCommandLines(null));
 afterAll(() => rmSync(home, { recursive: true }));
 
 interface Given extends Partial<TalosctlIdentity> {
@@ -35,7 +35,7 @@ function open({ flags = {}, contextNames = ['lab'], talosctlPath = 'talosctl', .
     clusterKey: null,
     certificateNotAfter: null,
   };
-  nameInCommands({
+  configureCommandLines({
     identity,
     flags,
     places: { ...getHostEnvironment(), homeDirectory: home, environment: {} },
@@ -100,7 +100,7 @@ describe('a kubectl command', () => {
   });
 
   it('of a practice cluster does not reach a real one', () => {
-    nameInCommands(null);
+    configureCommandLines(null);
     expect(kubectlLine('cordon', 'a')).toBe('kubectl cordon a --context practice');
   });
 });
@@ -138,7 +138,7 @@ describe('with a jump host', () => {
       contextNames: ['my lab', 'work'],
       talosctlPath: program,
     });
-    for (const line of [shownCommand({ ...defragment, program }, identity), talosctlLine('etcd', 'defrag')]) {
+    for (const line of [formatPlannedCommand({ ...defragment, program }, identity), talosctlLine('etcd', 'defrag')]) {
       const printed = pasted(line);
       expect(printed).toEqual(expect.arrayContaining(['defrag', 'my lab', 'the talosconfig']));
       expect(existsSync(printed.at(-2) ?? home)).toBe(false);
@@ -153,7 +153,7 @@ describe('with a jump host', () => {
       flags: { jump: 'kim@bastion:2222' },
     });
     expect(talosTuiLine('etcd')).toBe('talos-tui etcd --talosconfig /c/t --jump kim@bastion:2222');
-    expect(shownCommand({ ...defragment, program: 'talos-tui' }, identity)).toBe(
+    expect(formatPlannedCommand({ ...defragment, program: 'talos-tui' }, identity)).toBe(
       'talos-tui etcd defrag --talosconfig /c/t --context lab --jump kim@bastion:2222',
     );
   });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nextLines } from '../../source/commands/run/next-lines.ts';
+import { describeRunChanges } from '../../source/commands/run/next-lines.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';
@@ -40,7 +40,7 @@ it.each([
 it('a run of one node counts so, too', () => {
   const { nodes } = homelabPlan;
   const state = ranTo(toQuestion, { ...homelabPlan, nodes: nodes.slice(0, 1) });
-  const lines = nextLines({ kind: 'none' }, { kind: 'ours', run: progressOf(state) }, readAt);
+  const lines = describeRunChanges({ kind: 'none' }, { kind: 'ours', run: progressOf(state) }, readAt);
   expect(lines[0]).toMatch(/, 1 node$/);
   expect(miscounted(lines)).toEqual([]);
 });

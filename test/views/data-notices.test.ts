@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { jsonOutput, tableOutput } from '../../source/commands/nodes/run.ts';
-import { dataLines } from '../../source/commands/view/plain/run.ts';
-import { reportText } from '../../source/commands/views/run.ts';
+import { nodesJsonOutput, nodesTableOutput } from '../../source/commands/nodes/run.ts';
+import { dataAvailabilityLines } from '../../source/commands/view/plain/run.ts';
+import { reportTextOutput } from '../../source/commands/views/run.ts';
 import { loadingState, withError } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
@@ -29,7 +29,7 @@ function examine(wanted: Case) {
     groups,
     recovering,
     names: groups.map(({ cause }) => cause.name),
-    ...reportText(doctorReport, input),
+    ...reportTextOutput(doctorReport, input),
   };
 }
 
@@ -95,18 +95,18 @@ describe('the live view and snapshots', () => {
     expect(pickClusterNotice(cluster, ['a warning'], null)).toContain(`▲ ${faulted.message}`);
     expect(pickClusterNotice({ ...cluster, muted: ['data-unavailable'] }, [], null)).toBe(`▲ ${degraded.message}`);
     expect(doctorView.isWanted?.(cluster)).toBe(true);
-    const { text } = tableOutput(cluster, readAt);
+    const { text } = nodesTableOutput(cluster, readAt);
     expect(text).toContain(faulted.message);
     expect(text).toContain(`▲ ${degraded.message}`);
   });
 
   it('are unhealthy only with unavailable data, and degraded with copies that nothing rebuilds', () => {
     const healthOf = (state: typeof cluster) => {
-      const { text, exitCode } = jsonOutput(state, readAt);
-      return [JSON.parse(text).cluster.health, exitCode, tableOutput(state, readAt).exitCode];
+      const { text, exitCode } = nodesJsonOutput(state, readAt);
+      return [JSON.parse(text).cluster.health, exitCode, nodesTableOutput(state, readAt).exitCode];
     };
     expect(healthOf(cluster)).toEqual(['unhealthy', 1, 1]);
-    expect(tableOutput(cluster, readAt).text).toMatch(/✖ unhealthy\n/);
+    expect(nodesTableOutput(cluster, readAt).text).toMatch(/✖ unhealthy\n/);
     expect(healthOf(withStorage(longhornWith(degraded)))).toEqual(['degraded', 1, 1]);
     for (const state of [
       withStorage(longhornWith({ ...degraded, isRebuilding: true })),
@@ -119,14 +119,14 @@ describe('the live view and snapshots', () => {
 
   it('say that the storage is unknown if Kubernetes cannot be reached', () => {
     const kubernetesNodes = withError(loadingState, { kind: 'timeout', message: 'timed out', hint: null }, readAt);
-    const { text, exitCode } = tableOutput(clusterOf(homelabNodes, { kubernetesNodes }), readAt);
+    const { text, exitCode } = nodesTableOutput(clusterOf(homelabNodes, { kubernetesNodes }), readAt);
     expect([text, exitCode]).toEqual([expect.stringContaining('○ the state of the storage is unknown: timed out'), 0]);
   });
 
   it('say that a status is too old', () => {
     const old = withStorage(longhornWith({ ...degraded, problem: 'too old' }));
-    expect(tableOutput(old, readAt).text).toContain('○ the state of Longhorn is unknown: too old');
-    expect(JSON.parse(jsonOutput(old, readAt).text).cluster.storage).toMatchObject([
+    expect(nodesTableOutput(old, readAt).text).toContain('○ the state of Longhorn is unknown: too old');
+    expect(JSON.parse(nodesJsonOutput(old, readAt).text).cluster.storage).toMatchObject([
       { problem: 'too old', damages: null },
     ]);
     expect(examine({ cluster: old })).toMatchObject({
@@ -136,7 +136,7 @@ describe('the live view and snapshots', () => {
   });
 
   it('tell "none" from "unknown" in JSON', () => {
-    const storageIn = (state: typeof cluster) => JSON.parse(jsonOutput(state, readAt).text).cluster.storage;
+    const storageIn = (state: typeof cluster) => JSON.parse(nodesJsonOutput(state, readAt).text).cluster.storage;
     expect(storageIn(cluster)).toEqual([
       { id: 'longhorn', title: 'Longhorn', problem: null, damages: [degraded, faulted] },
     ]);
@@ -147,9 +147,9 @@ describe('the live view and snapshots', () => {
 
   it('print a line for each change, and no recovery of a system that cannot be read', () => {
     const well = withStorage(longhornWith());
-    expect(dataLines(well, cluster)).toEqual([faulted.message]);
-    expect(dataLines(cluster, cluster)).toEqual([]);
-    expect(dataLines(cluster, well)).toEqual(['media/photos: no longer unavailable']);
-    expect(dataLines(cluster, withStorage(unreadable))).toEqual([]);
+    expect(dataAvailabilityLines(well, cluster)).toEqual([faulted.message]);
+    expect(dataAvailabilityLines(cluster, cluster)).toEqual([]);
+    expect(dataAvailabilityLines(cluster, well)).toEqual(['media/photos: no longer unavailable']);
+    expect(dataAvailabilityLines(cluster, withStorage(unreadable))).toEqual([]);
   });
 });

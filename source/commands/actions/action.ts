@@ -2,20 +2,20 @@ import type { ActionRequest } from '../../domain/actions/types.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { openActions } from '../../program/actions/actions.ts';
-import { getActionPhase, whenIn } from '../../program/actions/when-in.ts';
+import { getActionPhase, waitForActionPhase } from '../../program/actions/when-in.ts';
 import { findClusterId } from '../../program/run/unfinished-run.ts';
-import { shownCommand } from '../../program/shown-command.ts';
+import { formatPlannedCommand } from '../../program/shown-command.ts';
 import { describeUnfinishedRun } from '../../state/run/find-run.ts';
 import { saveOwnCordons } from '../../state/run/own-cordons.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { RequestedChange } from './command.ts';
-import { type ActionJob, blockedPreview, nothingToDo, previewOfStep } from './preview.ts';
+import { blockedPreview, buildActionPreview, type NodeChangeContext, nothingToDoPreview } from './preview.ts';
 
 /** A change to a node's services or its Kubernetes Node object. It runs as an action of the live view. */
-type ShortChange = Exclude<RequestedChange, { readonly kind: 'reboot' }>;
+type NonRebootChange = Exclude<RequestedChange, { readonly kind: 'reboot' }>;
 
-function requestFor(change: ShortChange, address: string): ActionRequest {
+function toActionRequest(change: NonRebootChange, address: string): ActionRequest {
   switch (change.kind) {
     case 'restart':
       return { kind: 'service', verb: 'restart', targets: [{ address, service: change.service }] };
@@ -27,7 +27,7 @@ function requestFor(change: ShortChange, address: string): ActionRequest {
 }
 
 /** Explains why there is nothing to do, or returns null. As with kubectl, this is not an error. */
-function describeAlreadyDone({ kind }: ShortChange, { target, engine }: ActionJob): string | null {
+function describeAlreadyDone({ kind }: NonRebootChange, { target, engine }: NodeChangeContext): string | null {
   const record = engine.store.getState().nodes.byId[target.address];
   const isCordoned = record && getLastValue(record.facts.kubernetes)?.cordoned;
   if (kind === 'cordon' && isCordoned === true) return `${target.name} is already cordoned`;
@@ -35,7 +35,7 @@ function describeAlreadyDone({ kind }: ShortChange, { target, engine }: ActionJo
 }
 
 /** Describes what is still in progress if the program exits now, and how to check on it. */
-function exitNoticeLines(change: ShortChange, name: string, phase: string | null): readonly string[] {
+function exitNoticeLines(change: NonRebootChange, name: string, phase: string | null): readonly string[] {
   if (phase !== 'working' && phase !== 'watching') return ['left: nothing was changed'];
   switch (change.kind) {
     case 'restart':
@@ -54,7 +54,7 @@ export const logCommandHint = (service: string, node: string): string =>
   `for its log, run: ${talosTuiLine('logs', node, '-s', service)}`;
 
 /** Records that the node's cordon now belongs to the user, not to an interrupted run. */
-function forgetOwnCordon({ setup, target }: ActionJob, clusterId: string | null): void {
+function forgetOwnCordon({ setup, target }: NodeChangeContext, clusterId: string | null): void {
   if (clusterId === null) return;
   try {
     saveOwnCordons(setup.stateFolder, clusterId, { [target.address]: false });
@@ -64,32 +64,32 @@ function forgetOwnCordon({ setup, target }: ActionJob, clusterId: string | null)
 }
 
 /** Warns of an unfinished run, which may have left the node in this state or be active in another talos-tui. */
-function unfinishedRunWarnings({ engine, setup }: ActionJob, clusterId: string | null): readonly string[] {
+function unfinishedRunWarnings({ engine, setup }: NodeChangeContext, clusterId: string | null): readonly string[] {
   const { clusterName, context } = engine.store.getState();
   const text = describeUnfinishedRun(setup.stateFolder, getLastValue(clusterName) ?? context, clusterId);
   return text === null ? [] : [text];
 }
 
 /** The last progress line is repeated if nothing has been printed for this long. */
-const silenceMs = 60_000;
+const repeatProgressIntervalMs = 60_000;
 
 /** Prints the step's progress and its result. Returns a function that stops the reporting. */
-function reportProgress(actions: ActionsSource, { target: { name }, prompter }: ActionJob): () => void {
-  const linesNow = (): readonly string[] => {
+function reportProgress(actions: ActionsSource, { target: { name }, prompter }: NodeChangeContext): () => void {
+  const progressLines = (): readonly string[] => {
     const text = actions.getState()?.progress[0]?.words ?? null;
     return text === null ? [] : [`${name}: ${text}`];
   };
   let lastPrinted = '';
   const printIfChanged = (): void => {
-    const lines = linesNow();
+    const lines = progressLines();
     if (lines.join() === lastPrinted) return;
     lastPrinted = lines.join();
     void prompter.say(lines);
   };
-  prompter.setStatusLines(linesNow);
+  prompter.setStatusLines(progressLines);
   const timer = setInterval(() => {
-    if (Date.now() - prompter.printedAt() >= silenceMs) void prompter.say(linesNow());
-  }, silenceMs / 10);
+    if (Date.now() - prompter.printedAt() >= repeatProgressIntervalMs) void prompter.say(progressLines());
+  }, repeatProgressIntervalMs / 10);
   const unsubscribe = actions.subscribe(printIfChanged);
   return () => {
     clearInterval(timer);
@@ -98,45 +98,45 @@ function reportProgress(actions: ActionsSource, { target: { name }, prompter }: 
 }
 
 /** Previews the checked step. Returns null once it is confirmed, or the exit code if it will not run. */
-async function whenConfirmed(
-  { setup, confirmPreview: agree }: ActionJob,
+async function previewAndConfirm(
+  { setup, confirmPreview }: NodeChangeContext,
   actions: ActionsSource,
   warnings: readonly string[],
 ): Promise<number | null> {
   for (;;) {
-    const actionState = await whenIn(actions, 'confirming', 'failed');
+    const actionState = await waitForActionPhase(actions, 'confirming', 'failed');
     const [step] = actionState.plan.steps;
     if (!step) throw new Error('a request has a step');
     const isRefused = getActionPhase(actionState) === 'failed' && step.blocked.length === 0;
     const preview = isRefused
       ? blockedPreview(actionState.progress[0]?.words ?? 'it cannot be done')
-      : previewOfStep(step, (command) => shownCommand(command, setup.transport.identity), warnings);
-    const exitCode = await agree(preview);
+      : buildActionPreview(step, (command) => formatPlannedCommand(command, setup.transport.identity), warnings);
+    const exitCode = await confirmPreview(preview);
     // If the check has expired in the meantime, it is repeated.
     if (exitCode !== null || actions.confirm(actionState.ticket, step.word)) return exitCode;
   }
 }
 
 /** Restarts a service, or cordons, drains or uncordons a node. Returns the exit code. */
-export async function changeByAction(job: ActionJob, change: ShortChange): Promise<number> {
-  const { target, engine, setup, setExitNotice: onLeave, confirmPreview: agree } = job;
-  const already = describeAlreadyDone(change, job);
-  if (already !== null) return (await agree(nothingToDo(already))) ?? exitCodes.healthy;
+export async function runNodeAction(job: NodeChangeContext, change: NonRebootChange): Promise<number> {
+  const { target, engine, setup, setExitNotice, confirmPreview } = job;
+  const alreadyDoneText = describeAlreadyDone(change, job);
+  if (alreadyDoneText !== null) return (await confirmPreview(nothingToDoPreview(alreadyDoneText))) ?? exitCodes.healthy;
   const actions = openActions(
     engine,
     setup,
     () => null,
     (service) => logCommandHint(service, target.name),
   );
-  const refusal = actions.begin(requestFor(change, target.address));
-  if (refusal !== null) return (await agree(blockedPreview(refusal))) ?? exitCodes.notHealthy;
-  onLeave(() => exitNoticeLines(change, target.name, getActionPhase(actions.getState())));
+  const refusal = actions.begin(toActionRequest(change, target.address));
+  if (refusal !== null) return (await confirmPreview(blockedPreview(refusal))) ?? exitCodes.notHealthy;
+  setExitNotice(() => exitNoticeLines(change, target.name, getActionPhase(actions.getState())));
   const clusterId = await findClusterId(engine);
-  const exitCode = await whenConfirmed(job, actions, unfinishedRunWarnings(job, clusterId));
+  const exitCode = await previewAndConfirm(job, actions, unfinishedRunWarnings(job, clusterId));
   if (exitCode !== null) return exitCode;
-  const stopTelling = reportProgress(actions, job);
-  const ended = await whenIn(actions, 'done', 'failed');
-  stopTelling();
+  const stopReporting = reportProgress(actions, job);
+  const ended = await waitForActionPhase(actions, 'done', 'failed');
+  stopReporting();
   if (getActionPhase(ended) !== 'done') return exitCodes.notHealthy;
   if (change.kind !== 'restart') forgetOwnCordon(job, clusterId);
   return exitCodes.healthy;

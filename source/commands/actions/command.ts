@@ -1,8 +1,8 @@
 import type { RebootMode } from '../../domain/power/types.ts';
 import { type AnyCommand, defineCommand, overrideOption, type SharedValues } from '../command.ts';
-import { needsTerminal, parseNodeArguments, parseOptionChoice, usage } from '../usage.ts';
+import { createUsageError, parseNodeArguments, parseOptionChoice, requireTerminal } from '../usage.ts';
 
-const shared = {
+const changeOptions = {
   yes: {
     type: 'string',
     value: 'NAME',
@@ -11,14 +11,14 @@ const shared = {
   'dry-run': { type: 'boolean', help: 'only print the command and any blockers' },
 } as const;
 
-const modes: readonly RebootMode[] = ['default', 'powercycle', 'force'];
+const rebootModes: readonly RebootMode[] = ['default', 'powercycle', 'force'];
 
-const ofReboot = {
-  ...shared,
+const rebootOptions = {
+  ...changeOptions,
   mode: {
     type: 'string',
     value: 'MODE',
-    choices: modes,
+    choices: rebootModes,
     help: 'default (kexec), powercycle (through the firmware) or force (no graceful shutdown)',
   },
   'no-drain': { type: 'boolean', help: 'reboot without draining the node first' },
@@ -36,7 +36,7 @@ export type RequestedChange =
   | { readonly kind: 'cordon' | 'drain' | 'uncordon' };
 
 /** These phrases complete the prompt "Type NAME to …". */
-export const purposes: Readonly<Record<RequestedChange['kind'], string>> = {
+export const confirmPurposeByKind: Readonly<Record<RequestedChange['kind'], string>> = {
   reboot: 'reboot it',
   restart: 'restart the service',
   cordon: 'cordon it',
@@ -53,53 +53,56 @@ export interface ChangeRequest {
   readonly dryRun: boolean;
 }
 
-type Typed = SharedValues & { readonly yes?: string | undefined; readonly 'dry-run'?: boolean | undefined };
+type ChangeOptionValues = SharedValues & {
+  readonly yes?: string | undefined;
+  readonly 'dry-run'?: boolean | undefined;
+};
 
 /** `words` holds the nodes given as positional arguments. `--nodes` may name more. */
 function parseChangeRequest(
   change: RequestedChange,
-  values: Typed,
+  values: ChangeOptionValues,
   words: readonly string[],
   example: string,
 ): ChangeRequest {
   const { yes = null, 'dry-run': dryRun = false } = values;
   const [node, ...others] = parseNodeArguments([...words, ...(values.nodes ?? [])]);
-  if (node === undefined) throw usage(`${change.kind} needs a node`, `run: talos-tui ${example}`);
-  if (others.length > 0) throw usage(`${change.kind} takes one node at a time`, 'run it once for each node');
-  if (values.json && !dryRun) throw usage('--json works only with --dry-run');
+  if (node === undefined) throw createUsageError(`${change.kind} needs a node`, `run: talos-tui ${example}`);
+  if (others.length > 0) throw createUsageError(`${change.kind} takes one node at a time`, 'run it once for each node');
+  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
   return { change, node, yes, dryRun };
 }
 
 /** Fails with a usage error if the change needs a confirmation and there is no terminal to ask on. */
-async function run(...[program, request, shutdown]: Parameters<AnyCommand['run']>): Promise<void> {
-  const wanted = request as ChangeRequest;
-  const { change, yes, dryRun } = wanted;
+async function runChangeCommand(...[program, request, shutdown]: Parameters<AnyCommand['run']>): Promise<void> {
+  const changeRequest = request as ChangeRequest;
+  const { change, yes, dryRun } = changeRequest;
   if (yes === null && !dryRun)
-    needsTerminal(`${change.kind} asks for the name of the node; without a terminal, give it with --yes`);
-  return (await import('./run.ts')).runChange(program, wanted, shutdown);
+    requireTerminal(`${change.kind} asks for the name of the node; without a terminal, give it with --yes`);
+  return (await import('./run.ts')).runChange(program, changeRequest, shutdown);
 }
 
-const exitCodes =
+const exitCodesText =
   'Exit codes: 0 done or nothing to do; 1 blocked, not confirmed or failed; 2 the cluster could not be read; 64 invalid usage, e.g. --yes with the wrong name.';
 
-const common = {
+const commandDefaults = {
   group: 'change',
   refusesOnce: '--dry-run prints what would be done',
   checksAllNodes: true,
 } as const;
 
-const reboot = defineCommand({
-  ...common,
+const rebootCommand = defineCommand({
+  ...commandDefaults,
   name: 'reboot',
   words: 'NODE',
   summary: 'drain and reboot a node, then wait until it is Ready',
-  details: `Checks etcd health and quorum first. Ctrl+C does not stop a reboot that has started; run the same command again to keep watching it.\n${exitCodes}`,
-  options: ofReboot,
+  details: `Checks etcd health and quorum first. Ctrl+C does not stop a reboot that has started; run the same command again to keep watching it.\n${exitCodesText}`,
+  options: rebootOptions,
   read: (values, words) =>
     parseChangeRequest(
       {
         kind: 'reboot',
-        mode: parseOptionChoice('mode', values.mode, modes) ?? 'default',
+        mode: parseOptionChoice('mode', values.mode, rebootModes) ?? 'default',
         drain: !values['no-drain'],
         ...(values.override && { overrides: values.override }),
       },
@@ -107,48 +110,48 @@ const reboot = defineCommand({
       words,
       'reboot NODE',
     ),
-  run,
+  run: runChangeCommand,
 });
 
-const restart = defineCommand({
-  ...common,
+const restartCommand = defineCommand({
+  ...commandDefaults,
   name: 'restart',
   words: 'NODE SERVICE',
   summary: 'restart a service and wait until it is healthy',
-  details: `Talos allows restarting the kubelet and extension services (ext-…).\n${exitCodes}`,
-  options: shared,
+  details: `Talos allows restarting the kubelet and extension services (ext-…).\n${exitCodesText}`,
+  options: changeOptions,
   read(values, words) {
     const service = words.at(-1);
     const example = 'restart NODE SERVICE';
     const isNamed = words.length > (values.nodes ? 0 : 1);
     if (service === undefined || !isNamed)
-      throw usage('restart needs a node and a service', `run: talos-tui ${example}`);
+      throw createUsageError('restart needs a node and a service', `run: talos-tui ${example}`);
     return parseChangeRequest({ kind: 'restart', service }, values, words.slice(0, -1), example);
   },
-  run,
+  run: runChangeCommand,
 });
 
-function schedulingCommand(kind: 'cordon' | 'drain' | 'uncordon', summary: string, details: string): AnyCommand {
+function defineSchedulingCommand(kind: 'cordon' | 'drain' | 'uncordon', summary: string, details: string): AnyCommand {
   return defineCommand({
-    ...common,
+    ...commandDefaults,
     name: kind,
     words: 'NODE',
     summary,
-    details: `${details}\n${exitCodes}`,
-    options: shared,
+    details: `${details}\n${exitCodesText}`,
+    options: changeOptions,
     read: (values, words) => parseChangeRequest({ kind }, values, words, `${kind} NODE`),
-    run,
+    run: runChangeCommand,
   });
 }
 
-export const nodeChanges: readonly AnyCommand[] = [
-  reboot,
-  restart,
-  schedulingCommand('cordon', 'mark a node as unschedulable', 'Works like kubectl cordon.'),
-  schedulingCommand(
+export const nodeChangeCommands: readonly AnyCommand[] = [
+  rebootCommand,
+  restartCommand,
+  defineSchedulingCommand('cordon', 'mark a node as unschedulable', 'Works like kubectl cordon.'),
+  defineSchedulingCommand(
     'drain',
     'cordon a node and evict its pods',
     'Works like kubectl drain --ignore-daemonsets --delete-emptydir-data. Waits until the pods are gone, for up to 5 minutes (upgrade.drainTimeout in config.json).',
   ),
-  schedulingCommand('uncordon', 'mark a node as schedulable', 'Works like kubectl uncordon.'),
+  defineSchedulingCommand('uncordon', 'mark a node as schedulable', 'Works like kubectl uncordon.'),
 ];

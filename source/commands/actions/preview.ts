@@ -4,11 +4,11 @@ import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { overrideOffer } from '../shared/overrides.ts';
-import { jsonText } from '../shared/print.ts';
+import { formatOverrideHint } from '../shared/overrides.ts';
+import { formatJsonOutput } from '../shared/print.ts';
 import type { RequestedChange } from './command.ts';
 
-interface Finding {
+interface PreviewFinding {
   readonly status: 'blocked' | 'warning';
   readonly reason: string;
   readonly remedy: string | null;
@@ -17,32 +17,39 @@ interface Finding {
 }
 
 /** Describes what a command would do to its node. It is shown before the user confirms. */
-export interface Preview {
+export interface ChangePreview {
   /** `reading` means that some data could not be read in time. */
   readonly verdict: 'ready' | 'blocked' | 'reading' | 'nothing to do';
   /** The command as it would be typed into a shell, or null if there is none. */
   readonly command: string | null;
   /** Each entry is one sentence that describes an effect of the command. */
   readonly does: readonly string[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly PreviewFinding[];
 }
 
-type Shown = (command: PlannedCommand) => string;
+type CommandFormatter = (command: PlannedCommand) => string;
 
-const createFinding = (status: Finding['status'], reason: string, remedy: string | null = null): Finding => ({
+const createFinding = (
+  status: PreviewFinding['status'],
+  reason: string,
+  remedy: string | null = null,
+): PreviewFinding => ({
   status,
   reason,
   remedy,
 });
 
-export function previewOfPlan({ nodes, checks, verdict }: PowerPlan, shown: Shown): Preview {
+export function buildRebootPreview(
+  { nodes, checks, verdict }: PowerPlan,
+  formatCommand: CommandFormatter,
+): ChangePreview {
   const [node] = nodes;
   const reading = checks.flatMap(({ status, summary }) =>
     status === 'reading' ? [createFinding('blocked', `still ${summary}`)] : [],
   );
   return {
     verdict,
-    command: node?.command ? shown(node.command) : null,
+    command: node?.command ? formatCommand(node.command) : null,
     does: [...(node?.does ?? []), ...(node?.meanwhile ?? []).map((sentence) => `While it is down: ${sentence}`)],
     findings: [
       ...checks.flatMap(({ findings }) =>
@@ -57,30 +64,30 @@ export function previewOfPlan({ nodes, checks, verdict }: PowerPlan, shown: Show
 }
 
 /** `extraWarnings` are warnings that do not concern the step itself. */
-export function previewOfStep(
+export function buildActionPreview(
   { command, instead, does, blocked, warnings }: ActionStep,
-  shown: Shown,
-  others: readonly string[],
-): Preview {
+  formatCommand: CommandFormatter,
+  extraWarnings: readonly string[],
+): ChangePreview {
   return {
     verdict: blocked.length > 0 ? 'blocked' : 'ready',
-    command: command ? shown(command) : instead,
+    command: command ? formatCommand(command) : instead,
     does,
     findings: [
       ...blocked.map((reason) => createFinding('blocked', reason)),
-      ...[...warnings, ...others].map((reason) => createFinding('warning', reason)),
+      ...[...warnings, ...extraWarnings].map((reason) => createFinding('warning', reason)),
     ],
   };
 }
 
-export const nothingToDo = (reason: string): Preview => ({
+export const nothingToDoPreview = (reason: string): ChangePreview => ({
   verdict: 'nothing to do',
   command: null,
   does: [reason],
   findings: [],
 });
 
-export const blockedPreview = (reason: string, remedy: string | null = null): Preview => ({
+export const blockedPreview = (reason: string, remedy: string | null = null): ChangePreview => ({
   verdict: 'blocked',
   command: null,
   does: [],
@@ -98,16 +105,16 @@ function formatHeading(change: RequestedChange, { name, address }: ActionTarget)
   return `${what} ${name}${name === address ? '' : ` (${address})`}`;
 }
 
-function findingLine({ status, reason, remedy, key }: Finding): string {
+function findingLine({ status, reason, remedy, key }: PreviewFinding): string {
   if (status === 'warning' && key !== undefined) return `overridden: ${reason}`;
-  return `${status}: ${reason}${remedy === null ? '' : `; ${remedy}`}${overrideOffer(key)}`;
+  return `${status}: ${reason}${remedy === null ? '' : `; ${remedy}`}${formatOverrideHint(key)}`;
 }
 
 /** Lists the effects of the change, the exact command, and any blockers and warnings. */
 export function previewLines(
   change: RequestedChange,
   target: ActionTarget,
-  { verdict, command, does, findings }: Preview,
+  { verdict, command, does, findings }: ChangePreview,
 ): readonly string[] {
   // A Node object is changed through the Kubernetes API, so the kubectl command is only an equivalent.
   const label = change.kind === 'reboot' || change.kind === 'restart' ? 'command' : 'same as';
@@ -120,9 +127,13 @@ export function previewLines(
 }
 
 /** Formats the preview as one JSON object, whose fields are listed in docs/dev/json.md. */
-export function previewJson({ kind }: RequestedChange, { name, address }: ActionTarget, preview: Preview): string {
+export function previewJson(
+  { kind }: RequestedChange,
+  { name, address }: ActionTarget,
+  preview: ChangePreview,
+): string {
   const { verdict, command, does, findings } = preview;
-  return jsonText({ action: kind, verdict, node: { name, address }, command, does, findings });
+  return formatJsonOutput({ action: kind, verdict, node: { name, address }, command, does, findings });
 }
 
 /** Prints lines and asks the user for confirmation. */
@@ -137,10 +148,10 @@ export interface Prompter extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatu
    * @param description - e.g. "the address of the new machine"
    * @param skipLabel - e.g. "add it later"
    */
-  request(wanted: string, without: string): Promise<string | null>;
+  request(description: string, skipLabel: string): Promise<string | null>;
 }
 
-export interface ActionJob {
+export interface NodeChangeContext {
   readonly target: ActionTarget;
   readonly engine: Engine;
   readonly setup: ClusterSetup;
@@ -148,5 +159,5 @@ export interface ActionJob {
   /** Sets the lines to print if the program is interrupted. They say what continues and how to check on it. */
   readonly setExitNotice: (words: () => readonly string[]) => void;
   /** Shows the preview. Resolves with null if the change is confirmed, and otherwise with the exit code. */
-  readonly confirmPreview: (preview: Preview) => Promise<number | null>;
+  readonly confirmPreview: (preview: ChangePreview) => Promise<number | null>;
 }

@@ -4,54 +4,57 @@ import type { PowerRequest } from '../../domain/power/types.ts';
 import { isInFinalCheck } from '../../domain/run/turn.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { Engine } from '../../program/engine.ts';
-import { openUpgrade } from '../../program/upgrade/upgrade.ts';
+import { openUpgradeServices } from '../../program/upgrade/upgrade.ts';
 import { waitForState } from '../../state/pause.ts';
 import { findRun } from '../../state/run/find-run.ts';
 import { hasClusterFacts } from '../../state/run/hands/read.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
-import { finishRun, type RunDialogue } from '../run/run-flow.ts';
-import type { Intent, RunQuestion } from '../run/run-question.ts';
-import { namedOverrides } from '../shared/overrides.ts';
+import { followRunToExitCode, type RunDialogue } from '../run/run-flow.ts';
+import type { AnswerIntent, RunQuestion } from '../run/run-question.ts';
+import { resolveOverrideKeys } from '../shared/overrides.ts';
 import type { TypedAnswer } from '../shared/question.ts';
-import { whenPlanned } from '../shared/when-planned.ts';
-import { purposes, type RequestedChange } from './command.ts';
-import { type ActionJob, blockedPreview, type Preview, previewOfPlan } from './preview.ts';
+import { waitForPlan } from '../shared/when-planned.ts';
+import { confirmPurposeByKind, type RequestedChange } from './command.ts';
+import { blockedPreview, buildRebootPreview, type ChangePreview, type NodeChangeContext } from './preview.ts';
 
-type Reboot = Extract<RequestedChange, { readonly kind: 'reboot' }>;
+type RebootChange = Extract<RequestedChange, { readonly kind: 'reboot' }>;
 
-const hasBegun = (state: RunState): boolean => state.phase === 'working' || isInFinalCheck(state);
+const hasRunStarted = (state: RunState): boolean => state.phase === 'working' || isInFinalCheck(state);
 
 /** Returns true if the run has started and reboots only this node. */
 function isRebootingNode(state: RunState, address: string): boolean {
   const { plan } = state;
   const [node, ...others] = plan.nodes;
-  return plan.task.kind === 'reboot' && hasBegun(state) && node?.address === address && others.length === 0;
+  return plan.task.kind === 'reboot' && hasRunStarted(state) && node?.address === address && others.length === 0;
 }
 
 /** The timeout is long because the control planes may respond slowly while one of them reboots. */
-const clusterIdMs = 120_000;
+const clusterIdTimeoutMs = 120_000;
 
 /** Waits for the survey to read the cluster ID. Returns null if no control plane responds in time. */
-async function whenIdentified({ surveyStore }: Engine): Promise<string | null> {
+async function waitForClusterId({ surveyStore }: Engine): Promise<string | null> {
   const id = (): string | null => getLastValue(surveyStore.getState().cluster.clusterId);
-  await waitForState(surveyStore, () => id() !== null, AbortSignal.timeout(clusterIdMs));
+  await waitForState(surveyStore, () => id() !== null, AbortSignal.timeout(clusterIdTimeoutMs));
   return id();
 }
 
 /** Returns 'same' if an earlier talos-tui left this reboot unfinished, or a blocked preview for another run. */
-async function earlierRun({ engine, setup, target }: ActionJob, run: RunSource): Promise<'same' | Preview | null> {
+async function checkUnfinishedRun(
+  { engine, setup, target }: NodeChangeContext,
+  run: RunSource,
+): Promise<'same' | ChangePreview | null> {
   const { clusterName, context } = engine.store.getState();
   const unfinishedText = run.unfinished(getLastValue(clusterName) ?? context);
   if (unfinishedText === null) return null;
-  const clusterId = await whenIdentified(engine);
+  const clusterId = await waitForClusterId(engine);
   const earlier = clusterId === null ? null : findRun(setup.stateFolder, clusterId);
   if (earlier?.kind === 'run' && isRebootingNode(earlier.state, target.address)) return 'same';
   // The run belonged to another cluster with the same name, or it ended without a report.
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
   // The description is read again, because it is now known whether the run belongs to this cluster.
-  const whole = run.unfinished(getLastValue(clusterName) ?? context) ?? unfinishedText;
-  return blockedPreview(whole, `finish or watch it first: ${talosTuiLine('upgrade', '--plain')}`);
+  const updatedText = run.unfinished(getLastValue(clusterName) ?? context) ?? unfinishedText;
+  return blockedPreview(updatedText, `finish or watch it first: ${talosTuiLine('upgrade', '--plain')}`);
 }
 
 /**
@@ -59,14 +62,14 @@ async function earlierRun({ engine, setup, target }: ActionJob, run: RunSource):
  * `listChanges` returns something. A failure ends the run, because nobody is asked how to handle it.
  */
 function createAutoDialogue(
-  { prompter, target: { name } }: ActionJob,
+  { prompter, target: { name } }: NodeChangeContext,
   run: RunSource,
-  news: () => readonly string[],
+  listChanges: () => readonly string[],
 ): RunDialogue {
   let key: string | null = null;
 
   /** Returns true for the answer that ends a run which cannot continue without the user. */
-  function isEnding(intent: Intent): boolean {
+  function endsStalledRun(intent: AnswerIntent): boolean {
     const view = run.getState();
     if (view.kind !== 'ours') return false;
     if (view.run.trouble !== null) return intent.kind === 'quit';
@@ -76,12 +79,12 @@ function createAutoDialogue(
 
   async function answerTo({ typed, options }: RunQuestion): Promise<TypedAnswer | null> {
     if (typed?.kind === 'confirm') {
-      const lines = news();
+      const lines = listChanges();
       await prompter.say(lines);
-      if (lines.length > 0) await prompter.confirm(name, purposes.reboot);
+      if (lines.length > 0) await prompter.confirm(name, confirmPurposeByKind.reboot);
     }
     if (typed !== null) return { kind: 'typed' };
-    const index = options.findIndex(isEnding);
+    const index = options.findIndex(endsStalledRun);
     return index < 0 ? null : { kind: 'option', index };
   }
 
@@ -107,7 +110,7 @@ function createAutoDialogue(
  * Lists new warnings, and the command if it has changed since the user confirmed the node.
  * @param before - null if the node was not confirmed in this process, so the command is always listed
  */
-function newsSince(before: Preview | null, { run, shown }: UpgradeSource): readonly string[] {
+function listChangesSincePreview(before: ChangePreview | null, { run, shown }: UpgradeSource): readonly string[] {
   const view = run.getState();
   const asked = view.kind === 'ours' ? view.run.state.asked : null;
   if (!asked) return [];
@@ -120,11 +123,11 @@ function newsSince(before: Preview | null, { run, shown }: UpgradeSource): reado
 }
 
 /** Aborts a reboot that has not started. Returns lines on what continues after exit and how to watch it. */
-function leave(run: RunSource, name: string): readonly string[] {
+function prepareToExit(run: RunSource, name: string): readonly string[] {
   const view = run.getState();
   const state = view.kind === 'ours' ? view.run.state : null;
   if (state?.phase === 'ended') return [`left: the reboot of ${name} has ended`];
-  if (view.kind !== 'theirs' && !(state && hasBegun(state))) {
+  if (view.kind !== 'theirs' && !(state && hasRunStarted(state))) {
     run.choose('abort');
     return ['left: nothing was changed'];
   }
@@ -135,26 +138,29 @@ function leave(run: RunSource, name: string): readonly string[] {
 }
 
 /** Reboots a node as the live view does, with a run's journal and supervisor. Returns the exit code. */
-export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] }: Reboot): Promise<number> {
-  const { engine, setup, target, prompter, setExitNotice: onLeave, confirmPreview: agree } = job;
-  const { upgrade, power } = openUpgrade(engine, setup, null);
+export async function runNodeReboot(
+  job: NodeChangeContext,
+  { mode, drain, overrides = [] }: RebootChange,
+): Promise<number> {
+  const { engine, setup, target, prompter, setExitNotice, confirmPreview } = job;
+  const { upgrade, power } = openUpgradeServices(engine, setup, null);
   const { run, shown, start } = upgrade;
-  onLeave(() => leave(run, target.name));
+  setExitNotice(() => prepareToExit(run, target.name));
   start();
-  const earlier = await earlierRun(job, run);
+  const earlier = await checkUnfinishedRun(job, run);
   const task = { kind: 'reboot', mode, drain } as const;
   let request: PowerRequest = { task, addresses: [target.address], overrides: [] };
-  let preview: Preview | null = null;
+  let preview: ChangePreview | null = null;
   if (earlier === 'same') {
     await prompter.say([`the reboot of ${target.name} is already in progress`]);
     run.open();
   } else {
     if (earlier === null) {
-      const plan = await whenPlanned(engine, power, request, hasClusterFacts);
-      request = { ...request, overrides: namedOverrides(plan, overrides) };
+      const plan = await waitForPlan(engine, power, request, hasClusterFacts);
+      request = { ...request, overrides: resolveOverrideKeys(plan, overrides) };
     }
-    preview = earlier ?? previewOfPlan(power.plan(request), shown);
-    const exitCode = await agree(preview);
+    preview = earlier ?? buildRebootPreview(power.plan(request), shown);
+    const exitCode = await confirmPreview(preview);
     if (exitCode !== null) return exitCode;
     const refusal = power.begin(request);
     if (refusal !== null) {
@@ -162,6 +168,6 @@ export async function changeByRun(job: ActionJob, { mode, drain, overrides = [] 
       return exitCodes.notHealthy;
     }
   }
-  const answers = createAutoDialogue(job, run, () => newsSince(preview, upgrade));
-  return finishRun(upgrade, answers, Date.now);
+  const dialogue = createAutoDialogue(job, run, () => listChangesSincePreview(preview, upgrade));
+  return followRunToExitCode(upgrade, dialogue, Date.now);
 }

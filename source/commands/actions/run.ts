@@ -1,6 +1,6 @@
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
-import { startEngine, whenWhole } from '../../program/engine.ts';
+import { startEngine, waitForAllNodesRead } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -8,33 +8,33 @@ import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { plainText } from '../shared/dialogue.ts';
+import { joinPlainLines } from '../shared/dialogue.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
-import { openPrint, warn, withCluster } from '../shared/print.ts';
-import { option } from '../shared/question.ts';
-import { namedNodes, readDeadlineMs, whileAnswered } from '../shared/read-cluster.ts';
-import { usage } from '../usage.ts';
-import { changeByAction } from './action.ts';
-import { type ChangeRequest, purposes, type RequestedChange } from './command.ts';
+import { openStdoutPrinter, printWarning, runWithCluster } from '../shared/print.ts';
+import { createQuestionOption } from '../shared/question.ts';
+import { clusterReadTimeoutMs, findNodesByName, withUnreachableError } from '../shared/read-cluster.ts';
+import { createUsageError } from '../usage.ts';
+import { runNodeAction } from './action.ts';
+import { type ChangeRequest, confirmPurposeByKind, type RequestedChange } from './command.ts';
 import {
-  type ActionJob,
   type ActionTarget,
-  type Preview,
+  type ChangePreview,
+  type NodeChangeContext,
   type Prompter,
   previewJson,
   previewLines,
 } from './preview.ts';
-import { changeByRun } from './reboot.ts';
+import { runNodeReboot } from './reboot.ts';
 
 /** Creates a prompter for scripts, which prints lines and never asks anything. */
 export function openScriptPrompter(shutdown: Shutdown): Prompter {
-  const print = openPrint(shutdown);
+  const print = openStdoutPrinter(shutdown);
   let printedAt = Date.now();
   return {
     async say(lines) {
       if (lines.length === 0) return;
       printedAt = Date.now();
-      await print(plainText(lines));
+      await print(joinPlainLines(lines));
     },
     printedAt: () => printedAt,
     setStatusLines: () => {},
@@ -47,37 +47,37 @@ export function openTerminalPrompter(shutdown: Shutdown): Prompter {
   const dialogue = openDialogue(shutdown);
   // The dialogue must stop after the exit notice is printed, whose clean-up is registered later.
   shutdown.onCleanUp('processes', dialogue.stop);
-  let questions = 0;
+  let questionCount = 0;
   return {
     say: dialogue.say,
     printedAt: dialogue.printedAt,
     setStatusLines: dialogue.setStatusLines,
     async confirm(name, purpose) {
-      questions += 1;
+      questionCount += 1;
       await dialogue.ask({
-        key: `confirm ${questions}`,
+        key: `confirm ${questionCount}`,
         text: [],
         typed: { word: name, prompt: `Type ${name} to ${purpose}, or press Ctrl+C` },
         options: [],
         other: null,
       });
     },
-    async request(wanted, without) {
-      questions += 1;
-      const options = [option(without)];
+    async request(description, skipLabel) {
+      questionCount += 1;
+      const options = [createQuestionOption(skipLabel)];
       const answer = await dialogue.ask({
-        key: `request ${questions}`,
+        key: `request ${questionCount}`,
         text: [],
         typed: null,
         options,
-        other: wanted,
+        other: description,
       });
       return answer.kind === 'other' ? answer.text : null;
     },
   };
 }
 
-const guarded: Readonly<Record<RequestedChange['kind'], GuardedCommand>> = {
+const guardedCommandByKind: Readonly<Record<RequestedChange['kind'], GuardedCommand>> = {
   reboot: 'reboot',
   restart: 'service',
   cordon: 'cordon',
@@ -88,23 +88,23 @@ const guarded: Readonly<Record<RequestedChange['kind'], GuardedCommand>> = {
 /** Returns the name that confirms a change, or the address if another node has the same name. */
 function getConfirmationName(node: NodeRecord, { nodes }: ClusterState): string {
   const name = nodeName(node);
-  const isOnly = selectNodes(nodes).filter((one) => nodeName(one) === name).length === 1;
-  return isOnly ? name : node.address;
+  const isUnique = selectNodes(nodes).filter((one) => nodeName(one) === name).length === 1;
+  return isUnique ? name : node.address;
 }
 
 /** @throws AppError `configuration` if the node does not exist, or if `--yes` names a different node */
 function resolveTarget({ node, yes }: ChangeRequest, state: ClusterState): ActionTarget {
-  const [record] = whileAnswered(state, () => namedNodes([node], state));
-  if (!record) throw usage(`no node ${JSON.stringify(sanitizeLine(node))}`);
+  const [record] = withUnreachableError(state, () => findNodesByName([node], state));
+  if (!record) throw createUsageError(`no node ${JSON.stringify(sanitizeLine(node))}`);
   const name = getConfirmationName(record, state);
   if (yes !== null && yes !== name) {
     const typed = JSON.stringify(sanitizeLine(yes));
-    throw usage(`--yes ${typed} does not confirm ${name}`, `to confirm it: --yes ${name}`);
+    throw createUsageError(`--yes ${typed} does not confirm ${name}`, `to confirm it: --yes ${name}`);
   }
   return { name, address: record.address };
 }
 
-const getExitCode = ({ verdict }: Preview): number => {
+const getExitCode = ({ verdict }: ChangePreview): number => {
   if (verdict === 'reading') return exitCodes.nothingRead;
   return verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy;
 };
@@ -117,23 +117,23 @@ async function changeNode(
 ): Promise<number> {
   const { change, yes, dryRun } = request;
   const { readOnly, roles } = setup.settings;
-  const refusal = findPermissionBlocker({ readOnly, roles }, guarded[change.kind]);
+  const refusal = findPermissionBlocker({ readOnly, roles }, guardedCommandByKind[change.kind]);
   if (refusal !== null && !dryRun) {
-    warn(`nothing was changed: ${refusal}`);
+    printWarning(`nothing was changed: ${refusal}`);
     return exitCodes.notHealthy;
   }
   const engine = startEngine({ ...setup, keepUpdated: true });
   shutdown.onCleanUp('processes', engine.stop);
-  if (process.stderr.isTTY) warn('reading the cluster');
-  await whenWhole(engine, readDeadlineMs);
+  if (process.stderr.isTTY) printWarning('reading the cluster');
+  await waitForAllNodesRead(engine, clusterReadTimeoutMs);
   const target = resolveTarget(request, engine.store.getState());
   const prompter = yes === null && !dryRun ? openTerminalPrompter(shutdown) : openScriptPrompter(shutdown);
 
-  async function agree(preview: Preview): Promise<number | null> {
-    if (program.json) await openPrint(shutdown)(previewJson(change, target, preview));
+  async function confirmPreview(preview: ChangePreview): Promise<number | null> {
+    if (program.json) await openStdoutPrinter(shutdown)(previewJson(change, target, preview));
     else await prompter.say(previewLines(change, target, preview));
     if (dryRun || preview.verdict !== 'ready') return getExitCode(preview);
-    await prompter.confirm(target.name, purposes[change.kind]);
+    await prompter.confirm(target.name, confirmPurposeByKind[change.kind]);
     return null;
   }
 
@@ -145,11 +145,11 @@ async function changeNode(
     // The empty line is needed because Ctrl+C leaves "^C" on the current line.
     await prompter.say(['', ...(setup.faults === null ? words : ['the practice cluster is discarded on exit'])]);
   });
-  const onLeave = (words: () => readonly string[]): void => {
+  const setExitNotice = (words: () => readonly string[]): void => {
     exitNoticeLines = words;
   };
-  const job: ActionJob = { target, engine, setup, prompter, setExitNotice: onLeave, confirmPreview: agree };
-  const exitCode = await (change.kind === 'reboot' ? changeByRun(job, change) : changeByAction(job, change));
+  const job: NodeChangeContext = { target, engine, setup, prompter, setExitNotice, confirmPreview };
+  const exitCode = await (change.kind === 'reboot' ? runNodeReboot(job, change) : runNodeAction(job, change));
   isOver = true;
   return exitCode;
 }
@@ -159,5 +159,5 @@ async function changeNode(
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runChange(program: ProgramOptions, request: ChangeRequest, shutdown: Shutdown): Promise<void> {
-  await withCluster(program, shutdown, (setup) => changeNode(program, request, setup, shutdown));
+  await runWithCluster(program, shutdown, (setup) => changeNode(program, request, setup, shutdown));
 }

@@ -1,8 +1,8 @@
 import { imageTrialSeconds } from '../../domain/apply/change.ts';
-import { type AnyCommand, defineCommand, overrideOption, type SharedValues, type Values } from '../command.ts';
-import { needsTerminal, parseNodeArguments, usage } from '../usage.ts';
+import { type AnyCommand, defineCommand, type OptionValues, overrideOption, type SharedValues } from '../command.ts';
+import { createUsageError, parseNodeArguments, requireTerminal } from '../usage.ts';
 
-const options = {
+const applyOptions = {
   trial: {
     type: 'string',
     value: 'DURATION',
@@ -16,14 +16,14 @@ const options = {
 } as const;
 
 /** The range of trial durations that the server accepts, and the default. */
-const trials = { shortest: 30, longest: 600, usual: 120 } as const;
+const trialLimitsSeconds = { shortest: 30, longest: 600, usual: 120 } as const;
 
 function parseTrialSeconds(text: string | undefined): number {
-  if (text === undefined) return trials.usual;
+  if (text === undefined) return trialLimitsSeconds.usual;
   const [, count, unit] = /^(\d{1,4})(s|m)$/.exec(text) ?? [];
   const seconds = Number(count) * (unit === 'm' ? 60 : 1);
-  if (seconds >= trials.shortest && seconds <= trials.longest) return seconds;
-  throw usage('--trial takes 30s to 10m');
+  if (seconds >= trialLimitsSeconds.shortest && seconds <= trialLimitsSeconds.longest) return seconds;
+  throw createUsageError('--trial takes 30s to 10m');
 }
 
 export interface ApplyRequest {
@@ -38,9 +38,12 @@ export interface ApplyRequest {
   readonly upgrade?: { readonly to: string | null; readonly drain: boolean; readonly workersInRow: boolean };
 }
 
-function read(values: Values<typeof options> & SharedValues, words: readonly string[]): ApplyRequest {
+function parseApplyRequest(
+  values: OptionValues<typeof applyOptions> & SharedValues,
+  words: readonly string[],
+): ApplyRequest {
   const { 'dry-run': dryRun = false, kubernetes = false, remove = false, trial } = values;
-  if (values.json && !dryRun) throw usage('--json works only with --dry-run');
+  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
   return {
     nodes: parseNodeArguments(words),
     trial: parseTrialSeconds(trial),
@@ -51,27 +54,29 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
   };
 }
 
-async function run(...[program, request, shutdown]: Parameters<AnyCommand['run']>): Promise<void> {
-  const wanted = request as ApplyRequest;
-  if (wanted.dryRun) return (await import('./dry-run.ts')).planApply(program, wanted, shutdown);
-  needsTerminal(`${wanted.upgrade ? 'upgrade-k8s' : 'apply'} needs a terminal; --dry-run prints the plan without one`);
-  return (await import('./run.ts')).runApply(program, wanted, shutdown);
+async function runApplyCommand(...[program, request, shutdown]: Parameters<AnyCommand['run']>): Promise<void> {
+  const applyRequest = request as ApplyRequest;
+  if (applyRequest.dryRun) return (await import('./dry-run.ts')).runApplyDryRun(program, applyRequest, shutdown);
+  requireTerminal(
+    `${applyRequest.upgrade ? 'upgrade-k8s' : 'apply'} needs a terminal; --dry-run prints the plan without one`,
+  );
+  return (await import('./run.ts')).runApply(program, applyRequest, shutdown);
 }
 
-export const apply = defineCommand({
+export const applyCliCommand = defineCommand({
   name: 'apply',
   group: 'cluster',
   words: '[NODE…]',
   summary: 'apply your configuration files, one node at a time',
   details:
     'Changes that take effect immediately are tried first: Talos reverts them unless you confirm.\nExit codes with --dry-run: 0 ready or nothing to apply; 1 blocked; 2 something could not be read.\nSee also: talos-tui docs machine-config',
-  options,
+  options: applyOptions,
   refusesOnce: '--dry-run prints the plan',
-  read,
-  run,
+  read: parseApplyRequest,
+  run: runApplyCommand,
 });
 
-const ofUpgrade = {
+const kubernetesUpgradeOptions = {
   to: {
     type: 'string',
     value: 'VERSION',
@@ -80,26 +85,30 @@ const ofUpgrade = {
   drain: { type: 'boolean', help: 'drain each node before its kubelet moves to a new minor version' },
   'workers-in-a-row': { type: 'boolean', help: 'confirm once for all workers; stop if one fails' },
   override: overrideOption,
-  'dry-run': options['dry-run'],
+  'dry-run': applyOptions['dry-run'],
   plain: { type: 'boolean', help: 'has no effect: upgrade-k8s always prints lines' },
 } as const;
 
-export const upgradeKubernetes = defineCommand({
+export const upgradeKubernetesCommand = defineCommand({
   name: 'upgrade-k8s',
   group: 'cluster',
   summary: 'upgrade Kubernetes, one component at a time',
   details:
     'Each component must be healthy before the next one is upgraded. If a new image is unhealthy, Talos rolls it back automatically.\nExit codes with --dry-run: 0 ready or nothing to upgrade; 1 blocked; 2 something could not be read.\nSee also: talos-tui docs upgrade',
-  options: ofUpgrade,
+  options: kubernetesUpgradeOptions,
   refusesOnce: '--dry-run prints the plan',
   checksAllNodes: true,
   read(values, words): ApplyRequest {
     const { 'dry-run': dryRun = false, to = null, drain = false, 'workers-in-a-row': workersInRow = false } = values;
     if (words.length > 0 || values.nodes) {
-      throw usage('upgrade-k8s takes no nodes: Kubernetes is upgraded as a whole', 'give the version with --to');
+      throw createUsageError(
+        'upgrade-k8s takes no nodes: Kubernetes is upgraded as a whole',
+        'give the version with --to',
+      );
     }
-    if (to !== null && !/^v?\d+\.\d+(\.\d+(-[\w.]+)?)?$/.test(to)) throw usage('--to takes a version, e.g. v1.36.3');
-    if (values.json && !dryRun) throw usage('--json works only with --dry-run');
+    if (to !== null && !/^v?\d+\.\d+(\.\d+(-[\w.]+)?)?$/.test(to))
+      throw createUsageError('--to takes a version, e.g. v1.36.3');
+    if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
     return {
       nodes: [],
       trial: imageTrialSeconds,
@@ -110,5 +119,5 @@ export const upgradeKubernetes = defineCommand({
       upgrade: { to, drain, workersInRow },
     };
   },
-  run,
+  run: runApplyCommand,
 });

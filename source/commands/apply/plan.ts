@@ -6,19 +6,19 @@ import { type KubernetesUpgrade, resolveKubernetesTarget } from '../../domain/up
 import { planNextKubernetesUpgrade } from '../../domain/upgrade-k8s/offers.ts';
 import { buildKubernetesOverview, type KubernetesVersionOverview } from '../../domain/upgrade-k8s/outlook.ts';
 import { pluralize } from '../../domain/words.ts';
-import { type Engine, whenWhole } from '../../program/engine.ts';
-import type { OpenUpgrade } from '../../program/upgrade/upgrade.ts';
+import { type Engine, waitForAllNodesRead } from '../../program/engine.ts';
+import type { UpgradeServices } from '../../program/upgrade/upgrade.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
-import { namedOverrides, overrideOffer } from '../shared/overrides.ts';
-import { namedNodes } from '../shared/read-cluster.ts';
-import { whenPlanned } from '../shared/when-planned.ts';
+import { formatOverrideHint, resolveOverrideKeys } from '../shared/overrides.ts';
+import { findNodesByName } from '../shared/read-cluster.ts';
+import { waitForPlan } from '../shared/when-planned.ts';
 import type { ApplyRequest } from './command.ts';
 
 /** This limits how long the plan waits for unreachable nodes. */
-const settleMs = 30_000;
+const clusterReadTimeoutMs = 30_000;
 
-interface ReadPlan {
+interface ApplyPlanResult {
   readonly request: PowerRequest;
   readonly plan: PowerPlan;
   /** The status of each node's new configuration, by address. */
@@ -31,10 +31,10 @@ interface ReadPlan {
  * Plans the next step to a Kubernetes version, which may be several minors and Talos upgrades away.
  * @throws AppError `configuration` if there is no such version
  */
-async function upgradeFor(
+async function planKubernetesStep(
   { to: typed, drain, workersInRow }: NonNullable<ApplyRequest['upgrade']>,
   { store }: Engine,
-  { releases, releaseList }: OpenUpgrade['upgrade'],
+  { releases, releaseList }: UpgradeServices['upgrade'],
 ): Promise<{ readonly upgrade: KubernetesUpgrade; readonly outlook: KubernetesVersionOverview }> {
   const nodes = selectNodes(store.getState().nodes);
   const kubernetes = nodes.map(getKubernetesVersion);
@@ -53,16 +53,16 @@ async function upgradeFor(
  * Returns the plan once all of its inputs have been read, or after a timeout.
  * @throws AppError `configuration` for an unknown node name
  */
-export async function readPlan(
+export async function readApplyPlan(
   engine: Engine,
-  { power, upgrade }: OpenUpgrade,
-  { nodes, trial, kubernetes, removes, upgrade: wanted, overrides = [] }: ApplyRequest,
-): Promise<ReadPlan> {
-  if (wanted) void upgrade.releaseList?.refresh();
-  await whenWhole(engine, settleMs);
-  const step = wanted && (await upgradeFor(wanted, engine, upgrade));
+  { power, upgrade }: UpgradeServices,
+  { nodes, trial, kubernetes, removes, upgrade: requestedUpgrade, overrides = [] }: ApplyRequest,
+): Promise<ApplyPlanResult> {
+  if (requestedUpgrade) void upgrade.releaseList?.refresh();
+  await waitForAllNodesRead(engine, clusterReadTimeoutMs);
+  const step = requestedUpgrade && (await planKubernetesStep(requestedUpgrade, engine, upgrade));
   const shared = { kind: 'apply', trial, kubernetes, removes } as const;
-  const addresses = namedNodes(nodes, engine.store.getState()).map(({ address }) => address);
+  const addresses = findNodesByName(nodes, engine.store.getState()).map(({ address }) => address);
   const request: PowerRequest = {
     task: step ? { ...shared, source: 'upgrade', upgrade: step.upgrade } : { ...shared, source: 'folder' },
     addresses,
@@ -70,10 +70,10 @@ export async function readPlan(
   };
   upgrade.start();
   power.prepare(request);
-  const read = await whenPlanned(engine, power, request, ({ changes = {} }) =>
+  const read = await waitForPlan(engine, power, request, ({ changes = {} }) =>
     addresses.every((address) => changes[address]),
   );
-  const overriding = { ...request, overrides: namedOverrides(read, overrides) };
+  const overriding = { ...request, overrides: resolveOverrideKeys(read, overrides) };
   return {
     request: overriding,
     plan: overriding.overrides.length > 0 ? power.plan(overriding) : read,
@@ -84,12 +84,12 @@ export async function readPlan(
 
 const shouldPrintCheck = ({ status }: PowerCheck): boolean => status !== 'passed';
 
-function checkLines({ title, status, findings, summary }: PowerCheck): readonly string[] {
+function formatCheck({ title, status, findings, summary }: PowerCheck): readonly string[] {
   if (findings.length === 0) return [`${title}: ${summary}`];
   return findings.map(({ reason, remedy, status: own, isOverridden, key }) => {
     if (isOverridden) return `${title}, overridden: ${reason}`;
     const label = own === 'blocked' ? 'blocked' : status === 'reading' ? 'reading' : 'warning';
-    return `${title}, ${label}: ${reason}${remedy === null ? '' : `; ${remedy}`}${overrideOffer(key)}`;
+    return `${title}, ${label}: ${reason}${remedy === null ? '' : `; ${remedy}`}${formatOverrideHint(key)}`;
   });
 }
 
@@ -104,7 +104,7 @@ function upgradePathLines({ task }: PowerRequest): readonly string[] {
 }
 
 /** Suggests changing only the nodes that are not blocked, unless a blocker affects the whole plan. */
-function withoutBlocked({ nodes, checks, verdict, request: { task } }: PowerPlan): readonly string[] {
+function unblockedNodesHint({ nodes, checks, verdict, request: { task } }: PowerPlan): readonly string[] {
   const isForAll = task.kind === 'apply' && task.upgrade;
   if (verdict !== 'blocked' || isForAll) return [];
   const blocking = checks
@@ -118,7 +118,7 @@ function withoutBlocked({ nodes, checks, verdict, request: { task } }: PowerPlan
 }
 
 /** Lists the changes to each node with the exact command, followed by any blockers. */
-export function planLines(plan: PowerPlan, shown: (command: PlannedCommand) => string): readonly string[] {
+export function applyPlanLines(plan: PowerPlan, formatCommand: (command: PlannedCommand) => string): readonly string[] {
   const { nodes, checks, verdict, afterwards } = plan;
   if (nodes.length === 0) {
     const reasons = checks.flatMap(({ id, findings }) =>
@@ -132,13 +132,13 @@ export function planLines(plan: PowerPlan, shown: (command: PlannedCommand) => s
     ...nodes.flatMap(({ name, does, command }) => [
       `${name}: ${does[0] ?? 'not ready'}`,
       ...does.slice(1).map((line) => `  ${line}`),
-      ...(command === null ? [] : [`  ${shown(command)}`]),
+      ...(command === null ? [] : [`  ${formatCommand(command)}`]),
     ]),
-    ...checks.filter(shouldPrintCheck).flatMap(checkLines),
+    ...checks.filter(shouldPrintCheck).flatMap(formatCheck),
     ...(verdict === 'ready'
       ? [...afterwards.map(({ words }) => `Afterwards: ${words}`), `${pluralize(nodes.length, 'node')} to change`]
       : []),
-    ...withoutBlocked(plan),
+    ...unblockedNodesHint(plan),
     ...upgradePathLines(plan.request),
   ];
 }

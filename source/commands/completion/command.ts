@@ -1,23 +1,25 @@
 import { type AnyCommand, defineCommand } from '../command.ts';
-import { rejectExtraArguments, usage } from '../usage.ts';
+import { createUsageError, rejectExtraArguments } from '../usage.ts';
 
-const shells = ['bash', 'zsh', 'fish'] as const;
+const supportedShells = ['bash', 'zsh', 'fish'] as const;
 
 /** Requests either a shell's completion script, or completions for a line whose last word is incomplete. */
-export type CompletionRequest = { readonly shell: (typeof shells)[number] } | { readonly line: readonly string[] };
+export type CompletionRequest =
+  | { readonly shell: (typeof supportedShells)[number] }
+  | { readonly line: readonly string[] };
 
-export const completion: AnyCommand = defineCommand({
+export const completionCommand: AnyCommand = defineCommand({
   name: 'completion',
   group: 'setup',
   words: 'bash|zsh|fish',
-  choices: shells,
+  choices: supportedShells,
   summary: 'print a shell completion script',
   options: {},
   read(_values, [name, ...words]): CompletionRequest {
     if (name === 'line') return { line: words };
     rejectExtraArguments('completion', words, ': it takes one shell');
-    const shell = shells.find((one) => one === name);
-    if (shell === undefined) throw usage(`completion takes ${shells.join(', ')}`);
+    const shell = supportedShells.find((one) => one === name);
+    if (shell === undefined) throw createUsageError(`completion takes ${supportedShells.join(', ')}`);
     return { shell };
   },
   run: async (_program, request, shutdown) => (await import('./run.ts')).runCompletion(request, shutdown),

@@ -1,30 +1,30 @@
 import { getHostEnvironment } from '../../config/paths.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { commands } from '../all.ts';
-import type { AnyCommand, Option } from '../command.ts';
-import { talosServices } from '../logs/command.ts';
-import { parseUnfinished, sharedOptions } from '../options.ts';
-import { openPrint } from '../shared/print.ts';
-import { view } from '../view/command.ts';
+import { allCommands } from '../all.ts';
+import type { AnyCommand, OptionSpec } from '../command.ts';
+import { builtInTalosServices } from '../logs/command.ts';
+import { parsePartialCommandLine, sharedOptions } from '../options.ts';
+import { openStdoutPrinter } from '../shared/print.ts';
+import { liveViewCommand } from '../view/command.ts';
 import type { CompletionRequest } from './command.ts';
 
-interface Candidate {
+interface CompletionCandidate {
   readonly word: string;
   /** This is empty if the word needs no explanation. */
   readonly help: string;
 }
 
 /** Provides context and node names from local files, without contacting the cluster. */
-export interface CompletionNames {
+export interface CompletionNameSource {
   contexts(typed: Readonly<Record<string, unknown>>): Promise<readonly string[]>;
   nodes(typed: Readonly<Record<string, unknown>>): Promise<readonly string[]>;
 }
 
 /** Lists the names that fit a placeholder of the help, such as `NODE,…` or `[NODE…]`. */
-async function namesFor(
+async function listNamesForPlaceholder(
   placeholder: string,
-  known: CompletionNames,
+  known: CompletionNameSource,
   typed: Readonly<Record<string, unknown>>,
 ): Promise<readonly string[]> {
   switch (/^\[?([A-Z]+)/.exec(placeholder)?.[1]) {
@@ -33,23 +33,24 @@ async function namesFor(
     case 'NODE':
       return known.nodes(typed);
     case 'SERVICE':
-      return talosServices;
+      return builtInTalosServices;
     default:
       return [];
   }
 }
 
-const plain = (words: readonly string[]): readonly Candidate[] => words.map((word) => ({ word, help: '' }));
+const toCandidates = (words: readonly string[]): readonly CompletionCandidate[] =>
+  words.map((word) => ({ word, help: '' }));
 
 /** Completes the last item of a comma-separated list, e.g. the third node in `-n a,b,`. */
-function inList(names: readonly string[], current: string): readonly string[] {
+function completeCommaList(names: readonly string[], current: string): readonly string[] {
   const before = current.slice(0, current.lastIndexOf(',') + 1);
   const given = before.split(',');
   return names.filter((name) => !given.includes(name)).map((name) => before + name);
 }
 
-const listOptionCandidates = (command: AnyCommand | undefined): readonly Candidate[] =>
-  Object.entries<Option>({ ...(command ?? view).options, ...sharedOptions }).map(([name, { help }]) => ({
+const listOptionCandidates = (command: AnyCommand | undefined): readonly CompletionCandidate[] =>
+  Object.entries<OptionSpec>({ ...(command ?? liveViewCommand).options, ...sharedOptions }).map(([name, { help }]) => ({
     word: `--${name}`,
     help,
   }));
@@ -59,25 +60,28 @@ const listOptionCandidates = (command: AnyCommand | undefined): readonly Candida
  * @param line - the words after `talos-tui`; the last one is incomplete, and may be empty
  * @returns an empty list if only a file name fits, because the shell completes those itself
  */
-export async function complete(line: readonly string[], known: CompletionNames): Promise<readonly Candidate[]> {
+export async function listCompletions(
+  line: readonly string[],
+  known: CompletionNameSource,
+): Promise<readonly CompletionCandidate[]> {
   const current = line.at(-1) ?? '';
-  const { option, values, words } = parseUnfinished(line);
-  const command = commands.find(({ name }) => name === words[0]);
-  const offered = async (): Promise<readonly Candidate[]> => {
+  const { option, values, words } = parsePartialCommandLine(line);
+  const command = allCommands.find(({ name }) => name === words[0]);
+  const listAllCandidates = async (): Promise<readonly CompletionCandidate[]> => {
     if (current.startsWith('-') && !current.includes('=')) return listOptionCandidates(command);
     if (option !== null) {
       const inline = /^--[^=]+=/.exec(current)?.[0] ?? '';
-      const names = option.choices ?? (await namesFor(option.value ?? '', known, values));
-      return plain(inList(names, current.slice(inline.length)).map((name) => inline + name));
+      const names = option.choices ?? (await listNamesForPlaceholder(option.value ?? '', known, values));
+      return toCandidates(completeCommaList(names, current.slice(inline.length)).map((name) => inline + name));
     }
-    if (words.length <= 1) return commands.map(({ name, summary }) => ({ word: name, help: summary }));
-    if (words.length === 2 && command?.choices) return plain(command.choices);
+    if (words.length <= 1) return allCommands.map(({ name, summary }) => ({ word: name, help: summary }));
+    if (words.length === 2 && command?.choices) return toCandidates(command.choices);
     const { words: placeholders = '' } = command ?? {};
     // `NODE SERVICE` has a placeholder for each word, while `[NODE…]` covers all words.
     const placeholder = placeholders.split(' ')[words.length - 2] ?? placeholders;
-    return plain(inList(await namesFor(placeholder, known, values), current));
+    return toCandidates(completeCommaList(await listNamesForPlaceholder(placeholder, known, values), current));
   };
-  return (await offered()).filter(({ word }) => word.startsWith(current));
+  return (await listAllCandidates()).filter(({ word }) => word.startsWith(current));
 }
 
 type Shell = Extract<CompletionRequest, { shell: string }>['shell'];
@@ -86,7 +90,7 @@ type Shell = Extract<CompletionRequest, { shell: string }>['shell'];
  * Each script calls talos-tui, which prints one candidate and its description per line. If there are no candidates, the
  * shell offers file names.
  */
-export const scripts: Readonly<Record<Shell, string>> = {
+export const completionScriptByShell: Readonly<Record<Shell, string>> = {
   // bash replaces only the part of a word after the last =, : or @ ($2). macOS ships bash 3.2.
   bash: `_talos_tui() {
   local line=\${COMP_LINE:0:COMP_POINT} word words before
@@ -125,16 +129,16 @@ complete -c talos-tui -f -a '(__talos_tui)'
 `,
 };
 
-type Typed = Parameters<CompletionNames['nodes']>[0];
+type TypedOptionValues = Parameters<CompletionNameSource['nodes']>[0];
 
 /** Picks the options that select other configuration files or another context. */
-function toConfigFlags(typed: Typed) {
+function toConfigFlags(typed: TypedOptionValues) {
   const text = (name: string) => (typeof typed[name] === 'string' ? typed[name] : undefined);
   return { config: text('config'), talosconfig: text('talosconfig'), context: text('context') };
 }
 
 /** The configuration code is imported on demand, because reading the configuration is the slowest part. */
-const known: CompletionNames = {
+const configNameSource: CompletionNameSource = {
   async contexts(typed) {
     const { loadContextNames } = await import('../../config/resolve.ts');
     return loadContextNames(getHostEnvironment(), toConfigFlags(typed));
@@ -147,11 +151,11 @@ const known: CompletionNames = {
 
 /** Runs `talos-tui completion`, which prints a shell's script or the completions that the script requests. */
 export async function runCompletion(request: CompletionRequest, shutdown: Shutdown): Promise<void> {
-  const print = openPrint(shutdown);
-  if ('shell' in request) await print(scripts[request.shell]);
+  const print = openStdoutPrinter(shutdown);
+  if ('shell' in request) await print(completionScriptByShell[request.shell]);
   else {
     // Configuration errors are ignored here, because they are reported when the command runs.
-    const candidates = await complete(request.line, known).catch(() => []);
+    const candidates = await listCompletions(request.line, configNameSource).catch(() => []);
     await print(candidates.map(({ word, help }) => `${sanitizeLine(word)}\t${help}\n`).join(''));
   }
   shutdown.begin({ kind: 'quit', exitCode: 0, message: null });

@@ -1,7 +1,7 @@
 import { findSimilarName } from '../../config/names.ts';
-import { defineCommand, type SharedValues, type Values } from '../command.ts';
+import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
 
-import { hasTerminal, rejectExtraArguments, splitCommaLists, usage } from '../usage.ts';
+import { createUsageError, hasTerminal, rejectExtraArguments, splitCommaLists } from '../usage.ts';
 
 /** These names are copied from source/domain/convert/rules.ts, which start-up must not load. A test compares them. */
 export const subsystemNames = [
@@ -44,7 +44,7 @@ export const subsystemNames = [
   'talos-api-access',
 ] as const;
 
-const options = {
+const convertOptions = {
   only: {
     type: 'string',
     multiple: true,
@@ -74,40 +74,46 @@ export interface ConvertRequest {
   readonly verify: readonly string[] | null;
 }
 
-function read(values: Values<typeof options> & SharedValues, words: readonly string[]): ConvertRequest {
+function parseConvertRequest(
+  values: OptionValues<typeof convertOptions> & SharedValues,
+  words: readonly string[],
+): ConvertRequest {
   const { offline: talos, 'dry-run': dryRun = false } = values;
   if (values.verify) {
-    if (dryRun || values.only || talos !== undefined || values.json) throw usage('--verify takes only names of nodes');
+    if (dryRun || values.only || talos !== undefined || values.json)
+      throw createUsageError('--verify takes only names of nodes');
     return { only: null, talosVersion: null, dryRun, verify: words };
   }
   rejectExtraArguments('convert', words, ': it converts the whole folder');
-  if (values.json && !dryRun) throw usage('--json works only with --dry-run');
+  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
   const only = splitCommaLists(values.only) ?? null;
   const unknown = only?.find((name) => !subsystemNames.some((one) => one === name));
   if (unknown !== undefined) {
-    const meant = findSimilarName(unknown, subsystemNames);
-    throw usage(
-      meant === null ? `--only takes ${subsystemNames.join(', ')}` : `--only: no such part; did you mean ${meant}?`,
+    const suggestion = findSimilarName(unknown, subsystemNames);
+    throw createUsageError(
+      suggestion === null
+        ? `--only takes ${subsystemNames.join(', ')}`
+        : `--only: no such part; did you mean ${suggestion}?`,
     );
   }
   const version = /^v?(1\.\d{1,2})(\.\d+\S*)?$/.exec(talos ?? '');
-  if (talos !== undefined && !version) throw usage('--offline takes a version, e.g. 1.14');
+  if (talos !== undefined && !version) throw createUsageError('--offline takes a version, e.g. 1.14');
   return { only, talosVersion: version && `v${version[1]}${version[2] ?? '.0'}`, dryRun, verify: null };
 }
 
-export const convert = defineCommand({
+export const convertCommand = defineCommand({
   name: 'convert',
   group: 'cluster',
   words: '[--verify [NODE…]]',
   summary: 'convert your configuration files to the Talos 1.14 format',
   details:
     'Shows which settings move to the new documents, and asks before it writes any file. No node is changed.\nExit codes with --dry-run: 0 nothing to convert; 1 something can be converted; 2 something could not be read.\nSee also: talos-tui docs machine-config',
-  options,
+  options: convertOptions,
   refusesOnce: '--dry-run prints the plan',
-  read,
+  read: parseConvertRequest,
   async run(program, request, shutdown) {
     if (!request.dryRun && request.verify === null && !hasTerminal())
-      throw usage('convert needs a terminal; --dry-run prints the plan without one');
+      throw createUsageError('convert needs a terminal; --dry-run prints the plan without one');
     return (await import('./run.ts')).runConvert(program, request, shutdown);
   },
 });

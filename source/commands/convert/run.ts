@@ -10,10 +10,10 @@ import {
 import { backupNoticeLines, conversionLines, conversionWarningLines } from '../../domain/convert/lines.ts';
 import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
 import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { type OpenConversion, openConversion } from '../../program/convert/convert.ts';
-import { unconfirmedPatches } from '../../program/drift/drift.ts';
+import { type PreparedConversion, prepareConversion } from '../../program/convert/convert.ts';
+import { findUnconfirmedPatches } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
-import { type ClusterSetup, find } from '../../program/find.ts';
+import { type ClusterSetup, resolveClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
@@ -21,8 +21,8 @@ import { describeFileError } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
-import { endWith, findPlainly, openPrint, warn } from '../shared/print.ts';
-import { namedNodes, readCluster } from '../shared/read-cluster.ts';
+import { loadSetupForCommand, openStdoutPrinter, printWarning, runAndExit } from '../shared/print.ts';
+import { findNodesByName, readClusterOnce } from '../shared/read-cluster.ts';
 import type { ConvertRequest } from './command.ts';
 import { conversionJson } from './text.ts';
 
@@ -41,9 +41,9 @@ function promptForLine(question: string): Promise<string> {
   });
 }
 
-type Print = (lines: readonly string[]) => Promise<unknown>;
+type LinePrinter = (lines: readonly string[]) => Promise<unknown>;
 
-const nextLines = (): readonly string[] => [
+const nextStepLines = (): readonly string[] => [
   'No node has it yet. Apply it to one node first, then reboot that node to verify it.',
   `  ${talosTuiLine('apply', 'NODE')}`,
   `  ${talosTuiLine('reboot', 'NODE')}`,
@@ -51,15 +51,15 @@ const nextLines = (): readonly string[] => [
 ];
 
 /** A practice cluster is discarded when this command exits, so the user is pointed to the live view. */
-const practiceLines = (): readonly string[] => [
+const practiceHintLines = (): readonly string[] => [
   'To practise the rest, including the reboot that verifies it: talos-tui --demo=1.14',
   `There, ${actionKeyLabel('compare', 'c')} opens the page of differences, and ${actionKeyLabel('convert', 'D')} converts.`,
 ];
 
 /** Returns the exit code. */
-async function write(
-  { shown, ...conversion }: OpenConversion,
-  print: Print,
+async function confirmAndWriteFiles(
+  { shown, ...conversion }: PreparedConversion,
+  print: LinePrinter,
   shutdown: Shutdown,
   demo: ProgramOptions['demo'],
 ): Promise<number> {
@@ -79,14 +79,14 @@ async function write(
   await print([
     ...listChangedFiles(shown).map(({ file }) => `written: ${file}`),
     ...copies.map((file) => `copy: ${path.relative(shown.folder, file)}`),
-    ...(demo === null ? nextLines() : practiceLines()),
+    ...(demo === null ? nextStepLines() : practiceHintLines()),
   ]);
   return exitCodes.healthy;
 }
 
 /** If the user does not answer, the conversion continues with cautious guesses. */
-async function settleGuesses(engine: Engine, setup: ClusterSetup, shutdown: Shutdown): Promise<void> {
-  const open = await unconfirmedPatches(engine, setup);
+async function askAboutGuessedPatches(engine: Engine, setup: ClusterSetup, shutdown: Shutdown): Promise<void> {
+  const open = await findUnconfirmedPatches(engine, setup);
   if (!open?.patches.some(isGuessedAssignment)) return;
   const dialogue = openDialogue(shutdown);
   await askAboutPatches(dialogue, open).finally(dialogue.stop);
@@ -98,16 +98,16 @@ function getExitCode(shown: ConversionReport): number {
   return shown.unexamined.length > 0 ? exitCodes.nothingRead : exitCodes.healthy;
 }
 
-async function convert(
-  conversion: OpenConversion,
+async function showAndConvert(
+  conversion: PreparedConversion,
   { demo, dryRun: isDryRun }: Pick<ProgramOptions, 'demo'> & Pick<ConvertRequest, 'dryRun'>,
-  print: Print,
+  print: LinePrinter,
   shutdown: Shutdown,
 ): Promise<number> {
   const { shown } = conversion;
   const hasChanges = listChangedFiles(shown).length > 0;
   await print(conversionLines(shown).map(({ text }) => text));
-  if (hasChanges && !isDryRun) return write(conversion, print, shutdown, demo);
+  if (hasChanges && !isDryRun) return confirmAndWriteFiles(conversion, print, shutdown, demo);
   if (hasChanges) await print(conversionWarningLines(shown));
   return getExitCode(shown);
 }
@@ -121,34 +121,37 @@ export async function runConvert(
   { only, talosVersion, dryRun, verify }: ConvertRequest,
   shutdown: Shutdown,
 ): Promise<void> {
-  const put = openPrint(shutdown);
-  const print: Print = (lines) => put(lines.map((line) => `${sanitizeText(line)}\n`).join(''));
+  const printText = openStdoutPrinter(shutdown);
+  const print: LinePrinter = (lines) => printText(lines.map((line) => `${sanitizeText(line)}\n`).join(''));
 
-  async function end(conversion: OpenConversion): Promise<number> {
+  async function finishConversion(conversion: PreparedConversion): Promise<number> {
     const { shown } = conversion;
     for (const { file, line, reason } of shown.mistakes) {
-      warn(`${file}${line === null ? '' : `:${line}`}: ${reason}`);
+      printWarning(`${file}${line === null ? '' : `:${line}`}: ${reason}`);
     }
-    for (const reason of shown.unread) warn(reason);
-    if (!program.json) return convert(conversion, { demo: program.demo, dryRun }, print, shutdown);
-    await put(conversionJson(shown));
+    for (const reason of shown.unread) printWarning(reason);
+    if (!program.json) return showAndConvert(conversion, { demo: program.demo, dryRun }, print, shutdown);
+    await printText(conversionJson(shown));
     return getExitCode(shown);
   }
 
   if (talosVersion !== null) {
-    const setup = await find(program, program.demo, (work) => work());
+    const setup = await resolveClusterSetup(program, program.demo, (work) => work());
     shutdown.onCleanUp('files', setup.remove);
-    return endWith(async () => end(await openConversion(setup, { version: talosVersion }, { only })), shutdown);
+    return runAndExit(
+      async () => finishConversion(await prepareConversion(setup, { version: talosVersion }, { only })),
+      shutdown,
+    );
   }
-  const { setup, missing } = await findPlainly(program, shutdown);
-  return endWith(async () => {
+  const { setup, missing } = await loadSetupForCommand(program, shutdown);
+  return runAndExit(async () => {
     if (missing) return exitCodes.nothingRead;
-    const engine = await readCluster(setup, shutdown);
+    const engine = await readClusterOnce(setup, shutdown);
     if (verify) {
-      const { verifyNodes } = await import('../../program/convert/verify-conversion.ts');
-      return verifyNodes(engine, setup.stateFolder, namedNodes(verify, engine.store.getState()), print);
+      const { verifyAllConversions } = await import('../../program/convert/verify-conversion.ts');
+      return verifyAllConversions(engine, setup.stateFolder, findNodesByName(verify, engine.store.getState()), print);
     }
-    if (!dryRun) await settleGuesses(engine, setup, shutdown);
-    return end(await openConversion(setup, engine, { only }));
+    if (!dryRun) await askAboutGuessedPatches(engine, setup, shutdown);
+    return finishConversion(await prepareConversion(setup, engine, { only }));
   }, shutdown);
 }

@@ -1,11 +1,11 @@
 import type { ConversionReport } from '../../domain/convert/conversion.ts';
 import { findIncompatibleMinor } from '../../domain/convert/lines.ts';
-import { jsonText } from '../shared/print.ts';
+import { formatJsonOutput } from '../shared/print.ts';
 
 /** The fields are listed in docs/dev/json.md. */
 export function conversionJson(shown: ConversionReport): string {
   const { folder, files, machines, mistakes, unexamined, guesses, unread, others } = shown;
-  return jsonText({
+  return formatJsonOutput({
     folder,
     files: files.map(({ file, moves, stays, change, fixed, byHand }) => ({
       file,

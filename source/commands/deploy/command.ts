@@ -1,8 +1,8 @@
 import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { defineCommand } from '../command.ts';
-import { needsCursor, needsTerminal, usage } from '../usage.ts';
+import { createUsageError, requireCursorControl, requireTerminal } from '../usage.ts';
 
-export const deploy = defineCommand({
+export const deployCliCommand = defineCommand({
   name: 'deploy',
   group: 'setup',
   words: '[ADDRESS…]',
@@ -13,17 +13,17 @@ export const deploy = defineCommand({
   options: {},
   refusesOnce: 'it asks before it changes a machine',
   read(values, words): readonly string[] {
-    if (values.json) throw usage('--json does not work with deploy');
+    if (values.json) throw createUsageError('--json does not work with deploy');
     if (words.length === 0) return [];
     const read = parseTypedAddresses(words.join(' '));
-    if ('problem' in read) throw usage(read.problem);
+    if ('problem' in read) throw createUsageError(read.problem);
     return read.addresses;
   },
   draws: () => true,
   async run(program, addresses, shutdown) {
-    if (program.flags.readOnly) throw usage('deploy does not work with --read-only');
-    needsTerminal('deploy needs a terminal');
-    needsCursor('deploy needs a terminal that can move its cursor');
+    if (program.flags.readOnly) throw createUsageError('deploy does not work with --read-only');
+    requireTerminal('deploy needs a terminal');
+    requireCursorControl('deploy needs a terminal that can move its cursor');
     const { openLiveView } = await import('../view/open.ts');
     return openLiveView({ ...program, createsTalosconfig: true }, { deploy: addresses }, shutdown);
   },

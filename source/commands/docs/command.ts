@@ -1,9 +1,9 @@
 import { findSimilarName } from '../../config/names.ts';
 import { defineCommand } from '../command.ts';
-import { rejectExtraArguments, usage } from '../usage.ts';
-import { type ManualPage, manualPages, pageNamed } from './pages.ts';
+import { createUsageError, rejectExtraArguments } from '../usage.ts';
+import { findManualPage, type ManualPage, manualPages } from './pages.ts';
 
-export const docs = defineCommand({
+export const docsCommand = defineCommand({
   name: 'docs',
   group: 'setup',
   words: '[PAGE]',
@@ -15,10 +15,12 @@ export const docs = defineCommand({
   read(_values, [name, ...words]): ManualPage | null {
     rejectExtraArguments('docs', words, ': it takes one page');
     if (name === undefined) return null;
-    const page = pageNamed(name);
+    const page = findManualPage(name);
     if (page) return page;
-    const meant = findSimilarName(name, manualPages);
-    throw usage(`no such page; ${meant === null ? `use ${manualPages.join(', ')}` : `did you mean ${meant}?`}`);
+    const suggestion = findSimilarName(name, manualPages);
+    throw createUsageError(
+      `no such page; ${suggestion === null ? `use ${manualPages.join(', ')}` : `did you mean ${suggestion}?`}`,
+    );
   },
-  run: async (_program, page, shutdown) => (await import('./run.ts')).printPage(page, shutdown),
+  run: async (_program, page, shutdown) => (await import('./run.ts')).printManualPage(page, shutdown),
 });

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
 import { displayWidth } from '../../text/width.ts';
-import { pageNamed } from './pages.ts';
+import { findManualPage } from './pages.ts';
 
 /** Functions that style each kind of Markdown emphasis, with or without escape sequences. */
-export interface Pen {
+export interface MarkdownStyles {
   readonly heading: (text: string) => string;
   readonly bold: (text: string) => string;
   readonly dim: (text: string) => string;
@@ -11,49 +11,55 @@ export interface Pen {
   readonly code: ((text: string) => string) | null;
 }
 
-const styled = (codes: string) => (text: string) => (text === '' ? '' : `\x1b[${codes}m${text}\x1b[0m`);
-const asItIs = (text: string): string => text;
+const createAnsiStyle = (codes: string) => (text: string) => (text === '' ? '' : `\x1b[${codes}m${text}\x1b[0m`);
+const identity = (text: string): string => text;
 
-export const colourPen: Pen = {
-  heading: styled('1;36'),
-  bold: styled('1'),
-  dim: styled('2'),
-  code: styled('36'),
+export const colourMarkdownStyles: MarkdownStyles = {
+  heading: createAnsiStyle('1;36'),
+  bold: createAnsiStyle('1'),
+  dim: createAnsiStyle('2'),
+  code: createAnsiStyle('36'),
 };
-export const plainPen: Pen = { heading: asItIs, bold: asItIs, dim: asItIs, code: null };
+export const plainMarkdownStyles: MarkdownStyles = { heading: identity, bold: identity, dim: identity, code: null };
 
 /** Links cannot be clicked, so this adds the URL or command. A file that is not installed is only named. */
-function linkText(text: string, target: string): string {
+function formatLink(text: string, target: string): string {
   if (/^https?:/.test(target)) return text === target ? text : `${text} (${target})`;
   const file = target.replace(/#.*/, '');
-  const page = pageNamed(file);
+  const page = findManualPage(file);
   if (page === null) return text;
   const command = `\`talos-tui docs ${page}\``;
   return text === file ? command : `${text} (${command})`;
 }
 
-const code = /(?<ticks>`+)(?<code>.+?)\k<ticks>(?!`)/.source;
-const links = new RegExp(`${code}|(?<image>!?)\\[(?<text>[^\\]]*)\\]\\((?<target>[^)\\s]+)\\)`, 'g');
-const emphasis = new RegExp(`${code}|\\*\\*(?<bold>.+?)\\*\\*|\\\\(?<escaped>[^\\w\\s])`, 'g');
+const codeSpanRegexSource = /(?<ticks>`+)(?<code>.+?)\k<ticks>(?!`)/.source;
+const linkPattern = new RegExp(
+  `${codeSpanRegexSource}|(?<image>!?)\\[(?<text>[^\\]]*)\\]\\((?<target>[^)\\s]+)\\)`,
+  'g',
+);
+const emphasisPattern = new RegExp(`${codeSpanRegexSource}|\\*\\*(?<bold>.+?)\\*\\*|\\\\(?<escaped>[^\\w\\s])`, 'g');
 
-type Groups = Readonly<Record<string, string | undefined>>;
+type MatchGroups = Readonly<Record<string, string | undefined>>;
 
-const replacing = (text: string, pattern: RegExp, by: (groups: Groups, whole: string) => string): string =>
-  text.replace(pattern, (whole, ...rest) => by(rest.at(-1) as Groups, whole));
+const replaceWithGroups = (
+  text: string,
+  pattern: RegExp,
+  replacer: (groups: MatchGroups, whole: string) => string,
+): string => text.replace(pattern, (whole, ...rest) => replacer(rest.at(-1) as MatchGroups, whole));
 
 /** Each word is styled separately, so that a line can break at any space. */
 export const styleEachWord = (text: string, style: (text: string) => string): string =>
   text.split(' ').map(style).join(' ');
 
 /** Renders one paragraph or table cell of Markdown, dropping its markup and images. */
-export function inlineText(markdown: string, pen: Pen): string {
-  const unlinked = replacing(markdown, links, ({ image, text = '', target }, whole) => {
+export function renderInlineMarkdown(markdown: string, styles: MarkdownStyles): string {
+  const unlinked = replaceWithGroups(markdown, linkPattern, ({ image, text = '', target }, whole) => {
     if (target === undefined) return whole;
-    return image ? '' : linkText(text, target);
+    return image ? '' : formatLink(text, target);
   });
-  return replacing(unlinked, emphasis, ({ code, bold, escaped }, whole) => {
-    if (code !== undefined) return pen.code ? styleEachWord(code.trim(), pen.code) : whole;
-    return bold === undefined ? (escaped ?? whole) : styleEachWord(inlineText(bold, pen), pen.bold);
+  return replaceWithGroups(unlinked, emphasisPattern, ({ code, bold, escaped }, whole) => {
+    if (code !== undefined) return styles.code ? styleEachWord(code.trim(), styles.code) : whole;
+    return bold === undefined ? (escaped ?? whole) : styleEachWord(renderInlineMarkdown(bold, styles), styles.bold);
   }).trim();
 }
 

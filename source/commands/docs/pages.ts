@@ -22,7 +22,7 @@ export const manualPages = [
 export type ManualPage = (typeof manualPages)[number];
 
 /** These topics had their own pages in earlier versions. */
-const topics: Readonly<Record<string, ManualPage>> = {
+const pageByFormerTopic: Readonly<Record<string, ManualPage>> = {
   omni: 'install',
   health: 'screen',
   node: 'screen',
@@ -38,8 +38,8 @@ const topics: Readonly<Record<string, ManualPage>> = {
 };
 
 /** Finds a page by its name, file name or former topic. Returns null if there is none. */
-export function pageNamed(typed: string): ManualPage | null {
+export function findManualPage(typed: string): ManualPage | null {
   const name = typed.replace(/^docs\/|\.md$/g, '');
-  if (Object.hasOwn(topics, name)) return topics[name] ?? null;
+  if (Object.hasOwn(pageByFormerTopic, name)) return pageByFormerTopic[name] ?? null;
   return manualPages.find((page) => page === name) ?? null;
 }

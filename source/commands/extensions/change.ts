@@ -13,11 +13,11 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
-import { type Engine, whenWhole } from '../../program/engine.ts';
-import { getImageFactory, typedEdit } from '../../program/extensions/extensions.ts';
+import { type Engine, waitForAllNodesRead } from '../../program/engine.ts';
+import { getImageFactory, resolveTypedEdit } from '../../program/extensions/extensions.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { settleDeadlineMs } from '../../program/upgrade/choices.ts';
+import { nodeDiscoveryTimeoutMs } from '../../program/upgrade/choices.ts';
 import {
   fetchOfficialExtensions,
   findNewestTalosVersion,
@@ -30,10 +30,10 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PlainSession } from '../run/talk.ts';
-import { warn, written } from '../shared/print.ts';
-import { option } from '../shared/question.ts';
-import { runPlain } from '../upgrade/plain/run.ts';
-import { type Adjusted, runUpgrade } from '../upgrade/run.ts';
+import { printWarning, writeToStream } from '../shared/print.ts';
+import { createQuestionOption } from '../shared/question.ts';
+import { runPlainUpgrade } from '../upgrade/plain/run.ts';
+import { type DryRunAdjustment, runUpgradeDryRun } from '../upgrade/run.ts';
 import type { ExtensionsRequest } from './command.ts';
 
 /**
@@ -50,12 +50,12 @@ async function resolveEdits(
     .flatMap(({ facts }) => getLastValue(facts.extensions)?.list ?? [])
     .map(({ name }) => `siderolabs/${name}`);
   const needsList = (edit: SchematicEdit): boolean =>
-    edit.kind === 'extension' && (edit.isAdded || typeof typedEdit(edit, installed) === 'string');
+    edit.kind === 'extension' && (edit.isAdded || typeof resolveTypedEdit(edit, installed) === 'string');
   const official = typed.some(needsList) ? await fetchOfficialExtensions(factory, version) : [];
-  if ('problem' in official) warn(`${official.problem}; the names are not checked`);
+  if ('problem' in official) printWarning(`${official.problem}; the names are not checked`);
   const names = 'problem' in official ? null : official.map(({ name }) => name);
   return typed.map((one) => {
-    const edit = typedEdit(one, needsList(one) ? names : installed);
+    const edit = resolveTypedEdit(one, needsList(one) ? names : installed);
     if (typeof edit !== 'string') return edit;
     throw new AppError(
       'configuration',
@@ -66,8 +66,8 @@ async function resolveEdits(
 }
 
 /** Returns the new schematics of the chosen nodes, and the version to install (null if unchanged). */
-async function proposalFor(request: ExtensionsRequest, setup: ClusterSetup, engine: Engine, choices: UpgradeChoices) {
-  await whenWhole(engine, settleDeadlineMs);
+async function buildProposal(request: ExtensionsRequest, setup: ClusterSetup, engine: Engine, choices: UpgradeChoices) {
+  await waitForAllNodesRead(engine, nodeDiscoveryTimeoutMs);
   const factory = getImageFactory(setup);
   const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
   // A target version in config.json applies only to upgrades, so it is ignored here.
@@ -87,13 +87,13 @@ const schematicsJson = ({ schematics }: SchematicProposal) =>
     text: `${redactedSchematicLines(text).join('\n')}\n`,
   }));
 
-async function forDryRun(
+async function prepareDryRun(
   request: ExtensionsRequest,
   setup: ClusterSetup,
   engine: Engine,
   given: UpgradeChoices,
-): Promise<Adjusted> {
-  const { proposal, version, notes } = await proposalFor(request, setup, engine, given);
+): Promise<DryRunAdjustment> {
+  const { proposal, version, notes } = await buildProposal(request, setup, engine, given);
   const notice =
     listChangedSchematics(proposal).length > 0
       ? [uploadNoticeText(proposal), 'A dry run sends nothing, so these images may not exist yet.']
@@ -106,16 +106,16 @@ async function forDryRun(
 }
 
 /** Shows and registers the new schematics. Returns the wizard's choices, or an exit code to skip the wizard. */
-async function forRun(
+async function confirmAndSendSchematics(
   request: ExtensionsRequest,
   setup: ClusterSetup,
   { engine, dialogue }: PlainSession,
   given: UpgradeChoices,
 ): Promise<UpgradeChoices | number> {
   if (engine.store.getState().readOnly) throw new AppError('configuration', 'this context is read-only');
-  const { factory, proposal, version, notes } = await proposalFor(request, setup, engine, given);
-  const agrees = async (label: string, text: readonly string[]): Promise<boolean> => {
-    const options = [option(label), option('quit')];
+  const { factory, proposal, version, notes } = await buildProposal(request, setup, engine, given);
+  const confirm = async (label: string, text: readonly string[]): Promise<boolean> => {
+    const options = [createQuestionOption(label), createQuestionOption('quit')];
     const answer = await dialogue.ask({
       key: label,
       text,
@@ -131,18 +131,18 @@ async function forRun(
     if (proposal.problems.length > 0) return exitCodes.notHealthy;
     return version === null ? exitCodes.healthy : toUpgradeChoices(proposal, given, version);
   }
-  if (!(await agrees('send', [...notes, uploadNoticeText(proposal)]))) return exitCodes.notHealthy;
+  if (!(await confirm('send', [...notes, uploadNoticeText(proposal)]))) return exitCodes.notHealthy;
   const sent = await registerProposal(factory, proposal);
   if (!('problem' in sent)) return toUpgradeChoices(sent, given, version);
   await dialogue.say([sent.problem]);
   // This bypasses the dialogue, which would drop the indentation of the YAML.
-  await written(
+  await writeToStream(
     process.stdout,
     `${proposalLines(proposal, true)
       .map((line) => line.replace(/\S.*/s, (text) => sanitizeLine(text)))
       .join('\n')}\n`,
   );
-  return (await agrees('continue', [uploadFailedMessage]))
+  return (await confirm('continue', [uploadFailedMessage]))
     ? toUpgradeChoices(proposal, given, version)
     : exitCodes.notHealthy;
 }
@@ -162,6 +162,6 @@ export function changeExtensions(
     order: null,
   };
   return request.dryRun
-    ? runUpgrade(program, upgrade, shutdown, (...rest) => forDryRun(request, ...rest))
-    : runPlain(program, upgrade, shutdown, (...rest) => forRun(request, ...rest));
+    ? runUpgradeDryRun(program, upgrade, shutdown, (...rest) => prepareDryRun(request, ...rest))
+    : runPlainUpgrade(program, upgrade, shutdown, (...rest) => confirmAndSendSchematics(request, ...rest));
 }

@@ -1,9 +1,9 @@
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { defineCommand, type SharedValues, type Values } from '../command.ts';
-import { needsTerminal, splitCommaLists, usage } from '../usage.ts';
+import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
+import { createUsageError, requireTerminal, splitCommaLists } from '../usage.ts';
 
-const options = {
+const extensionsOptions = {
   'kernel-arg': {
     type: 'string',
     multiple: true,
@@ -29,19 +29,22 @@ export interface ExtensionsRequest {
   readonly dryRun: boolean;
 }
 
-const verbs = ['add', 'remove', 'search'];
+const extensionsSubcommands = ['add', 'remove', 'search'];
 
-function read(values: Values<typeof options> & SharedValues, [verb, ...names]: readonly string[]): ExtensionsRequest {
+function parseExtensionsRequest(
+  values: OptionValues<typeof extensionsOptions> & SharedValues,
+  [verb, ...names]: readonly string[],
+): ExtensionsRequest {
   const { 'kernel-arg': kernelArguments = [], to = null, 'dry-run': dryRun = false } = values;
   const request = { nodes: splitCommaLists(values.nodes) ?? [], search: null, edits: [], to, dryRun };
-  if (verb !== undefined && !verbs.includes(verb)) {
-    throw usage(
+  if (verb !== undefined && !extensionsSubcommands.includes(verb)) {
+    throw createUsageError(
       `extensions takes add, remove or search, not ${JSON.stringify(sanitizeLine(verb))}; give nodes with --nodes`,
     );
   }
   if (verb === undefined || verb === 'search') {
-    const given = Object.keys(options).find((name) => name !== 'plain' && Object.hasOwn(values, name));
-    if (given) throw usage(`--${given} works only with extensions add and extensions remove`);
+    const given = Object.keys(extensionsOptions).find((name) => name !== 'plain' && Object.hasOwn(values, name));
+    if (given) throw createUsageError(`--${given} works only with extensions add and extensions remove`);
     return { ...request, search: verb ? names : null };
   }
   const isAdded = verb === 'add';
@@ -49,25 +52,25 @@ function read(values: Values<typeof options> & SharedValues, [verb, ...names]: r
     ...(splitCommaLists(names) ?? []).map((name) => ({ kind: 'extension' as const, name, isAdded })),
     ...kernelArguments.map((name) => ({ kind: 'argument' as const, name, isAdded })),
   ];
-  if (edits.length === 0) throw usage(`extensions ${verb} needs a name or --kernel-arg`);
-  if (values.json && !dryRun) throw usage('--json works only with --dry-run');
+  if (edits.length === 0) throw createUsageError(`extensions ${verb} needs a name or --kernel-arg`);
+  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
   return { ...request, edits };
 }
 
-export const extensions = defineCommand({
+export const extensionsCommand = defineCommand({
   name: 'extensions',
   group: 'cluster',
   words: '[add|remove|search] [NAME…]',
-  choices: verbs,
+  choices: extensionsSubcommands,
   summary: 'list, add or remove system extensions',
   details:
     'Without add or remove, it lists the extensions and kernel arguments of each node; search lists those of the Image Factory.\nA change is an upgrade to a new image: each node reboots after you confirm it. Use --nodes to change only some nodes.\nSee also: talos-tui docs upgrade',
-  options,
+  options: extensionsOptions,
   checksAllNodes: true,
-  read,
+  read: parseExtensionsRequest,
   async run(program, request, shutdown) {
     if (request.edits.length === 0) return (await import('./list.ts')).listExtensions(program, request, shutdown);
-    if (!request.dryRun) needsTerminal('changing extensions needs a terminal; --dry-run prints the plan without one');
+    if (!request.dryRun) requireTerminal('changing extensions needs a terminal; --dry-run prints the plan without one');
     return (await import('./change.ts')).changeExtensions(program, request, shutdown);
   },
 });

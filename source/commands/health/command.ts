@@ -1,7 +1,7 @@
 import { defineCommand } from '../command.ts';
 import { rejectExtraArguments } from '../usage.ts';
 
-export const health = defineCommand({
+export const healthCliCommand = defineCommand({
   name: 'health',
   group: 'cluster',
   summary: 'run the cluster health checks',

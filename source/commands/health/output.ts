@@ -7,9 +7,9 @@ import {
   type InspectTarget,
 } from '../../domain/health/types.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { jsonText } from '../shared/print.ts';
+import { formatJsonOutput } from '../shared/print.ts';
 
-const glyphs: Readonly<Record<HealthCheckState, string>> = {
+const glyphByHealthState: Readonly<Record<HealthCheckState, string>> = {
   passed: '✔',
   warning: '▲',
   'not allowed': '–',
@@ -17,10 +17,10 @@ const glyphs: Readonly<Record<HealthCheckState, string>> = {
   failed: '✖',
 };
 
-const stateWidth = 'not allowed'.length;
+const stateColumnWidth = 'not allowed'.length;
 
 /** Returns the talos-tui command that shows more about a finding. */
-function commandFor(lookAt: InspectTarget, nodeName: (address: string) => string): string {
+function getDetailsCommand(lookAt: InspectTarget, nodeName: (address: string) => string): string {
   if (lookAt.kind === 'etcd') return talosTuiLine('etcd');
   const name = nodeName(lookAt.address);
   if (lookAt.kind === 'log') return talosTuiLine('logs', name, '-s', lookAt.service);
@@ -28,15 +28,15 @@ function commandFor(lookAt: InspectTarget, nodeName: (address: string) => string
 }
 
 /** Each finding appears below its check, with its remedy and the command that shows more. */
-export function checkLines(check: HealthCheck, nodeName: (address: string) => string): readonly string[] {
+export function formatHealthCheck(check: HealthCheck, nodeName: (address: string) => string): readonly string[] {
   const { state, title, summary, findings } = check;
-  const before = `${glyphs[state]} ${state.padEnd(stateWidth)}  `;
+  const before = `${glyphByHealthState[state]} ${state.padEnd(stateColumnWidth)}  `;
   const indent = ' '.repeat(before.length);
   const own = findings.length > 0 || summary === '' ? title : `${title}: ${summary}`;
   const findingLines = findings.flatMap(({ reason, remedy, lookAt }) => [
     `${indent}${reason}`,
     ...(remedy === null ? [] : [`${indent}→ ${remedy}`]),
-    ...(lookAt === null ? [] : [`${indent}→ ${commandFor(lookAt, nodeName)}`]),
+    ...(lookAt === null ? [] : [`${indent}→ ${getDetailsCommand(lookAt, nodeName)}`]),
   ]);
   return [`${before}${own}`, ...findingLines];
 }
@@ -86,5 +86,5 @@ export function healthSummary({ talos, talosctl }: HealthOutcome): string {
 /** The fields are listed in docs/dev/json.md. */
 export function healthJson(outcome: HealthOutcome): string {
   const { cluster, context, talos, talosctl } = outcome;
-  return jsonText({ cluster: { name: cluster, context }, verdict: getOverallState(outcome), talos, talosctl });
+  return formatJsonOutput({ cluster: { name: cluster, context }, verdict: getOverallState(outcome), talos, talosctl });
 }

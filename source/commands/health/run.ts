@@ -3,22 +3,31 @@ import { evaluateHealthSteps } from '../../domain/health/talosctl-steps.ts';
 import type { HealthCheck } from '../../domain/health/types.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { Engine } from '../../program/engine.ts';
-import { openHealth } from '../../program/health/health.ts';
+import { openHealthCheck } from '../../program/health/health.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { selectUnavailableData } from '../../state/findings.ts';
 import { listOtherProblemChecks, selectTalosChecks } from '../../state/health/select-checks.ts';
 import { selectNodeNameLookup, selectNodes, selectStorage } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { endWith, findPlainly, openPrint, type Print, warn } from '../shared/print.ts';
-import { isAnswered, readCluster } from '../shared/read-cluster.ts';
-import { checkLines, type HealthOutcome, healthExitCode, healthJson, healthSummary } from './output.ts';
+import {
+  loadSetupForCommand,
+  openStdoutPrinter,
+  printWarning,
+  runAndExit,
+  type StdoutPrinter,
+} from '../shared/print.ts';
+import { isAnyNodeResponding, readClusterOnce } from '../shared/read-cluster.ts';
+import { formatHealthCheck, type HealthOutcome, healthExitCode, healthJson, healthSummary } from './output.ts';
 
-type Talosctl = NonNullable<HealthOutcome['talosctl']>;
+type TalosctlHealthResult = NonNullable<HealthOutcome['talosctl']>;
 
 /** Runs `talosctl health` to its end, and calls `onPassed` as soon as each step passes. */
-async function runTalosctl(engine: Engine, onPassed: (check: HealthCheck) => void): Promise<Talosctl> {
-  const health = openHealth(engine);
+async function runTalosctlHealth(
+  engine: Engine,
+  onPassed: (check: HealthCheck) => void,
+): Promise<TalosctlHealthResult> {
+  const health = openHealthCheck(engine);
   const reportedIds = new Set<string>();
   const ended = Promise.withResolvers<void>();
   const stepsNow = (): readonly HealthCheck[] => {
@@ -39,7 +48,7 @@ async function runTalosctl(engine: Engine, onPassed: (check: HealthCheck) => voi
   return { node: error ? null : node, steps: stepsNow(), error };
 }
 
-interface Job {
+interface HealthCheckOptions {
   readonly engine: Engine;
   readonly talosOnly: boolean;
   /** Prints lines as they become available. It is null for JSON, which is printed once at the end. */
@@ -47,7 +56,7 @@ interface Job {
 }
 
 /** Runs the Talos checks, then `talosctl health`. Each check is printed as soon as its result is known. */
-async function check({ engine, talosOnly, say: printLines }: Job): Promise<HealthOutcome> {
+async function runHealthChecks({ engine, talosOnly, say: printLines }: HealthCheckOptions): Promise<HealthOutcome> {
   const state = engine.store.getState();
   const nameOf = selectNodeNameLookup(state);
   const isMuted = selectUnavailableData(state).length === 0;
@@ -57,20 +66,20 @@ async function check({ engine, talosOnly, say: printLines }: Job): Promise<Healt
     ...listOtherProblemChecks(state),
   ];
   const cluster = getLastValue(state.clusterName) ?? state.context;
-  printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => checkLines(one, nameOf))]);
-  const outcome = { cluster, context: state.context, isAnswered: isAnswered(state), talos, talosctl: null };
+  printLines?.([`Talos checks of ${cluster}`, ...talos.flatMap((one) => formatHealthCheck(one, nameOf))]);
+  const outcome = { cluster, context: state.context, isAnswered: isAnyNodeResponding(state), talos, talosctl: null };
   if (talosOnly) return outcome;
   printLines?.(['', 'talosctl health']);
-  const talosctl = await runTalosctl(engine, (one) => printLines?.(checkLines(one, nameOf)));
+  const talosctl = await runTalosctlHealth(engine, (one) => printLines?.(formatHealthCheck(one, nameOf)));
   const { steps, error } = talosctl;
-  printLines?.(steps.filter((one) => one.state !== 'passed').flatMap((one) => checkLines(one, nameOf)));
+  printLines?.(steps.filter((one) => one.state !== 'passed').flatMap((one) => formatHealthCheck(one, nameOf)));
   if (error) printLines?.([`✖ did not run: ${error.message}`, ...(error.hint === null ? [] : [`  → ${error.hint}`])]);
   return { ...outcome, talosctl };
 }
 
 /** Prints lines in order, and ends the program when standard output is closed. */
-function createSayer(
-  print: Print,
+function createLinePrinter(
+  print: StdoutPrinter,
   shutdown: Shutdown,
 ): { say(lines: readonly string[]): void; done(): Promise<unknown> } {
   let last: Promise<boolean> = Promise.resolve(true);
@@ -93,17 +102,18 @@ function createSayer(
  * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runHealthCommand(program: ProgramOptions, talosOnly: boolean, shutdown: Shutdown): Promise<void> {
-  const { setup, missing } = await findPlainly(program, shutdown);
-  await endWith(async () => {
+  const { setup, missing } = await loadSetupForCommand(program, shutdown);
+  await runAndExit(async () => {
     if (missing) return exitCodes.nothingRead;
-    const sayer = createSayer(openPrint(shutdown), shutdown);
-    const engine = await readCluster({ ...setup, readsStorage: true }, shutdown);
+    const printer = createLinePrinter(openStdoutPrinter(shutdown), shutdown);
+    const engine = await readClusterOnce({ ...setup, readsStorage: true }, shutdown);
     await engine.apiServers.read();
     await engine.storage.whenRead();
-    if (!talosOnly && process.stderr.isTTY) warn('talosctl health waits up to a minute if something is unhealthy');
-    const outcome = await check({ engine, talosOnly, say: program.json ? null : sayer.say });
-    sayer.say(program.json ? [healthJson(outcome).trimEnd()] : ['', healthSummary(outcome)]);
-    await sayer.done();
+    if (!talosOnly && process.stderr.isTTY)
+      printWarning('talosctl health waits up to a minute if something is unhealthy');
+    const outcome = await runHealthChecks({ engine, talosOnly, say: program.json ? null : printer.say });
+    printer.say(program.json ? [healthJson(outcome).trimEnd()] : ['', healthSummary(outcome)]);
+    await printer.done();
     return healthExitCode(outcome);
   }, shutdown);
 }

@@ -1,25 +1,25 @@
 import { validateContextName } from '../../domain/kubeconfig/plan-kubeconfig.ts';
-import { defineCommand, type Values } from '../command.ts';
-import { rejectExtraArguments, usage } from '../usage.ts';
+import { defineCommand, type OptionValues } from '../command.ts';
+import { createUsageError, rejectExtraArguments } from '../usage.ts';
 
-const options = {
+const kubeconfigOptions = {
   merge: { type: 'boolean', help: 'merge into PATH and keep its other entries' },
   print: { type: 'boolean', help: 'print the kubeconfig instead of writing a file' },
   force: { type: 'boolean', help: 'replace an existing entry with the same name' },
   'context-name': { type: 'string', value: 'NAME', help: 'the name of the new context' },
 } as const;
 
-function read(values: Values<typeof options>, words: readonly string[]) {
+function parseKubeconfigFlags(values: OptionValues<typeof kubeconfigOptions>, words: readonly string[]) {
   const { merge = false, print = false, force = false, 'context-name': contextName = null } = values;
   const [path = null, ...more] = words;
   rejectExtraArguments('kubeconfig', more, ': it takes one path');
   if (print && (merge || force || path !== null)) {
-    throw usage('--print writes no file, so it does not work with a path, --merge or --force');
+    throw createUsageError('--print writes no file, so it does not work with a path, --merge or --force');
   }
-  if (path === '') throw usage('kubeconfig needs a non-empty path');
-  if (contextName === '') throw usage('--context-name needs a non-empty name');
+  if (path === '') throw createUsageError('kubeconfig needs a non-empty path');
+  if (contextName === '') throw createUsageError('--context-name needs a non-empty name');
   const problem = contextName === null ? null : validateContextName(contextName);
-  if (problem !== null) throw usage(`--context-name: ${problem}`);
+  if (problem !== null) throw createUsageError(`--context-name: ${problem}`);
   return {
     /** If the path is null, the user's own kubeconfig is used. */
     path,
@@ -32,14 +32,14 @@ function read(values: Values<typeof options>, words: readonly string[]) {
   };
 }
 
-export type KubeconfigFlags = Readonly<ReturnType<typeof read>>;
+export type KubeconfigFlags = Readonly<ReturnType<typeof parseKubeconfigFlags>>;
 
-export const kubeconfig = defineCommand({
+export const kubeconfigCliCommand = defineCommand({
   name: 'kubeconfig',
   group: 'cluster',
   words: '[PATH]',
   summary: 'add the cluster to your kubeconfig, or write one to PATH',
-  options,
-  read,
+  options: kubeconfigOptions,
+  read: parseKubeconfigFlags,
   run: async (program, request, shutdown) => (await import('./run.ts')).runKubeconfig(program, request, shutdown),
 });

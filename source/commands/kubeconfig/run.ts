@@ -12,29 +12,29 @@ import {
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
-import { kubeconfigFiles, userKubeconfig } from '../../program/kubeconfig/kubeconfig.ts';
+import { findUserKubeconfig, openKubeconfigFiles } from '../../program/kubeconfig/kubeconfig.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { KubeconfigExporter, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
-import { usage } from '../usage.ts';
+import { type CommandOutput, formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
+import { createUsageError } from '../usage.ts';
 import type { KubeconfigFlags } from './command.ts';
 
-const nothing = (exitCode: number): Output => ({ text: '', exitCode });
+const emptyOutput = (exitCode: number): CommandOutput => ({ text: '', exitCode });
 
 /** @throws AppError `configuration` if no path is given for a practice cluster */
-function toKubeconfigRequest(wanted: KubeconfigFlags, { faults }: ClusterSetup): KubeconfigRequest {
-  const { path, merge, force, contextName } = wanted;
+function toKubeconfigRequest(flags: KubeconfigFlags, { faults }: ClusterSetup): KubeconfigRequest {
+  const { path, merge, force, contextName } = flags;
   const places = getHostEnvironment();
   if (path === null && faults !== null) {
-    throw usage('a practice cluster is not merged into your kubeconfig by default; give a path');
+    throw createUsageError('a practice cluster is not merged into your kubeconfig by default; give a path');
   }
   const { workingDirectory, homeDirectory } = places;
   return {
-    path: path === null ? userKubeconfig(places) : expandPath(path, workingDirectory, homeDirectory),
+    path: path === null ? findUserKubeconfig(places) : expandPath(path, workingDirectory, homeDirectory),
     way: path === null || merge ? 'merge' : 'own',
     contextName,
     makesCurrent: false,
@@ -43,17 +43,17 @@ function toKubeconfigRequest(wanted: KubeconfigFlags, { faults }: ClusterSetup):
 }
 
 /** Prints why the file cannot be written, and which options override that. */
-function blockedOutput(plan: KubeconfigPlan, reason: string): Output {
-  warn(reason);
-  if (isKubeconfigUpToDate(plan)) return nothing(exitCodes.healthy);
+function reportBlocker(plan: KubeconfigPlan, reason: string): CommandOutput {
+  printWarning(reason);
+  if (isKubeconfigUpToDate(plan)) return emptyOutput(exitCodes.healthy);
   if (plan.takenIn !== null) {
-    warn(`→ ${talosTuiLine('kubeconfig', plan.takenIn, '--merge', '--force')} replaces it`);
-    warn('→ --context-name NAME uses another name');
-    return nothing(exitCodes.notHealthy);
+    printWarning(`→ ${talosTuiLine('kubeconfig', plan.takenIn, '--merge', '--force')} replaces it`);
+    printWarning('→ --context-name NAME uses another name');
+    return emptyOutput(exitCodes.notHealthy);
   }
   const name = plan.freeName === null ? '' : '; --context-name NAME uses another name';
-  warn(`→ --force replaces it and saves a backup beside it${name}`);
-  return nothing(exitCodes.notHealthy);
+  printWarning(`→ --force replaces it and saves a backup beside it${name}`);
+  return emptyOutput(exitCodes.notHealthy);
 }
 
 function formatWriteResult(
@@ -66,7 +66,7 @@ function formatWriteResult(
     const { entries, currentAfter } = plan;
     const { server, certificateNotAfter } = offered;
     const kubeconfig = { path, backup, entries, currentContext: currentAfter, server, certificateNotAfter };
-    return jsonText({ kubeconfig });
+    return formatJsonOutput({ kubeconfig });
   }
   const certificate = `certificate: ${describeCertExpiry(offered, Date.now())}`;
   const effects = listSideEffects({ ...plan, replaces: false }).map(({ text }) => text);
@@ -74,57 +74,57 @@ function formatWriteResult(
   return [...describeWrittenFile(result, offered), ...lines].map((line) => `${sanitizeLine(line)}\n`).join('');
 }
 
-async function write(
+async function writeKubeconfigFile(
   files: KubeconfigExporter,
   request: KubeconfigRequest,
   offered: AdminKubeconfigInfo,
   isJson: boolean,
-): Promise<Output> {
+): Promise<CommandOutput> {
   await files.look(request);
   const { look } = files.getState();
   if (!look?.plan) {
-    warn(`${look?.problem ?? 'the file could not be checked'} (${request.path})`);
-    return nothing(exitCodes.notHealthy);
+    printWarning(`${look?.problem ?? 'the file could not be checked'} (${request.path})`);
+    return emptyOutput(exitCodes.notHealthy);
   }
-  if (look.plan.blocked !== null) return blockedOutput(look.plan, look.plan.blocked);
+  if (look.plan.blocked !== null) return reportBlocker(look.plan, look.plan.blocked);
   const result = await files.write();
   if ('problem' in result) {
-    warn(result.problem);
-    return nothing(exitCodes.outputLost);
+    printWarning(result.problem);
+    return emptyOutput(exitCodes.outputLost);
   }
   return { text: formatWriteResult(result, offered, isJson), exitCode: exitCodes.healthy };
 }
 
 function warnAboutServer(engine: Engine, { server }: AdminKubeconfigInfo): void {
   const warning = getServerWarning(server, selectNodes(engine.store.getState().nodes));
-  if (warning !== null) warn(warning);
+  if (warning !== null) printWarning(warning);
 }
 
-async function run(
+async function exportKubeconfig(
   program: ProgramOptions,
-  wanted: KubeconfigFlags,
+  flags: KubeconfigFlags,
   setup: ClusterSetup,
   shutdown: Shutdown,
-): Promise<Output> {
-  const request = wanted.print ? null : toKubeconfigRequest(wanted, setup);
+): Promise<CommandOutput> {
+  const request = flags.print ? null : toKubeconfigRequest(flags, setup);
   const reason = findPermissionBlocker({ readOnly: false, roles: setup.settings.roles }, 'kubeconfig');
   if (reason !== null) {
-    warn(reason);
-    return nothing(exitCodes.nothingRead);
+    printWarning(reason);
+    return emptyOutput(exitCodes.nothingRead);
   }
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.onCleanUp('processes', engine.stop);
-  const files = kubeconfigFiles(engine);
+  const files = openKubeconfigFiles(engine);
   await files.open();
   const { offered, failure } = files.getState();
   if (offered === null) {
-    warn(`no kubeconfig: ${failure?.message ?? 'Talos did not return it'}`);
-    if (failure?.hint) warn(`→ ${failure.hint}`);
-    return nothing(exitCodes.nothingRead);
+    printWarning(`no kubeconfig: ${failure?.message ?? 'Talos did not return it'}`);
+    if (failure?.hint) printWarning(`→ ${failure.hint}`);
+    return emptyOutput(exitCodes.nothingRead);
   }
   warnAboutServer(engine, offered);
-  if (request !== null) return write(files, request, offered, program.json);
-  return { text: files.print(wanted.contextName) ?? '', exitCode: exitCodes.healthy };
+  if (request !== null) return writeKubeconfigFile(files, request, offered, program.json);
+  return { text: files.print(flags.contextName) ?? '', exitCode: exitCodes.healthy };
 }
 
 /**
@@ -133,9 +133,10 @@ async function run(
  */
 export async function runKubeconfig(
   program: ProgramOptions,
-  wanted: KubeconfigFlags,
+  flags: KubeconfigFlags,
   shutdown: Shutdown,
 ): Promise<void> {
-  if (wanted.print && program.json) throw usage('--json does not work with --print, because a kubeconfig is YAML');
-  await withCluster(program, shutdown, (setup) => run(program, wanted, setup, shutdown));
+  if (flags.print && program.json)
+    throw createUsageError('--json does not work with --print, because a kubeconfig is YAML');
+  await runWithCluster(program, shutdown, (setup) => exportKubeconfig(program, flags, setup, shutdown));
 }

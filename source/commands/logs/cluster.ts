@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings.ts';
 import { explainEndpointFailure } from '../../domain/endpoint-trouble.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { openClient } from '../../program/client.ts';
+import { openTalosClient } from '../../program/client.ts';
 import type { Transport } from '../../program/way.ts';
 import { createFailoverChannel, type FailoverChannel } from '../../state/channel.ts';
 import { createEndpointSelector } from '../../state/endpoints.ts';
@@ -13,7 +13,7 @@ import type { Reading } from '../../talosctl/reading.ts';
  * @param endpoints - the configured endpoints
  * @param nodes - the nodes to read
  */
-export function explainedChannel(
+export function withEndpointErrorHints(
   channel: FailoverChannel,
   endpoints: readonly string[],
   nodes: readonly Pick<NodeRecord, 'sources'>[],
@@ -33,7 +33,7 @@ export function explainedChannel(
 }
 
 /** A connection that reads only on request, because each reading starts a talosctl process, which is slow. */
-export interface LoggedCluster {
+export interface LogsClusterConnection {
   readonly client: TalosClient;
   /** The channel reads through whichever endpoint works. */
   readonly channel: FailoverChannel;
@@ -41,21 +41,32 @@ export interface LoggedCluster {
   stop(): Promise<void>;
 }
 
-function refuse(): never {
+function rejectWriteCommand(): never {
   throw new Error('logs only reads');
 }
 
 /** `named` lists the nodes that were given on the command line. */
-export function openCluster(settings: Settings, transport: Transport, named: readonly string[]): LoggedCluster {
-  const { client, stop } = openClient(transport, settings.talosctlPath, () => settings.certificateNotAfter, refuse);
+export function openLogsConnection(
+  settings: Settings,
+  transport: Transport,
+  named: readonly string[],
+): LogsClusterConnection {
+  const { client, stop } = openTalosClient(
+    transport,
+    settings.talosctlPath,
+    () => settings.certificateNotAfter,
+    rejectWriteCommand,
+  );
   // No listener is needed, because each reading reports its errors to the caller.
-  const unheard = { onAnswer: () => {}, onFailure: () => {} };
+  const silentListener = { onAnswer: () => {}, onFailure: () => {} };
   const isNamed = named.length > 0 || settings.nodesFrom !== 'none';
-  const channel = createFailoverChannel(client, createEndpointSelector(settings.endpoints), unheard);
+  const channel = createFailoverChannel(client, createEndpointSelector(settings.endpoints), silentListener);
   let stopped: Promise<void> | null = null;
   return {
     client,
-    channel: explainedChannel(channel, settings.endpoints, [{ sources: [isNamed ? 'configuration' : 'endpoint'] }]),
+    channel: withEndpointErrorHints(channel, settings.endpoints, [
+      { sources: [isNamed ? 'configuration' : 'endpoint'] },
+    ]),
     stop() {
       stopped ??= stop();
       return stopped;

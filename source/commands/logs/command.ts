@@ -1,8 +1,8 @@
 import { logsWithoutService, staticPodNames } from '../../domain/logs/source.ts';
-import { defineCommand, type SharedValues, type Values } from '../command.ts';
+import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
 import { splitCommaLists } from '../usage.ts';
 
-const options = {
+const logsOptions = {
   service: {
     type: 'string',
     short: 's',
@@ -39,24 +39,24 @@ const options = {
 } as const;
 
 /** Extensions can add further services. */
-export const talosServices: readonly string[] = [
+export const builtInTalosServices: readonly string[] = [
   ...['apid', 'auditd', 'containerd', 'cri', 'dashboard', 'etcd'],
   ...['kubelet', 'machined', 'syslogd', 'trustd', 'udevd'],
 ];
 
-type Typed = Values<typeof options> & SharedValues;
+type LogsOptionValues = OptionValues<typeof logsOptions> & SharedValues;
 
 /** Picks the words that name services, as in `logs kubelet -n ryzen`. If an option selects the log, none do. */
-function servicesAmong(words: readonly string[], values: Typed): readonly string[] {
+function pickServiceNames(words: readonly string[], values: LogsOptionValues): readonly string[] {
   if (values.service || values.container || values.dmesg || values.events || values.previous) return [];
   if (values.nodes) return words;
-  const known = [...talosServices, ...logsWithoutService, ...staticPodNames];
+  const known = [...builtInTalosServices, ...logsWithoutService, ...staticPodNames];
   return words.filter((word) => known.includes(word) || word.startsWith('ext-'));
 }
 
-function read(values: Typed, typed: readonly string[]) {
+function parseLogsRequest(values: LogsOptionValues, typed: readonly string[]) {
   const words = splitCommaLists(typed) ?? [];
-  const services = servicesAmong(words, values);
+  const services = pickServiceNames(words, values);
   return {
     /** These are node names or addresses. An empty list means all nodes. */
     nodes: words.filter((word) => !services.includes(word)),
@@ -76,17 +76,17 @@ function read(values: Typed, typed: readonly string[]) {
   };
 }
 
-export type LogsRequest = Readonly<ReturnType<typeof read>>;
+export type LogsRequest = Readonly<ReturnType<typeof parseLogsRequest>>;
 
-export const logs = defineCommand({
+export const logsCommand = defineCommand({
   name: 'logs',
   group: 'cluster',
   words: '[NODE…]',
   summary: 'print logs from one or more nodes, merged by time',
   details:
     'Choose logs with --service, --dmesg, --events or --container. You can also name a service directly, as with talosctl: logs kubelet -n NODE.\nSee also: talos-tui docs logs',
-  options,
+  options: logsOptions,
   refusesOnce: null,
-  read,
+  read: parseLogsRequest,
   run: async (program, request, shutdown) => (await import('./run.ts')).runLogs(program, request, shutdown),
 });

@@ -5,55 +5,55 @@ import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import type { ClusterStore } from '../../state/store.ts';
-import { nodesText } from './failures.ts';
-import { shortName } from './format.ts';
-import type { Merger } from './merger.ts';
-import type { Printer } from './printer.ts';
+import { formatNamesOrCount } from './failures.ts';
+import { getShortLogName } from './format.ts';
+import type { LogMerger } from './merger.ts';
+import type { LogPrinter } from './printer.ts';
 
-export interface FollowedRing {
+export interface FollowedLogRing {
   readonly ring: LogRing;
   readonly status: FollowedLog['status'];
 }
 
 /** A log's backlog arrives in chunks. It is complete if a check finds no new lines, or after this timeout. */
-const patienceMs = 2000;
+const backlogTimeoutMs = 2000;
 
 /**
  * Decides which logs can be printed. At the start, it waits for all backlogs so that they are merged together. Later,
  * each log is ready as soon as its own backlog has arrived.
  * @returns a function to call periodically with the monotonic time in ms
  */
-export function createReadiness(): (logs: readonly FollowedRing[], now: number) => readonly LogRing[] {
-  const begun = new Map<LogRing, { readonly at: number; readonly next: number }>();
+export function createBacklogGate(): (logs: readonly FollowedLogRing[], now: number) => readonly LogRing[] {
+  const arrivals = new Map<LogRing, { readonly at: number; readonly next: number }>();
   const ready = new Set<LogRing>();
   let isStart = true;
 
-  function updateReadiness({ ring }: FollowedRing, now: number): void {
-    const before = begun.get(ring);
+  function updateReadiness({ ring }: FollowedLogRing, now: number): void {
+    const before = arrivals.get(ring);
     if (ring.next === 0 || ready.has(ring)) return;
-    if (before && (before.next === ring.next || now - before.at >= patienceMs)) ready.add(ring);
-    else begun.set(ring, { at: before?.at ?? now, next: ring.next });
+    if (before && (before.next === ring.next || now - before.at >= backlogTimeoutMs)) ready.add(ring);
+    else arrivals.set(ring, { at: before?.at ?? now, next: ring.next });
   }
 
   return (logs, now) => {
     for (const log of logs) updateReadiness(log, now);
-    const first = Math.min(...[...begun.values()].map(({ at }) => at));
-    const isThere = ({ ring, status }: FollowedRing): boolean =>
+    const first = Math.min(...[...arrivals.values()].map(({ at }) => at));
+    const hasBacklogArrived = ({ ring, status }: FollowedLogRing): boolean =>
       ready.has(ring) || (ring.next === 0 && status !== 'starting');
-    if (isStart && now - first < patienceMs && !logs.every(isThere)) return [];
+    if (isStart && now - first < backlogTimeoutMs && !logs.every(hasBacklogArrived)) return [];
     if (ready.size > 0) isStart = false;
     return logs.flatMap(({ ring }) => (ready.has(ring) ? [ring] : []));
   };
 }
 
 /** Lines that arrive within this interval are sorted together. */
-const collectMs = 250;
+const mergeIntervalMs = 250;
 
-export interface FollowOptions {
+export interface FollowLogsOptions {
   readonly engine: Pick<Engine, 'archive' | 'log' | 'logTail' | 'store'>;
   readonly sources: readonly LogSource[];
-  readonly merger: Merger;
-  readonly printer: Printer;
+  readonly merger: LogMerger;
+  readonly printer: LogPrinter;
   readonly nodeNames: (address: string) => string;
   /** Prints a message to standard error. */
   readonly note: (text: string) => void;
@@ -70,13 +70,13 @@ interface LogErrorGroup {
 /** Reports why logs cannot be followed at the moment. Each reason is printed once, with all affected nodes. */
 function createLogErrorReporter(nodeNames: (address: string) => string, note: (text: string) => void) {
   const reported = new Map<string, string>();
-  let untold = new Map<string, LogErrorGroup>();
+  let pending = new Map<string, LogErrorGroup>();
 
   function add(source: LogSource, error: string): void {
-    const name = shortName(source);
+    const name = getShortLogName(source);
     const key = `${name} ${error}`;
-    const nodes = [...(untold.get(key)?.nodes ?? []), nodeNames(source.address)];
-    untold.set(key, { name, error, nodes });
+    const nodes = [...(pending.get(key)?.nodes ?? []), nodeNames(source.address)];
+    pending.set(key, { name, error, nodes });
   }
 
   return {
@@ -90,8 +90,8 @@ function createLogErrorReporter(nodeNames: (address: string) => string, note: (t
       }
     },
     notify(): void {
-      for (const { name, error, nodes } of untold.values()) note(`${nodesText(nodes)} ${name}: ${error}`);
-      untold = new Map();
+      for (const { name, error, nodes } of pending.values()) note(`${formatNamesOrCount(nodes)} ${name}: ${error}`);
+      pending = new Map();
     },
   };
 }
@@ -110,16 +110,16 @@ function createStartupErrorReporter(store: ClusterStore, note: (text: string) =>
 }
 
 /** Prints the existing lines and then new ones, until the signal aborts or the output is closed. */
-export async function followAll(options: FollowOptions): Promise<void> {
+export async function printFollowedLogs(options: FollowLogsOptions): Promise<void> {
   const { engine, sources, merger, printer, nodeNames, note, signal } = options;
   const { archive, log, logTail } = engine;
-  const readyRings = createReadiness();
+  const readyRings = createBacklogGate();
   const errorReporter = createLogErrorReporter(nodeNames, note);
   const reportStartupError = createStartupErrorReporter(engine.store, note);
   log.subscribe(errorReporter.look);
   logTail.show(sources);
   for (;;) {
-    await abortableDelay(collectMs, signal);
+    await abortableDelay(mergeIntervalMs, signal);
     if (signal.aborted) return;
     errorReporter.notify();
     reportStartupError();

@@ -8,7 +8,7 @@ import { displayWidth, padEnd } from '../../text/width.ts';
 import { levelColours } from '../../ui/core/theme.ts';
 import { buildSourceLabels, maxSourceLabelWidth } from '../../ui/logs/source-names.ts';
 
-export interface LineStyle {
+export interface LogOutputStyle {
   /** Returns the name of the node with this address. */
   readonly nodeNames: (address: string) => string;
   /** `json` is for scripts, `raw` leaves lines unchanged, and `columns` matches the live view. */
@@ -21,34 +21,34 @@ export interface LineStyle {
 }
 
 /** Formats one log line, without a trailing line feed. */
-export type LineFormat = (place: LogLinePosition) => string;
+export type LogLineFormatter = (place: LogLinePosition) => string;
 
-type Colour = Parameters<typeof styleText>[0];
+type AnsiColour = Parameters<typeof styleText>[0];
 
-function coloured(colour: Colour | null, text: string): string {
+function colourise(colour: AnsiColour | null, text: string): string {
   // The caller decides whether to use colours.
   return colour === null ? text : styleText(colour, text, { validateStream: false });
 }
 
 /** Returns the log's name. A container's name omits the hash, which changes with each start. */
-export function shortName({ kind, name }: LogSource): string {
+export function getShortLogName({ kind, name }: LogSource): string {
   if (kind !== 'container') return name;
   const { pod, container } = parseContainerId(name);
   return container === null ? pod : `${pod}:${container}`;
 }
 
 /** Returns a label such as "ryzen kubelet", which prefixes a log's lines and messages about it. */
-export function sourceLabel(source: LogSource, nodeNames: (address: string) => string): string {
-  return `${nodeNames(source.address)} ${shortName(source)}`;
+export function formatLogSourceLabel(source: LogSource, nodeNames: (address: string) => string): string {
+  return `${nodeNames(source.address)} ${getShortLogName(source)}`;
 }
 
 /** Formats the time as RFC 3339 in UTC. Returns null if the time is missing or invalid. */
-function isoTime(time: number | null): string | null {
+function toIsoTime(time: number | null): string | null {
   const date = new Date(time ?? Number.NaN);
   return Number.isNaN(date.getTime()) ? null : date.toISOString();
 }
 
-function jsonFormat(nodeNames: (address: string) => string): LineFormat {
+function createJsonFormatter(nodeNames: (address: string) => string): LogLineFormatter {
   return ({ ring, line }) => {
     const { address, kind, name } = ring.source;
     const text = ring.text(line);
@@ -56,7 +56,7 @@ function jsonFormat(nodeNames: (address: string) => string): LineFormat {
     // A continuation line has the level of its first line, as for `--level`.
     const level = ring.level(line);
     return JSON.stringify({
-      time: isoTime(time),
+      time: toIsoTime(time),
       level: level === 0 ? null : levelNames[level],
       node: nodeNames(address),
       address,
@@ -72,7 +72,7 @@ function jsonFormat(nodeNames: (address: string) => string): LineFormat {
 /** Returns a function that gives each log's line prefix, which is empty if there is only one log. */
 function createPrefixLookup(
   sources: readonly LogSource[],
-  { nodeNames, colours, isOne }: LineStyle,
+  { nodeNames, colours, isOne }: LogOutputStyle,
   label: (source: LogSource, shortLabel: string) => string,
 ): (source: LogSource) => string {
   const names = buildSourceLabels(sources, nodeNames);
@@ -80,48 +80,48 @@ function createPrefixLookup(
     sources.map((source) => {
       const name = names.get(getLogSourceKey(source));
       const prefix = label(source, name?.text ?? source.name);
-      const colour = (name?.colour ?? null) as Colour | null;
-      return [getLogSourceKey(source), `${colours ? coloured(colour, prefix) : prefix} `];
+      const colour = (name?.colour ?? null) as AnsiColour | null;
+      return [getLogSourceKey(source), `${colours ? colourise(colour, prefix) : prefix} `];
     }),
   );
   return (source) => (isOne ? '' : (prefixes.get(getLogSourceKey(source)) ?? ''));
 }
 
 /** Prints each line unchanged, after a prefix such as "ryzen kubelet: ". */
-function rawFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
-  const prefix = createPrefixLookup(sources, style, (source) => `${sourceLabel(source, style.nodeNames)}:`);
+function createRawFormatter(sources: readonly LogSource[], style: LogOutputStyle): LogLineFormatter {
+  const prefix = createPrefixLookup(sources, style, (source) => `${formatLogSourceLabel(source, style.nodeNames)}:`);
   return ({ ring, line }) => {
     const text = ring.text(line);
-    return prefix(ring.source) + (style.colours ? coloured(levelColours[ring.level(line)], text) : text);
+    return prefix(ring.source) + (style.colours ? colourise(levelColours[ring.level(line)], text) : text);
   };
 }
 
 /** Prints lines like "04:58:06.551 W ryzen message  rest", with local times and the shortest possible names. */
-function columnFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
+function createColumnFormatter(sources: readonly LogSource[], style: LogOutputStyle): LogLineFormatter {
   const { nodeNames, colours, clock } = style;
   const maxNameWidth = Math.max(
     ...[...buildSourceLabels(sources, nodeNames).values()].map(({ text }) => displayWidth(text)),
   );
   const width = Math.min(maxNameWidth, maxSourceLabelWidth);
   const prefix = createPrefixLookup(sources, style, (_, shortLabel) => padEnd(shortLabel, width));
-  const dim = (text: string): string => (colours && text !== '' ? coloured('dim', text) : text);
+  const dim = (text: string): string => (colours && text !== '' ? colourise('dim', text) : text);
   return ({ ring, line }) => {
     const { time, level, message, rest } = parseLogLine(ring.text(line), ring.time(line));
     const colour = colours ? levelColours[level] : null;
-    const letter = colours && level > 0 ? coloured('bold', levelLetters[level]) : levelLetters[level];
-    const head = `${dim(formatLogTime(time, 'local', clock()))} ${coloured(colour, letter)} ${prefix(ring.source)}`;
+    const letter = colours && level > 0 ? colourise('bold', levelLetters[level]) : levelLetters[level];
+    const head = `${dim(formatLogTime(time, 'local', clock()))} ${colourise(colour, letter)} ${prefix(ring.source)}`;
     const between = message === '' || rest === '' ? '' : '  ';
-    return (head + coloured(message === '' ? null : colour, message) + between + dim(rest)).trimEnd();
+    return (head + colourise(message === '' ? null : colour, message) + between + dim(rest)).trimEnd();
   };
 }
 
-export function printedFormat(sources: readonly LogSource[], style: LineStyle): LineFormat {
+export function createLogLineFormatter(sources: readonly LogSource[], style: LogOutputStyle): LogLineFormatter {
   switch (style.kind) {
     case 'json':
-      return jsonFormat(style.nodeNames);
+      return createJsonFormatter(style.nodeNames);
     case 'raw':
-      return rawFormat(sources, style);
+      return createRawFormatter(sources, style);
     case 'columns':
-      return columnFormat(sources, style);
+      return createColumnFormatter(sources, style);
   }
 }

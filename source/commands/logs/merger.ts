@@ -5,23 +5,23 @@ import { findChunkIndex, findFirstLineFrom, type LogMark, type LogRing } from '.
 import { scanLines } from '../../domain/logs/scan.ts';
 
 /** A matching line, a mark for an event in its log, or a count of lines that were dropped unread. */
-export type Entry =
+export type MergedLogEntry =
   | { readonly kind: 'line'; readonly place: LogLinePosition }
   | { readonly kind: 'mark'; readonly ring: LogRing; readonly mark: LogMark }
   | { readonly kind: 'dropped'; readonly ring: LogRing; readonly count: number };
 
 /** Merges the lines of several rings by time as they arrive, and returns each line once. */
-export interface Merger {
+export interface LogMerger {
   /** Makes the ring's current lines available to `take`. Later lines wait for the next call. */
   admit(ring: LogRing): void;
   /**
    * Returns up to `maxEntries` admitted entries, or none if all have been taken. A gap that turns out to be a reboot is
    * returned again as a reboot. Read the text at once, because a line may be dropped at any time.
    */
-  take(maxEntries: number): readonly Entry[];
+  take(maxEntries: number): readonly MergedLogEntry[];
 }
 
-export interface MergerOptions {
+export interface LogMergerOptions {
   readonly test: CompiledLogFilter;
   /** If set, lines before this time (ms since the epoch) are skipped. */
   readonly since: number | null;
@@ -36,14 +36,14 @@ export interface MergerOptions {
   readonly isFiltered?: boolean;
 }
 
-const stepLines = 2000;
+const linesPerScan = 2000;
 
 /** Returns the number of the first of the last `tail` lines. */
-function startOfTail(ring: LogRing, options: MergerOptions): number {
+function findTailStart(ring: LogRing, options: LogMergerOptions): number {
   const { tail, test, isFiltered } = options;
   if (tail === null) return 0;
   if (!isFiltered) return ring.source.kind === 'kernel' ? ring.next - tail : 0;
-  const end = lastWanted(ring, options);
+  const end = findEndLine(ring, options);
   const passing: number[] = [];
   for (const chunk of ring.chunks) {
     const [from, to] = [Math.max(0, ring.first - chunk.first), Math.min(chunk.count, end - chunk.first)];
@@ -53,21 +53,26 @@ function startOfTail(ring: LogRing, options: MergerOptions): number {
 }
 
 /** Returns the first line to output. Lines already dropped count as missed, unless they were not requested. */
-function firstWanted(ring: LogRing, options: MergerOptions): number {
+function findStartLine(ring: LogRing, options: LogMergerOptions): number {
   const { since } = options;
-  const byTail = startOfTail(ring, options);
+  const byTail = findTailStart(ring, options);
   const at = since === null ? 0 : findFirstLineFrom(ring, since, false);
   const bySince = at === ring.first ? 0 : at;
   return Math.max(0, byTail, bySince);
 }
 
 /** Returns the exclusive end of the ring's current lines to output. */
-function lastWanted(ring: LogRing, { until }: MergerOptions): number {
+function findEndLine(ring: LogRing, { until }: LogMergerOptions): number {
   return until === null ? ring.next : findFirstLineFrom(ring, until, true);
 }
 
 /** Lists the marks in [from, to) of a chunk, and the lines there that pass the test and `since`. */
-function givenLines({ test, since }: MergerOptions, chunk: LogChunk, from: number, to: number): readonly number[] {
+function listMatchingLines(
+  { test, since }: LogMergerOptions,
+  chunk: LogChunk,
+  from: number,
+  to: number,
+): readonly number[] {
   const lines: number[] = [];
   scanLines(test, chunk, from, to, (line) => {
     if (since === null || (chunk.times[line] ?? since) >= since) lines.push(chunk.first + line);
@@ -80,7 +85,7 @@ function givenLines({ test, since }: MergerOptions, chunk: LogChunk, from: numbe
   return lines.length === count ? lines : lines.toSorted((a, b) => a - b);
 }
 
-interface Lane {
+interface RingCursor {
   readonly ring: LogRing;
   /** Lines up to this number (exclusive) have been admitted. */
   end: number;
@@ -90,8 +95,8 @@ interface Lane {
   atOrAfter(line: number): number | null;
 }
 
-function createLane(ring: LogRing, options: MergerOptions): Lane {
-  const start = firstWanted(ring, options);
+function createRingCursor(ring: LogRing, options: LogMergerOptions): RingCursor {
+  const start = findStartLine(ring, options);
   let scanned = start;
   let matches: readonly number[] = [];
   let at = 0;
@@ -100,8 +105,8 @@ function createLane(ring: LogRing, options: MergerOptions): Lane {
     const chunk = ring.chunks[findChunkIndex(ring.chunks, scanned)];
     if (!chunk) return;
     const from = scanned - chunk.first;
-    const to = Math.min(from + stepLines, chunk.count, end - chunk.first);
-    matches = givenLines(options, chunk, from, to);
+    const to = Math.min(from + linesPerScan, chunk.count, end - chunk.first);
+    matches = listMatchingLines(options, chunk, from, to);
     at = 0;
     scanned = chunk.first + to;
   }
@@ -122,27 +127,27 @@ function createLane(ring: LogRing, options: MergerOptions): Lane {
 }
 
 /** Moves the cursor past lines that were dropped before they could be returned. */
-function skipDropped(lane: Lane): readonly Entry[] {
-  const { ring, cut } = lane;
+function skipDroppedLines(cursor: RingCursor): readonly MergedLogEntry[] {
+  const { ring, cut } = cursor;
   if (cut >= ring.first) return [];
-  lane.cut = ring.first;
+  cursor.cut = ring.first;
   return [{ kind: 'dropped', ring, count: ring.first - cut }];
 }
 
-export function createMerger(options: MergerOptions): Merger {
-  const lanes = new Map<LogRing, Lane>();
+export function createLogMerger(options: LogMergerOptions): LogMerger {
+  const cursors = new Map<LogRing, RingCursor>();
 
   /** The last gap returned for each ring is remembered, because its cause may become known later. */
   const gaps = new Map<LogRing, number>();
 
-  function toEntry(ring: LogRing, line: number): Entry {
+  function toEntry(ring: LogRing, line: number): MergedLogEntry {
     const mark = ring.mark(line);
     if (mark?.kind === 'gap') gaps.set(ring, line);
     return mark ? { kind: 'mark', ring, mark } : { kind: 'line', place: { ring, line } };
   }
 
-  function explained(): readonly Entry[] {
-    return [...gaps].flatMap(([ring, line]): readonly Entry[] => {
+  function takeResolvedGaps(): readonly MergedLogEntry[] {
+    return [...gaps].flatMap(([ring, line]): readonly MergedLogEntry[] => {
       const mark = ring.mark(line);
       if (!mark || mark.kind === 'gap') return [];
       gaps.delete(ring);
@@ -152,18 +157,18 @@ export function createMerger(options: MergerOptions): Merger {
 
   return {
     admit(ring) {
-      const lane = lanes.get(ring) ?? createLane(ring, options);
-      lanes.set(ring, lane);
-      lane.end = lastWanted(ring, options);
+      const cursor = cursors.get(ring) ?? createRingCursor(ring, options);
+      cursors.set(ring, cursor);
+      cursor.end = findEndLine(ring, options);
     },
     take(maxEntries) {
-      const all = [...lanes.values()];
-      const entries = [...all.flatMap(skipDropped), ...explained()];
+      const all = [...cursors.values()];
+      const entries = [...all.flatMap(skipDroppedLines), ...takeResolvedGaps()];
       const cuts = all.map(({ cut }) => cut);
-      const places = mergeForwards(all, cuts, maxEntries - entries.length);
-      for (const { ring, line } of places) {
-        const lane = lanes.get(ring);
-        if (lane) lane.cut = Math.max(lane.cut, line + 1);
+      const positions = mergeForwards(all, cuts, maxEntries - entries.length);
+      for (const { ring, line } of positions) {
+        const cursor = cursors.get(ring);
+        if (cursor) cursor.cut = Math.max(cursor.cut, line + 1);
         entries.push(toEntry(ring, line));
       }
       return entries;

@@ -6,19 +6,19 @@ import type { DiscoveryMember } from '../../domain/kubernetes-nodes.ts';
 import { logsWithoutService } from '../../domain/logs/source.ts';
 import { type NodeRecord, type NodeRole, nodeName } from '../../domain/node.ts';
 import { withSharedNames } from '../../domain/same-names.ts';
-import { beginCluster } from '../../program/engine.ts';
-import { isCalled, nearestName, nodeNamesText, onlyNode } from '../../program/node-names.ts';
+import { clusterStateFromSettings } from '../../program/engine.ts';
+import { findClosestName, formatNodeList, hasNameOrAddress, pickNodeByName } from '../../program/node-names.ts';
 import type { NodeFailure, Reading } from '../../talosctl/reading.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { LoggedCluster } from './cluster.ts';
+import type { LogsClusterConnection } from './cluster.ts';
 
 /** Control planes are listed first and workers last, so this many nodes from each end cover all services. */
 const sampledNodesPerRole = 4;
 
 /** Reads the available service logs from a sample of the nodes. The list is empty if none responds. */
-export async function serviceNames(
-  { channel }: LoggedCluster,
+export async function readServiceLogNames(
+  { channel }: LogsClusterConnection,
   nodes: readonly { readonly address: string }[],
 ): Promise<readonly string[]> {
   const nodesToQuery = new Set([...nodes.slice(0, sampledNodesPerRole), ...nodes.slice(-sampledNodesPerRole)]);
@@ -31,7 +31,7 @@ export async function serviceNames(
   return names.size === 0 ? [] : [...new Set([...names, ...logsWithoutService])].toSorted();
 }
 
-export interface NamedNode {
+export interface LogTargetNode {
   /** The address as it is passed to `-n`. */
   readonly address: string;
   /** The name in the output. It is the name that the user typed, or else the host name if that is known. */
@@ -43,7 +43,7 @@ export interface NamedNode {
 /** The member list is requested from this many nodes in parallel, and the first response is used. */
 const maxMemberListRequests = 3;
 
-interface Known {
+interface NodeListResult {
   readonly nodes: readonly NodeRecord[];
   /** The reason the member list could not be read, or null on success. */
   readonly failure: NodeFailure | null;
@@ -51,18 +51,18 @@ interface Known {
 
 /** Returns the members that the first responding node reports, or the failure if none responds. */
 async function readMembers(
-  { channel, client }: LoggedCluster,
+  { channel, client }: LogsClusterConnection,
   nodesToQuery: readonly string[],
 ): Promise<readonly DiscoveryMember[] | NodeFailure> {
   const readings: Reading<readonly DiscoveryMember[]>[] = [];
-  const answers = nodesToQuery.slice(0, maxMemberListRequests).map(async (node) => {
+  const responses = nodesToQuery.slice(0, maxMemberListRequests).map(async (node) => {
     const reading = await channel.ask(node, client.readMembers);
     readings.push(reading);
     const members = reading.values.get(node);
     if (members === undefined) throw new Error(node);
     return members;
   });
-  const members = await Promise.any(answers).catch(() => null);
+  const members = await Promise.any(responses).catch(() => null);
   const [failure] = readings.flatMap(({ errors }) => [...errors.values()]);
   if (members !== null) return members;
   return (
@@ -76,8 +76,12 @@ async function readMembers(
   );
 }
 
-async function readNodes(settings: Settings, cluster: LoggedCluster, isFixed: boolean): Promise<Known> {
-  const { nodes } = beginCluster(settings);
+async function readNodeList(
+  settings: Settings,
+  cluster: LogsClusterConnection,
+  isFixed: boolean,
+): Promise<NodeListResult> {
+  const { nodes } = clusterStateFromSettings(settings);
   const read = await readMembers(cluster, nodes.ids);
   const members = 'kind' in read ? null : read;
   const merged = withSharedNames(mergeInventory(nodes, { members, etcdMembers: null }, isFixed));
@@ -88,7 +92,10 @@ async function readNodes(settings: Settings, cluster: LoggedCluster, isFixed: bo
 }
 
 /** Reads missing host names from the nodes, because without discovery only a node knows its own name. */
-async function withNames({ channel }: LoggedCluster, nodes: readonly NodeRecord[]): Promise<readonly NodeRecord[]> {
+async function withHostnames(
+  { channel }: LogsClusterConnection,
+  nodes: readonly NodeRecord[],
+): Promise<readonly NodeRecord[]> {
   const unnamed = nodes.filter(({ announced }) => announced.hostname === null);
   if (unnamed.length === 0) return nodes;
   const { values } = await channel.readFact(
@@ -101,45 +108,49 @@ async function withNames({ channel }: LoggedCluster, nodes: readonly NodeRecord[
   });
 }
 
-function whatThereIs(name: string, nodes: readonly NodeRecord[], services: readonly string[]): string {
+function unknownNodeHint(name: string, nodes: readonly NodeRecord[], services: readonly string[]): string {
   const safeName = sanitizeLine(name);
   if (services.includes(name)) return `; ${safeName} is a service: -s ${safeName}`;
-  const meant = nearestName(name, nodes.map(nodeName));
-  if (meant !== null) return `: did you mean ${meant}?`;
-  return `; nodes: ${nodeNamesText(nodes)}`;
+  const suggestion = findClosestName(name, nodes.map(nodeName));
+  if (suggestion !== null) return `: did you mean ${suggestion}?`;
+  return `; nodes: ${formatNodeList(nodes)}`;
 }
 
-async function unknownNode(name: string, { nodes, failure }: Known, cluster: LoggedCluster): Promise<AppError> {
+async function buildUnknownNodeError(
+  name: string,
+  { nodes, failure }: NodeListResult,
+  cluster: LogsClusterConnection,
+): Promise<AppError> {
   if (failure) {
     const message = `cannot find the node ${sanitizeLine(name)}: ${failure.message}`;
     return new AppError(failure.kind, message, failure.hint ?? 'use IP addresses for the nodes');
   }
-  const services = await serviceNames(cluster, nodes);
-  const message = `no node ${JSON.stringify(sanitizeLine(name))}${whatThereIs(name, nodes, services)}`;
+  const services = await readServiceLogNames(cluster, nodes);
+  const message = `no node ${JSON.stringify(sanitizeLine(name))}${unknownNodeHint(name, nodes, services)}`;
   return new AppError('configuration', message);
 }
 
-async function findNamed(
+async function resolveNamedNodes(
   named: readonly string[],
   settings: Settings,
-  cluster: LoggedCluster,
-): Promise<readonly NamedNode[]> {
-  const direct = (name: string): string | null =>
+  cluster: LogsClusterConnection,
+): Promise<readonly LogTargetNode[]> {
+  const findDirectAddress = (name: string): string | null =>
     isIP(name) !== 0 ? name : (settings.nodes.find((node) => toCanonicalHost(node) === toCanonicalHost(name)) ?? null);
-  if (named.every((name) => direct(name) !== null)) {
-    return named.map((name) => ({ address: direct(name) ?? name, name, role: null }));
+  if (named.every((name) => findDirectAddress(name) !== null)) {
+    return named.map((name) => ({ address: findDirectAddress(name) ?? name, name, role: null }));
   }
-  const { nodes: members, failure } = await readNodes(settings, cluster, false);
-  const isMissing = (name: string): boolean => !members.some((node) => isCalled(node, name));
-  const isWorthAsking = failure === null && named.some(isMissing);
-  const nodes = isWorthAsking ? await withNames(cluster, members) : members;
+  const { nodes: members, failure } = await readNodeList(settings, cluster, false);
+  const isMissing = (name: string): boolean => !members.some((node) => hasNameOrAddress(node, name));
+  const shouldReadHostnames = failure === null && named.some(isMissing);
+  const nodes = shouldReadHostnames ? await withHostnames(cluster, members) : members;
   const addressOf = (name: string): string | null =>
-    onlyNode(
+    pickNodeByName(
       name,
-      nodes.filter((node) => isCalled(node, name)),
-    )?.address ?? direct(name);
+      nodes.filter((node) => hasNameOrAddress(node, name)),
+    )?.address ?? findDirectAddress(name);
   const unknown = named.find((name) => addressOf(name) === null);
-  if (unknown !== undefined) throw await unknownNode(unknown, { nodes, failure }, cluster);
+  if (unknown !== undefined) throw await buildUnknownNodeError(unknown, { nodes, failure }, cluster);
   return named.map((name) => ({ address: addressOf(name) ?? name, name, role: null }));
 }
 
@@ -150,15 +161,15 @@ async function findNamed(
  * @param warn - called with problems that do not stop the command
  * @throws AppError `configuration` for an unknown or ambiguous name, or another kind if names cannot be read
  */
-export async function resolveNodes(
+export async function resolveLogNodes(
   named: readonly string[],
   typedNames: ReadonlyMap<string, string> | null,
   settings: Settings,
-  cluster: LoggedCluster,
+  cluster: LogsClusterConnection,
   warn: (text: string) => void,
-): Promise<readonly NamedNode[]> {
+): Promise<readonly LogTargetNode[]> {
   if (named.length > 0) {
-    const resolved = await findNamed(named, settings, cluster);
+    const resolved = await resolveNamedNodes(named, settings, cluster);
     const first = (address: string): number => resolved.findIndex((node) => node.address === address);
     return resolved.filter(({ address }, index) => first(address) === index);
   }
@@ -169,7 +180,7 @@ export async function resolveNodes(
       role: null,
     }));
   }
-  const { nodes, failure } = await readNodes(settings, cluster, settings.nodesFrom === 'configuration');
+  const { nodes, failure } = await readNodeList(settings, cluster, settings.nodesFrom === 'configuration');
   if (failure) warn(`could not read the node list: ${failure.message}`);
   return nodes.map((node) => ({
     address: node.address,

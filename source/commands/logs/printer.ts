@@ -1,9 +1,9 @@
 import type { WriteStream } from 'node:tty';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { describeLogMark } from '../../ui/logs/format.ts';
-import { written } from '../shared/print.ts';
-import { type LineFormat, sourceLabel } from './format.ts';
-import type { Entry, Merger } from './merger.ts';
+import { writeToStream } from '../shared/print.ts';
+import { formatLogSourceLabel, type LogLineFormatter } from './format.ts';
+import type { LogMerger, MergedLogEntry } from './merger.ts';
 
 /** Writes to standard output for as long as it has a reader. */
 export interface LogOutput {
@@ -15,7 +15,7 @@ export interface LogOutput {
  * @param signal - stops all writing
  * @param onLost - called once with the error when the output can no longer be written
  */
-export function createOutput(
+export function createLogOutput(
   stdout: Pick<WriteStream, 'write' | 'on'>,
   signal: AbortSignal,
   onLost: (error: NodeJS.ErrnoException) => void,
@@ -26,7 +26,7 @@ export function createOutput(
   return {
     async write(text) {
       if (isLost || signal.aborted) return false;
-      const error = await written(stdout, text);
+      const error = await writeToStream(stdout, text);
       if (!error) return !signal.aborted;
       if (!isLost) onLost(error);
       isLost = true;
@@ -36,16 +36,16 @@ export function createOutput(
 }
 
 /** Prints a merger's lines to the output, and reports marks and dropped lines as messages. */
-export interface Printer {
+export interface LogPrinter {
   /** Prints all available entries, waiting for slow readers. False means stop printing. */
   print(): Promise<boolean>;
   /** The number of messages printed about marks and dropped lines. */
   readonly notes: number;
 }
 
-interface PrinterOptions {
-  readonly merger: Merger;
-  readonly format: LineFormat;
+interface LogPrinterOptions {
+  readonly merger: LogMerger;
+  readonly format: LogLineFormatter;
   readonly output: LogOutput;
   readonly nodeNames: (address: string) => string;
   /** Prints a message to standard error. */
@@ -54,15 +54,15 @@ interface PrinterOptions {
   readonly dropReason: string;
 }
 
-const batchLines = 1000;
+const linesPerBatch = 1000;
 
-export function createPrinter(options: PrinterOptions): Printer {
+export function createLogPrinter(options: LogPrinterOptions): LogPrinter {
   const { merger, format, output, nodeNames, note, dropReason } = options;
   let notes = 0;
 
   function report(source: LogSource, text: string): void {
     notes++;
-    note(`${sourceLabel(source, nodeNames)}: ${text}`);
+    note(`${formatLogSourceLabel(source, nodeNames)}: ${text}`);
   }
 
   function reportDropped(source: LogSource, count: number): void {
@@ -70,7 +70,7 @@ export function createPrinter(options: PrinterOptions): Printer {
   }
 
   /** Returns the output line for an entry. Marks and dropped lines are reported as messages instead. */
-  function printed(entry: Entry): readonly string[] {
+  function formatEntry(entry: MergedLogEntry): readonly string[] {
     if (entry.kind === 'line') return [`${format(entry.place)}\n`];
     const { source } = entry.ring;
     if (entry.kind === 'mark') report(source, describeLogMark(entry.mark, nodeNames(source.address)));
@@ -83,8 +83,8 @@ export function createPrinter(options: PrinterOptions): Printer {
       return notes;
     },
     async print() {
-      for (let entries = merger.take(batchLines); entries.length > 0; entries = merger.take(batchLines)) {
-        const text = entries.flatMap(printed).join('');
+      for (let entries = merger.take(linesPerBatch); entries.length > 0; entries = merger.take(linesPerBatch)) {
+        const text = entries.flatMap(formatEntry).join('');
         if (text !== '' && !(await output.write(text))) return false;
       }
       return true;

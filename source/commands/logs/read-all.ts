@@ -6,30 +6,30 @@ import { attributeResponse } from '../../talosctl/attribute.ts';
 import { type ClassifiedFailure, parseErrorReport } from '../../talosctl/failures.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import {
-  createTaking,
-  groupSilence,
-  type LogReading,
+  createGroupIdleTimer,
+  createLogCapture,
+  type LogCapture,
+  type LogProcessResult,
+  type LogReadResult,
   type ReadLogOptions,
-  type Run,
   readLog,
-  readLogOnce,
-  type Taking,
+  runLogProcess,
 } from './read-log.ts';
 
 /** The result of reading the same log from several nodes. */
-interface GroupReading {
-  readonly done: readonly LogReading[];
+interface GroupReadResult {
+  readonly done: readonly LogReadResult[];
   /** These logs may be incomplete, so each must be read again on its own. */
-  readonly open: readonly Taking[];
+  readonly open: readonly LogCapture[];
 }
 
 /** Sorts the logs that one process read by outcome. A log that appears in no field is still undecided. */
 interface GroupOutcome {
-  readonly whole: readonly Taking[];
+  readonly whole: readonly LogCapture[];
   /** The process reported an error for these logs, naming either the node or the dialled address. */
-  readonly failed: readonly Taking[];
+  readonly failed: readonly LogCapture[];
   /** The nodes of these captures have no such log. */
-  readonly absent: ReadonlyMap<Taking, NodeFailure>;
+  readonly absent: ReadonlyMap<LogCapture, NodeFailure>;
 }
 
 /**
@@ -37,73 +37,77 @@ interface GroupOutcome {
  * to the nodes that printed nothing, if there are as many such nodes as errors.
  */
 function findMissingLogs(
-  others: readonly Taking[],
+  others: readonly LogCapture[],
   anonymous: readonly ClassifiedFailure[],
-): ReadonlyMap<Taking, NodeFailure> | null {
-  const silent = others.filter((taking) => !taking.track().hasLines);
+): ReadonlyMap<LogCapture, NodeFailure> | null {
+  const silent = others.filter((capture) => !capture.track().hasLines);
   const [first] = anonymous;
   if (!first || anonymous.length !== silent.length) return null;
   if (!anonymous.every(({ message }) => isNoLogMessage(message))) return null;
   const { kind, message, hint } = first;
-  return new Map(silent.map((taking) => [taking, { kind, message, hint, connection: false, answered: true }]));
+  return new Map(silent.map((capture) => [capture, { kind, message, hint, connection: false, answered: true }]));
 }
 
-function classifyGroupOutcome(takings: readonly Taking[], endpoint: string, { end }: Run): GroupOutcome {
-  const { byNode, unnamed, endpointCandidates: ofEndpoint } = parseErrorReport(end.stderr);
+function classifyGroupOutcome(
+  captures: readonly LogCapture[],
+  endpoint: string,
+  { end }: LogProcessResult,
+): GroupOutcome {
+  const { byNode, unnamed, endpointCandidates } = parseErrorReport(end.stderr);
   const none: GroupOutcome = { whole: [], failed: [], absent: new Map() };
   // An unreachable endpoint may itself be one of the nodes. In that case nothing is known about the others.
-  if (ofEndpoint.some(({ dialled }) => dialled === toCanonicalHost(endpoint))) return none;
-  const hosts = new Set(takings.map(({ source }) => toCanonicalHost(source.address)));
+  if (endpointCandidates.some(({ dialled }) => dialled === toCanonicalHost(endpoint))) return none;
+  const hosts = new Set(captures.map(({ source }) => toCanonicalHost(source.address)));
   const dialled = new Set(unnamed.map((failure) => failure.dialled));
-  const isFailed = ({ source: { address } }: Taking): boolean =>
+  const isFailed = ({ source: { address } }: LogCapture): boolean =>
     byNode.has(address) || dialled.has(toCanonicalHost(address));
-  const failed = takings.filter(isFailed);
-  const others = takings.filter((taking) => !isFailed(taking));
+  const failed = captures.filter(isFailed);
+  const others = captures.filter((capture) => !isFailed(capture));
   const isExitExplained = end.exitCode === 0 || byNode.size + unnamed.length > 0;
   if (end.failure || end.exitCode === null || !isExitExplained) return { ...none, failed };
   const anonymous = unnamed.filter((failure) => !hosts.has(failure.dialled ?? ''));
   if (end.exitCode === 0 || anonymous.length === 0) return { whole: others, failed, absent: new Map() };
   const absent = findMissingLogs(others, anonymous);
   if (absent === null) return { ...none, failed };
-  return { whole: others.filter((taking) => !absent.has(taking)), failed, absent };
+  return { whole: others.filter((capture) => !absent.has(capture)), failed, absent };
 }
 
 /** Reads the same log from several nodes with one process, and tries the next endpoint if one fails. */
-async function readGroup(takings: readonly Taking[], options: ReadLogOptions): Promise<GroupReading> {
-  const nodes = takings.map(({ source }) => source.address);
+async function readLogGroup(captures: readonly LogCapture[], options: ReadLogOptions): Promise<GroupReadResult> {
+  const nodes = captures.map(({ source }) => source.address);
   let outcome: GroupOutcome = { whole: [], failed: [], absent: new Map() };
 
   async function read(_: string, { endpoint }: RequestOptions): Promise<Reading<true>> {
-    const run = await readLogOnce(takings, endpoint, groupSilence, options);
-    outcome = classifyGroupOutcome(takings, endpoint, run);
+    const run = await runLogProcess(captures, endpoint, createGroupIdleTimer, options);
+    outcome = classifyGroupOutcome(captures, endpoint, run);
     const values = new Map<string, true>(outcome.whole.map(({ source }) => [source.address, true]));
     const parse = () => ({ values, unreadable: new Map(), unnamed: false, garbage: false });
     const response = { ...run.end, stdout: '' };
     const { reading } = attributeResponse(response, nodes, endpoint, { fanOut: 'proxied', parse }, Date.now());
     // If any lines arrived, the endpoint works, so the logs that failed are read individually.
-    const hasLines = takings.some((taking) => taking.track().hasLines);
+    const hasLines = captures.some((capture) => capture.track().hasLines);
     return hasLines ? { ...reading, endpointFailure: null, endpointAnswered: true } : reading;
   }
 
   const { errors, endpointFailure } = await options.cluster.channel.ask(nodes[0] ?? '', read);
-  const isOver = endpointFailure?.certain === true;
-  const toLogReading = (taking: Taking): LogReading | null => {
-    const { source } = taking;
-    if (!isOver && outcome.whole.includes(taking)) return { source, failure: null };
-    const isKnown = isOver || outcome.failed.includes(taking);
-    const failure = isKnown ? errors.get(source.address) : outcome.absent.get(taking);
+  const isEndpointDown = endpointFailure?.certain === true;
+  const toLogReading = (capture: LogCapture): LogReadResult | null => {
+    const { source } = capture;
+    if (!isEndpointDown && outcome.whole.includes(capture)) return { source, failure: null };
+    const isKnown = isEndpointDown || outcome.failed.includes(capture);
+    const failure = isKnown ? errors.get(source.address) : outcome.absent.get(capture);
     return failure ? { source, failure } : null;
   };
-  const readings = takings.map((taking) => ({ taking, reading: toLogReading(taking) }));
+  const readings = captures.map((capture) => ({ taking: capture, reading: toLogReading(capture) }));
   return {
     done: readings.flatMap(({ reading }) => reading ?? []),
-    open: readings.flatMap(({ taking, reading }) => (reading === null ? [taking] : [])),
+    open: readings.flatMap(({ taking: capture, reading }) => (reading === null ? [capture] : [])),
   };
 }
 
-const readingsAtOnce = 8;
+const maxConcurrentProcesses = 8;
 /** Nodes share a process only if there are more of them than `maxConcurrentProcesses`. */
-const groupNodes = 25;
+const maxNodesPerProcess = 25;
 
 /**
  * Only service logs can share a process. A container is on one node, events never end, and the kernel lines of
@@ -114,24 +118,27 @@ function groupSourcesByProcess(sources: readonly LogSource[]): readonly (readonl
     source.kind === 'service' ? `service ${source.name}` : getLogSourceKey(source),
   );
   return [...alike.values()].flatMap((group) => {
-    if (group.length <= readingsAtOnce) return group.map((one) => [one]);
-    const count = Math.ceil(group.length / groupNodes);
+    if (group.length <= maxConcurrentProcesses) return group.map((one) => [one]);
+    const count = Math.ceil(group.length / maxNodesPerProcess);
     const size = Math.ceil(group.length / count);
     return Array.from({ length: count }, (_, index) => group.slice(index * size, (index + 1) * size));
   });
 }
 
 /** Reads each log once into the archive. The results are in the order of `sources`. */
-export async function readAll(sources: readonly LogSource[], options: ReadLogOptions): Promise<readonly LogReading[]> {
-  const limit = pLimit(readingsAtOnce);
+export async function readAllLogs(
+  sources: readonly LogSource[],
+  options: ReadLogOptions,
+): Promise<readonly LogReadResult[]> {
+  const limit = pLimit(maxConcurrentProcesses);
   // The order in which the logs are opened breaks ties between equal timestamps.
   for (const source of sources) options.archive.open(source);
 
-  async function readSome(group: readonly LogSource[]): Promise<readonly LogReading[]> {
+  async function readSome(group: readonly LogSource[]): Promise<readonly LogReadResult[]> {
     const [first] = group;
     if (first && group.length === 1) return [await limit(() => readLog(first, options))];
-    const takings = group.map((source) => createTaking(source, options));
-    const { done, open } = await limit(() => readGroup(takings, options));
+    const captures = group.map((source) => createLogCapture(source, options));
+    const { done, open } = await limit(() => readLogGroup(captures, options));
     if (options.signal.aborted) return done;
     return [...done, ...(await Promise.all(open.map((one) => limit(() => readLog(one.source, options, one)))))];
   }

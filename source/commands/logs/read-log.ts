@@ -9,22 +9,22 @@ import { createLogTrack, type LogTrack } from '../../state/logs/track.ts';
 import { attributeResponse } from '../../talosctl/attribute.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
-import type { LoggedCluster } from './cluster.ts';
+import type { LogsClusterConnection } from './cluster.ts';
 
 /** talosctl prints without pauses, so this much silence means that it or the network has stalled. */
-const silenceMs = 10_000;
+const stallTimeoutMs = 10_000;
 /** The event stream never ends, so this much silence means that all existing events have been printed. */
-const eventsEndMs = 1000;
+const eventsIdleTimeoutMs = 1000;
 
 /** Starts a timer that calls back once if no data arrives for a while. */
-type Silence = (onSilence: () => void) => {
+type IdleTimerFactory = (onIdle: () => void) => {
   /** Restarts the timer because data has arrived. */
   broken(): void;
   stop(): void;
 };
 
-function createSilence(firstMs: number, nextMs: () => number, onSilence: () => void): ReturnType<Silence> {
-  const start = (ms: number): NodeJS.Timeout => setTimeout(onSilence, ms);
+function createIdleTimer(firstMs: number, nextMs: () => number, onIdle: () => void): ReturnType<IdleTimerFactory> {
+  const start = (ms: number): NodeJS.Timeout => setTimeout(onIdle, ms);
   let timer = start(firstMs);
   return {
     broken(): void {
@@ -36,33 +36,33 @@ function createSilence(firstMs: number, nextMs: () => number, onSilence: () => v
 }
 
 /** The first timeout for a single log is longer, because talosctl has to connect. */
-function getIdleTimerFactory(kind: LogKind): Silence {
-  const nextMs = kind === 'events' ? eventsEndMs : silenceMs;
-  return (onSilence) => createSilence(defaultCallTimeoutMs + silenceMs / 2, () => nextMs, onSilence);
+function getIdleTimerFactory(kind: LogKind): IdleTimerFactory {
+  const nextMs = kind === 'events' ? eventsIdleTimeoutMs : stallTimeoutMs;
+  return (onIdle) => createIdleTimer(defaultCallTimeoutMs + stallTimeoutMs / 2, () => nextMs, onIdle);
 }
 
 /** With several nodes, the responsive ones stay silent while talosctl is still dialling another. */
-export const groupSilence: Silence = (onSilence) => {
-  const dialledAt = performance.now() + defaultCallTimeoutMs + silenceMs / 2;
-  const nextMs = (): number => Math.max(silenceMs, dialledAt - performance.now());
-  return createSilence(nextMs(), nextMs, onSilence);
+export const createGroupIdleTimer: IdleTimerFactory = (onIdle) => {
+  const dialledAt = performance.now() + defaultCallTimeoutMs + stallTimeoutMs / 2;
+  const nextMs = (): number => Math.max(stallTimeoutMs, dialledAt - performance.now());
+  return createIdleTimer(nextMs(), nextMs, onIdle);
 };
 
 /** Collects one log in the archive. Each new process reads the log from the beginning. */
-export interface Taking {
+export interface LogCapture {
   readonly source: LogSource;
   track(): LogTrack;
   /** Returns the track for a process that has received data, discarding what the previous process read. */
   begin(): LogTrack;
 }
 
-interface TakingOptions {
+interface LogCaptureOptions {
   readonly archive: LogArchive;
   /** The number of final lines to read, or null for all. */
   readonly tail: number | null;
 }
 
-export function createTaking(source: LogSource, { archive, tail }: TakingOptions): Taking {
+export function createLogCapture(source: LogSource, { archive, tail }: LogCaptureOptions): LogCapture {
   function open(): LogTrack {
     const bootMarker = (): null => null;
     const track = createLogTrack({ source, archive, tailLines: tail ?? 0, bootMarker, onChange: () => {} });
@@ -85,49 +85,49 @@ export function createTaking(source: LogSource, { archive, tail }: TakingOptions
   };
 }
 
-export interface LogReading {
+export interface LogReadResult {
   readonly source: LogSource;
   /** The reason the log could not be read completely, or null on success. */
   readonly failure: NodeFailure | null;
 }
 
-export interface Run {
+export interface LogProcessResult {
   readonly end: StreamResult;
   /** If the process was stopped for inactivity, this is when data last arrived, in ms since the epoch. */
   readonly silentSince: number | null;
 }
 
-export interface ReadLogOptions extends TakingOptions {
-  readonly cluster: LoggedCluster;
+export interface ReadLogOptions extends LogCaptureOptions {
+  readonly cluster: LogsClusterConnection;
   readonly signal: AbortSignal;
 }
 
 /** Runs one talosctl process for one or more nodes. Its output replaces that of any earlier process. */
-export async function readLogOnce(
-  takings: readonly Taking[],
+export async function runLogProcess(
+  captures: readonly LogCapture[],
   endpoint: string,
-  silence: Silence,
+  startIdleTimer: IdleTimerFactory,
   { cluster, tail, signal }: ReadLogOptions,
-): Promise<Run> {
-  const [first] = takings;
+): Promise<LogProcessResult> {
+  const [first] = captures;
   if (!first) throw new Error('no log to read');
   const abort = new AbortController();
   let lastAt = Date.now();
   let feed: ((chunk: Buffer) => void) | null = null;
-  const watch = silence(() => abort.abort());
+  const idleTimer = startIdleTimer(() => abort.abort());
   const end = await cluster.client.follow({
     command: buildLogCommand(first.source, { tail, follow: false }),
-    nodes: takings.map(({ source }) => source.address),
+    nodes: captures.map(({ source }) => source.address),
     endpoint,
     signal: AbortSignal.any([signal, abort.signal]),
     onBytes(chunk) {
       lastAt = Date.now();
-      feed ??= createLogDispatcher(takings.map((taking) => taking.begin()));
+      feed ??= createLogDispatcher(captures.map((capture) => capture.begin()));
       feed(chunk);
-      watch.broken();
+      idleTimer.broken();
     },
   });
-  watch.stop();
+  idleTimer.stop();
   return { end, silentSince: abort.signal.aborted ? lastAt : null };
 }
 
@@ -138,33 +138,36 @@ export async function readLogOnce(
 export async function readLog(
   source: LogSource,
   options: ReadLogOptions,
-  taking: Taking = createTaking(source, options),
-): Promise<LogReading> {
+  capture: LogCapture = createLogCapture(source, options),
+): Promise<LogReadResult> {
   const { cluster, signal } = options;
   const { kind, address } = source;
-  if (kind === 'earlier-boot') return readPrevious(taking, options);
+  if (kind === 'earlier-boot') return readPreviousBootLog(capture, options);
   let stalledSince: number | null = null;
 
   async function read(_: string, { endpoint }: RequestOptions): Promise<Reading<true>> {
-    const { end, silentSince } = await readLogOnce([taking], endpoint, getIdleTimerFactory(kind), options);
-    const { hasLines } = taking.track();
+    const { end, silentSince } = await runLogProcess([capture], endpoint, getIdleTimerFactory(kind), options);
+    const { hasLines } = capture.track();
     const isEnough = kind === 'events' && silentSince !== null && hasLines;
-    const isWhole = isEnough || (end.exitCode === 0 && !end.failure);
-    stalledSince = isWhole || !hasLines ? null : silentSince;
-    return toReading(address, endpoint, end, isWhole, silentSince !== null);
+    const isComplete = isEnough || (end.exitCode === 0 && !end.failure);
+    stalledSince = isComplete || !hasLines ? null : silentSince;
+    return toReading(address, endpoint, end, isComplete, silentSince !== null);
   }
 
   const reading = await cluster.channel.ask(address, read);
   // The lines after the one that stalls talosctl can still be read from the end of the log.
   if (stalledSince !== null && kind !== 'kernel') {
-    await recoverStalledLog(taking.track(), cluster.channel.follow, stalledSince, signal);
+    await recoverStalledLog(capture.track(), cluster.channel.follow, stalledSince, signal);
   }
   return { source, failure: reading.errors.get(address) ?? null };
 }
 
 /** Reads the previous boot's log from the node's file, and tries the next endpoint if one fails. */
-async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOptions): Promise<LogReading> {
-  const { source } = taking;
+async function readPreviousBootLog(
+  capture: LogCapture,
+  { cluster, tail, signal }: ReadLogOptions,
+): Promise<LogReadResult> {
+  const { source } = capture;
   const { address } = source;
 
   async function read(_: string, { endpoint }: RequestOptions): Promise<Reading<true>> {
@@ -178,7 +181,7 @@ async function readPrevious(taking: Taking, { cluster, tail, signal }: ReadLogOp
       signal,
     );
     if ('lines' in boot) {
-      taking.track().fill(tail === null ? boot.lines : boot.lines.slice(-tail));
+      capture.track().fill(tail === null ? boot.lines : boot.lines.slice(-tail));
       return toReading(address, endpoint, end, true, false);
     }
     const reading = toReading(address, endpoint, end, false, false);
@@ -201,7 +204,7 @@ function toReading(
   node: string,
   endpoint: string,
   end: StreamResult,
-  isWhole: boolean,
+  isComplete: boolean,
   isSilent: boolean,
 ): Reading<true> {
   const silent = {
@@ -211,8 +214,8 @@ function toReading(
   } as const;
   const cause = isSilent ? silent : end.failure;
   const unreadable = end.stderr.trim() === '' ? new Map([[node, 'the log was cut off']]) : new Map<string, string>();
-  const values = new Map<string, true>(isWhole ? [[node, true]] : []);
+  const values = new Map<string, true>(isComplete ? [[node, true]] : []);
   const parse = () => ({ values, unreadable, unnamed: false, garbage: false });
-  const response = { ...end, failure: isWhole ? null : cause, stdout: '', exitCode: isWhole ? 0 : end.exitCode };
+  const response = { ...end, failure: isComplete ? null : cause, stdout: '', exitCode: isComplete ? 0 : end.exitCode };
   return attributeResponse(response, [node], endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
 }

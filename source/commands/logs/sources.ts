@@ -11,42 +11,42 @@ import { formatShortList } from '../../domain/words.ts';
 import type { ContainerName } from '../../talosctl/parse/containers.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { usage } from '../usage.ts';
-import type { LoggedCluster } from './cluster.ts';
-import { shortName } from './format.ts';
-import { type NamedNode, serviceNames } from './nodes.ts';
-import type { LogsWanted } from './wanted.ts';
+import { createUsageError } from '../usage.ts';
+import type { LogsClusterConnection } from './cluster.ts';
+import { getShortLogName } from './format.ts';
+import { type LogTargetNode, readServiceLogNames } from './nodes.ts';
+import type { LogsQuery } from './wanted.ts';
 
 const maxContainerSuggestions = 5;
 const maxListedMatches = 20;
 
-interface ContainerList {
+interface NodeContainerList {
   readonly address: string;
   /** This is null if the containers could not be read. */
   readonly containers: readonly ContainerName[] | null;
 }
 
-type Test = (id: string) => boolean;
+type IdMatcher = (id: string) => boolean;
 
 /** Returns matchers in order of preference: exact match, prefix, substring. */
-function buildIdMatchers(wanted: string): readonly Test[] {
-  return [(id) => id === wanted, (id) => id.startsWith(wanted), (id) => id.includes(wanted)];
+function buildIdMatchers(requested: string): readonly IdMatcher[] {
+  return [(id) => id === requested, (id) => id.startsWith(requested), (id) => id.includes(requested)];
 }
 
 /** Returns the matching containers of one node, and only the running ones if any are running. */
-function matching(containers: readonly ContainerName[], test: Test): readonly ContainerName[] {
+function findMatchingContainers(containers: readonly ContainerName[], test: IdMatcher): readonly ContainerName[] {
   const all = containers.filter(({ id }) => test(id));
   const running = all.filter(({ isRunning }) => isRunning);
   return running.length > 0 ? running : all;
 }
 
 /** Counts the edits needed for `text` to contain `requested` (Sellers, 1980). */
-function farFrom(wanted: string, text: string): number {
+function substringEditDistance(requested: string, text: string): number {
   let row = Array.from({ length: text.length + 1 }, () => 0);
-  for (let letter = 1; letter <= wanted.length; letter++) {
+  for (let letter = 1; letter <= requested.length; letter++) {
     const next = [letter];
     for (let at = 1; at <= text.length; at++) {
-      const change = (row[at - 1] ?? 0) + (wanted[letter - 1] === text[at - 1] ? 0 : 1);
+      const change = (row[at - 1] ?? 0) + (requested[letter - 1] === text[at - 1] ? 0 : 1);
       next.push(Math.min(change, (row[at] ?? 0) + 1, (next[at - 1] ?? 0) + 1));
     }
     row = next;
@@ -57,21 +57,26 @@ function farFrom(wanted: string, text: string): number {
 /** Longer names are truncated to this length before they are compared. */
 const maxComparedNameLength = 200;
 
-function unknownContainer(wanted: string, ids: readonly string[]): AppError {
-  const names = [...new Set(ids.map((id) => sanitizeLine(shortName(containerLogSource('', id)))))].toSorted();
-  const far = new Map(
-    names.map((name) => [name, farFrom(wanted.slice(0, maxComparedNameLength), name.slice(0, maxComparedNameLength))]),
+function buildUnknownContainerError(requested: string, ids: readonly string[]): AppError {
+  const names = [...new Set(ids.map((id) => sanitizeLine(getShortLogName(containerLogSource('', id)))))].toSorted();
+  const distances = new Map(
+    names.map((name) => [
+      name,
+      substringEditDistance(requested.slice(0, maxComparedNameLength), name.slice(0, maxComparedNameLength)),
+    ]),
   );
-  const near = names.toSorted((a, b) => (far.get(a) ?? 0) - (far.get(b) ?? 0)).slice(0, maxContainerSuggestions);
-  const list = near.length === 0 ? '; none are running' : `; the closest matches are ${near.join(', ')}`;
-  return new AppError('configuration', `no container matches ${JSON.stringify(sanitizeLine(wanted))}${list}`);
+  const closest = names
+    .toSorted((a, b) => (distances.get(a) ?? 0) - (distances.get(b) ?? 0))
+    .slice(0, maxContainerSuggestions);
+  const list = closest.length === 0 ? '; none are running' : `; the closest matches are ${closest.join(', ')}`;
+  return new AppError('configuration', `no container matches ${JSON.stringify(sanitizeLine(requested))}${list}`);
 }
 
-async function readLists(
-  { channel, client }: LoggedCluster,
-  nodes: readonly NamedNode[],
+async function readContainerLists(
+  { channel, client }: LogsClusterConnection,
+  nodes: readonly LogTargetNode[],
   warn: (text: string) => void,
-): Promise<readonly ContainerList[]> {
+): Promise<readonly NodeContainerList[]> {
   return Promise.all(
     nodes.map(async ({ address, name }) => {
       const { values, errors } = await channel.ask(address, client.readContainers);
@@ -82,8 +87,8 @@ async function readLists(
   );
 }
 
-function listed(matches: readonly LogSource[]): string {
-  const names = [...new Set(matches.map(shortName))];
+function formatMatchNames(matches: readonly LogSource[]): string {
+  const names = [...new Set(matches.map(getShortLogName))];
   return formatShortList(names, maxListedMatches);
 }
 
@@ -94,22 +99,22 @@ function listed(matches: readonly LogSource[]): string {
  * @throws AppError `configuration` for a container that no node has
  */
 async function resolveContainerLogs(
-  cluster: LoggedCluster,
-  nodes: readonly NamedNode[],
-  wanted: readonly string[],
+  cluster: LogsClusterConnection,
+  nodes: readonly LogTargetNode[],
+  requested: readonly string[],
   warn: (text: string) => void,
 ): Promise<readonly LogSource[]> {
-  if (wanted.length === 0) return [];
-  const lists = await readLists(cluster, nodes, warn);
+  if (requested.length === 0) return [];
+  const lists = await readContainerLists(cluster, nodes, warn);
   const ids = lists.flatMap(({ containers }) => (containers ?? []).map(({ id }) => id));
   const isRead = lists.some(({ containers }) => containers !== null);
-  return wanted.flatMap((one) => {
+  return requested.flatMap((one) => {
     const test = buildIdMatchers(one).find((candidate) => ids.some(candidate));
-    if (test === undefined && isRead) throw unknownContainer(one, ids);
+    if (test === undefined && isRead) throw buildUnknownContainerError(one, ids);
     const matches = lists.flatMap(({ address, containers }) =>
-      test ? matching(containers ?? [], test).map(({ id }) => containerLogSource(address, id)) : [],
+      test ? findMatchingContainers(containers ?? [], test).map(({ id }) => containerLogSource(address, id)) : [],
     );
-    if (matches.length > 1) warn(`-k ${one}: ${listed(matches)}`);
+    if (matches.length > 1) warn(`-k ${one}: ${formatMatchNames(matches)}`);
     return matches;
   });
 }
@@ -118,19 +123,22 @@ async function resolveContainerLogs(
 const controlPlaneServices: readonly string[] = ['etcd', 'trustd'];
 
 /** The error lists the services that the nodes report. */
-export async function nothingChosen(cluster: LoggedCluster, nodes: readonly NamedNode[]): Promise<AppError> {
-  const services = await serviceNames(cluster, nodes);
+export async function buildNoLogChosenError(
+  cluster: LogsClusterConnection,
+  nodes: readonly LogTargetNode[],
+): Promise<AppError> {
+  const services = await readServiceLogNames(cluster, nodes);
   const what = 'choose what to print: --service NAME, --dmesg, --events or --container ID';
   const list = services.length === 0 ? '' : `; the services are ${services.join(', ')}`;
-  return usage(`${what}${list}`);
+  return createUsageError(`${what}${list}`);
 }
 
 /** A node whose role is unknown may have any service. */
-function canHave({ role }: NamedNode, service: string): boolean {
+function canHaveServiceLog({ role }: LogTargetNode, service: string): boolean {
   return role !== 'worker' || !controlPlaneServices.includes(service);
 }
 
-interface Sources {
+interface ResolvedLogSources {
   readonly sources: readonly LogSource[];
   /** This is true if a single log of a single node was requested, so its lines need no prefix. */
   readonly isOne: boolean;
@@ -141,17 +149,17 @@ interface Sources {
  * @throws AppError `configuration` for a container that no node has
  */
 export async function resolveLogSources(
-  { services, kernel, previous, events, containers }: LogsWanted,
-  nodes: readonly NamedNode[],
-  cluster: LoggedCluster,
+  { services, kernel, previous, events, containers }: LogsQuery,
+  nodes: readonly LogTargetNode[],
+  cluster: LogsClusterConnection,
   warn: (text: string) => void,
-): Promise<Sources> {
+): Promise<ResolvedLogSources> {
   const inContainers = await resolveContainerLogs(cluster, nodes, containers, warn);
   // If no node qualifies for a service, the known roles may be wrong, so all nodes are tried.
   const nodesByService = new Map(
     services.map((service) => {
-      const able = nodes.filter((node) => canHave(node, service));
-      return [service, new Set(able.length > 0 ? able : nodes)];
+      const eligible = nodes.filter((node) => canHaveServiceLog(node, service));
+      return [service, new Set(eligible.length > 0 ? eligible : nodes)];
     }),
   );
   const all = nodes.flatMap((node) => [

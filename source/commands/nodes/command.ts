@@ -1,7 +1,7 @@
 import { defineCommand } from '../command.ts';
 import { parseNodeArguments } from '../usage.ts';
 
-export const nodes = defineCommand({
+export const nodesCommand = defineCommand({
   name: 'nodes',
   group: 'cluster',
   words: '[NODE…]',
@@ -12,6 +12,6 @@ export const nodes = defineCommand({
   async run(program, named, shutdown) {
     const { flags } = program;
     const nodes = named.length === 0 ? flags.nodes : [...named, ...(flags.nodes ?? [])];
-    return (await import('./run.ts')).runOnce({ ...program, flags: { ...flags, nodes } }, shutdown);
+    return (await import('./run.ts')).printNodesOnce({ ...program, flags: { ...flags, nodes } }, shutdown);
   },
 });

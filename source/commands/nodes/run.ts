@@ -2,7 +2,7 @@ import { getCpuPercentSinceBoot } from '../../domain/cpu.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { describeUnknownStorage } from '../../domain/health/data.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { beginCluster } from '../../program/engine.ts';
+import { clusterStateFromSettings } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../state/findings.ts';
@@ -24,11 +24,11 @@ import { formatPercentCell, getNodeCells } from '../../ui/format/cells.ts';
 import { columnSeparatorText, sizeColumnsToContent } from '../../ui/format/columns.ts';
 import { headerTexts } from '../../ui/format/header.ts';
 import { dueReleaseLines } from '../../views/releases.ts';
-import { findPlainly, type Output, openPrint } from '../shared/print.ts';
-import { readCluster } from '../shared/read-cluster.ts';
+import { type CommandOutput, loadSetupForCommand, openStdoutPrinter } from '../shared/print.ts';
+import { readClusterOnce } from '../shared/read-cluster.ts';
 
 /** The table shows the average since boot, because current usage needs two readings 30 s apart. */
-const sinceBoot = 'CPU SINCE BOOT';
+const cpuColumnTitle = 'CPU SINCE BOOT';
 
 function getExitCode(state: ClusterState, now: number): number {
   const snapshot = buildJsonSnapshot(state, now);
@@ -37,13 +37,13 @@ function getExitCode(state: ClusterState, now: number): number {
 }
 
 /** Builds the object for `--json`, which is documented in docs/dev/json.md. */
-export function jsonOutput(state: ClusterState, now: number): Output {
+export function nodesJsonOutput(state: ClusterState, now: number): CommandOutput {
   return { text: `${JSON.stringify(buildJsonSnapshot(state, now), null, 2)}\n`, exitCode: getExitCode(state, now) };
 }
 
 /** Builds the plain table for `--once`, with full reasons below it. It ignores the width, as it may be piped. */
-export function tableOutput(state: ClusterState, now: number): Output {
-  const surroundings = {
+export function nodesTableOutput(state: ClusterState, now: number): CommandOutput {
+  const cellContext = {
     etcd: selectEtcd(state),
     members: getLastValue(state.etcdMembers),
     clock: now,
@@ -52,10 +52,10 @@ export function tableOutput(state: ClusterState, now: number): Output {
   };
   const rows = selectNodes(state.nodes).map((node) => {
     const cpu = getLastValue(node.facts.cpu);
-    return { ...getNodeCells(node, surroundings), cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
+    return { ...getNodeCells(node, cellContext), cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
   });
   const placed = sizeColumnsToContent(rows).map((column) =>
-    column.name === 'cpu' ? { ...column, title: sinceBoot, width: sinceBoot.length } : column,
+    column.name === 'cpu' ? { ...column, title: cpuColumnTitle, width: cpuColumnTitle.length } : column,
   );
   const line = (cell: (column: (typeof placed)[number]) => string): string =>
     placed
@@ -85,7 +85,7 @@ export function tableOutput(state: ClusterState, now: number): Output {
 }
 
 /** Marks every node as failing, so that each one shows why it has no data. */
-function withoutTalosctl(state: ClusterState, { kind, message, hint }: Failure): ClusterState {
+function markTalosctlMissing(state: ClusterState, { kind, message, hint }: Failure): ClusterState {
   const error = { kind, message, hint };
   const contact = { state: 'failing', failures: 1, error, since: Date.now() } as const;
   return applyContacts({ ...state, trouble: error }, new Map(state.nodes.ids.map((id) => [id, contact])));
@@ -95,16 +95,16 @@ function withoutTalosctl(state: ClusterState, { kind, message, hint }: Failure):
  * Prints one snapshot, with warnings on standard error. Without talosctl, the snapshot is empty and says why.
  * @throws AppError `configuration` if there is no talosconfig
  */
-export async function runOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
-  const { setup, missing } = await findPlainly(program, shutdown);
+export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
+  const { setup, missing } = await loadSetupForCommand(program, shutdown);
   const read = async (): Promise<ClusterState> => {
-    const { apiServers, storage, store } = await readCluster({ ...setup, showsHealth: true }, shutdown);
+    const { apiServers, storage, store } = await readClusterOnce({ ...setup, showsHealth: true }, shutdown);
     await apiServers.read();
     await storage.whenRead();
     return store.getState();
   };
-  const state = missing ? withoutTalosctl(beginCluster(setup.settings), missing) : await read();
-  const { text, exitCode } = (program.json ? jsonOutput : tableOutput)(state, Date.now());
-  await openPrint(shutdown)(text);
+  const state = missing ? markTalosctlMissing(clusterStateFromSettings(setup.settings), missing) : await read();
+  const { text, exitCode } = (program.json ? nodesJsonOutput : nodesTableOutput)(state, Date.now());
+  await openStdoutPrinter(shutdown)(text);
   shutdown.begin({ kind: 'quit', exitCode, message: null });
 }

@@ -1,7 +1,7 @@
 import { defineCommand } from '../command.ts';
-import { needsTerminal, parseNodeArguments, usage } from '../usage.ts';
+import { createUsageError, parseNodeArguments, requireTerminal } from '../usage.ts';
 
-export const replace = defineCommand({
+export const replaceCommand = defineCommand({
   name: 'replace',
   group: 'change',
   words: 'NODE',
@@ -13,14 +13,14 @@ export const replace = defineCommand({
   checksAllNodes: true,
   read({ nodes, json, 'dry-run': isDryRun = false }, words) {
     const [node, ...others] = parseNodeArguments([...words, ...(nodes ?? [])]);
-    if (node === undefined) throw usage('replace needs a node', 'run: talos-tui replace NODE');
-    if (others.length > 0) throw usage('replace takes one node at a time', 'run it once for each node');
-    if (json && !isDryRun) throw usage('--json works only with --dry-run');
+    if (node === undefined) throw createUsageError('replace needs a node', 'run: talos-tui replace NODE');
+    if (others.length > 0) throw createUsageError('replace takes one node at a time', 'run it once for each node');
+    if (json && !isDryRun) throw createUsageError('--json works only with --dry-run');
     return { node, isDryRun };
   },
   async run(program, { node, isDryRun }, shutdown) {
-    if (!isDryRun) needsTerminal('replace asks for names');
-    const { runReplace, runReplaceDry } = await import('./replace.ts');
-    return (isDryRun ? runReplaceDry : runReplace)(program, node, shutdown);
+    if (!isDryRun) requireTerminal('replace asks for names');
+    const { runReplace, runReplaceDryRun } = await import('./replace.ts');
+    return (isDryRun ? runReplaceDryRun : runReplace)(program, node, shutdown);
   },
 });

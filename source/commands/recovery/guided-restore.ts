@@ -1,17 +1,25 @@
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { checkSnapshot, restoreFrom } from '../../program/recovery/restore.ts';
+import { prepareRestoreSnapshot, restoreFromSnapshot } from '../../program/recovery/restore.ts';
 import type { OpenedSnapshot } from '../../program/recovery/snapshots.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { type RecoveryJob, withJob } from './job.ts';
-import { keepTalking } from './keep-talking.ts';
-import { plainGuide, printRecoveryResult } from './plain-guide.ts';
+import { type RecoveryJob, withRecoveryJob } from './job.ts';
+import { withProgressHeartbeat } from './keep-talking.ts';
+import { createPlainRecoveryGuide, printRecoveryResult } from './plain-guide.ts';
 
 /** Returns the exit code. */
-export async function restoreEtcd(job: RecoveryJob, snapshot: OpenedSnapshot, signal: AbortSignal): Promise<number> {
-  const prompter = keepTalking(job.prompter);
+export async function restoreWithPlainOutput(
+  job: RecoveryJob,
+  snapshot: OpenedSnapshot,
+  signal: AbortSignal,
+): Promise<number> {
+  const prompter = withProgressHeartbeat(job.prompter);
   signal.addEventListener('abort', prompter.stop);
-  const result = await restoreFrom({ ...job, guide: plainGuide(prompter, prompter.doing) }, snapshot, signal);
+  const result = await restoreFromSnapshot(
+    { ...job, guide: createPlainRecoveryGuide(prompter, prompter.doing) },
+    snapshot,
+    signal,
+  );
   prompter.stop();
   return printRecoveryResult(prompter, result);
 }
@@ -20,17 +28,17 @@ export async function restoreEtcd(job: RecoveryJob, snapshot: OpenedSnapshot, si
  * Runs `talos-tui etcd restore FILE` on a terminal.
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
-export async function runRestore(
+export async function runEtcdRestore(
   program: ProgramOptions,
   typed: string,
   ageIdentity: string | null,
   shutdown: Shutdown,
 ): Promise<void> {
-  await withJob(program, 'restore', shutdown, async (job) => {
-    const ending = new AbortController();
-    job.engine.beforeStop(async () => ending.abort());
-    const work = { ...job, guide: plainGuide(job.prompter) };
-    const opened = await checkSnapshot(work, { typed, ageIdentity }, ending.signal);
-    return opened === null ? exitCodes.notHealthy : restoreEtcd(job, opened, ending.signal);
+  await withRecoveryJob(program, 'restore', shutdown, async (job) => {
+    const abortController = new AbortController();
+    job.engine.beforeStop(async () => abortController.abort());
+    const work = { ...job, guide: createPlainRecoveryGuide(job.prompter) };
+    const opened = await prepareRestoreSnapshot(work, { typed, ageIdentity }, abortController.signal);
+    return opened === null ? exitCodes.notHealthy : restoreWithPlainOutput(job, opened, abortController.signal);
   });
 }

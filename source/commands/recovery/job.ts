@@ -4,14 +4,14 @@ import { findPermissionBlocker } from '../../domain/roles.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { type RecoveryWork, readForRecovery } from '../../program/recovery/work.ts';
+import { prepareRecovery, type RecoveryContext } from '../../program/recovery/work.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
 import { logCommandHint } from '../actions/action.ts';
 import type { Prompter } from '../actions/preview.ts';
 import { openTerminalPrompter } from '../actions/run.ts';
-import { warn, withCluster } from '../shared/print.ts';
+import { printWarning, runWithCluster } from '../shared/print.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
 
 /** A prompter that prints both sentences and commands for the user to copy. */
@@ -20,13 +20,13 @@ export interface RecoveryPrompter extends Omit<Prompter, 'say'> {
 }
 
 /** The context of a dialogue that changes a cluster, one confirmed step at a time. */
-export interface RecoveryJob extends Omit<RecoveryWork, 'guide'> {
+export interface RecoveryJob extends Omit<RecoveryContext, 'guide'> {
   readonly prompter: RecoveryPrompter;
   /** Marks the outcome as reported, so that no further message is printed on exit. */
   readonly conclude: () => void;
 }
 
-function wrapping(prompter: Prompter): RecoveryPrompter {
+function withLineWrapping(prompter: Prompter): RecoveryPrompter {
   const wrapped = (line: MessageLine): readonly string[] => {
     if (typeof line !== 'string') return [`command: ${line.command}`];
     return line === '' ? [line] : wrapWords(line, process.stdout.columns || 80);
@@ -41,25 +41,25 @@ const practiceExitMessage = 'The practice cluster is discarded on exit.';
  * Reads the whole cluster and starts a dialogue.
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
-export async function withJob(
+export async function withRecoveryJob(
   program: ProgramOptions,
   task: 'restore' | 'replace',
   shutdown: Shutdown,
   work: (job: RecoveryJob) => Promise<number>,
 ): Promise<void> {
-  await withCluster(program, shutdown, async (given) => {
+  await runWithCluster(program, shutdown, async (given) => {
     const setup = withAllNodes(given);
     const refusal = findPermissionBlocker(setup.settings, guardedCommandByTask[task]);
     if (refusal !== null) {
-      warn(`nothing was changed: ${refusal}`);
+      printWarning(`nothing was changed: ${refusal}`);
       return exitCodes.notHealthy;
     }
     const engine = startEngine({ ...setup, keepUpdated: true });
     shutdown.onCleanUp('processes', engine.stop);
-    warn('reading the cluster');
-    const warnings = await readForRecovery(engine, setup, task);
+    printWarning('reading the cluster');
+    const warnings = await prepareRecovery(engine, setup, task);
     const actions = openActions(engine, setup, () => null, logCommandHint);
-    const prompter = wrapping(openTerminalPrompter(shutdown));
+    const prompter = withLineWrapping(openTerminalPrompter(shutdown));
     let isOver = false;
     const conclude = (): void => {
       isOver = true;

@@ -2,7 +2,7 @@ import { formatDuration } from '../../domain/duration.ts';
 import type { RecoveryPrompter } from './job.ts';
 
 /** A progress line is printed after this much silence. */
-const silenceMs = 15_000;
+const heartbeatIntervalMs = 15_000;
 
 interface HeartbeatPrompter extends RecoveryPrompter {
   /** Sets the current activity, e.g. "waiting for intel to restart". */
@@ -11,18 +11,19 @@ interface HeartbeatPrompter extends RecoveryPrompter {
 }
 
 /** Wraps a prompter to print the current activity on Enter and after a silence, except during a prompt. */
-export function keepTalking(prompter: RecoveryPrompter): HeartbeatPrompter {
+export function withProgressHeartbeat(prompter: RecoveryPrompter): HeartbeatPrompter {
   let current = { words: 'reading the cluster', since: Date.now() };
   let isAsking = false;
   let activeAt = Date.now();
   const lines = (): readonly string[] =>
     isAsking ? [] : [`still ${current.words} (${formatDuration(Date.now() - current.since)})`];
   const timer = setInterval(() => {
-    if (!isAsking && Date.now() - Math.max(activeAt, prompter.printedAt()) >= silenceMs) void prompter.say(lines());
+    if (!isAsking && Date.now() - Math.max(activeAt, prompter.printedAt()) >= heartbeatIntervalMs)
+      void prompter.say(lines());
   }, 1000);
   prompter.setStatusLines(lines);
 
-  async function asking<T>(answer: () => Promise<T>): Promise<T> {
+  async function whileAsking<T>(answer: () => Promise<T>): Promise<T> {
     isAsking = true;
     const given = await answer();
     isAsking = false;
@@ -33,8 +34,8 @@ export function keepTalking(prompter: RecoveryPrompter): HeartbeatPrompter {
 
   return {
     ...prompter,
-    confirm: (name, purpose) => asking(() => prompter.confirm(name, purpose)),
-    request: (wanted, without) => asking(() => prompter.request(wanted, without)),
+    confirm: (name, purpose) => whileAsking(() => prompter.confirm(name, purpose)),
+    request: (description, skipLabel) => whileAsking(() => prompter.request(description, skipLabel)),
     doing(words) {
       if (words !== current.words) current = { words, since: Date.now() };
     },

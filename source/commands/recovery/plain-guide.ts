@@ -1,23 +1,23 @@
 import { formatDuration } from '../../domain/duration.ts';
 import type { RecoveryNoteKind, RecoveryResult, RecoveryUi } from '../../domain/recovery/guide.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { warn } from '../shared/print.ts';
+import { printWarning } from '../shared/print.ts';
 import type { RecoveryPrompter } from './job.ts';
 
-const silenceMs = 30_000;
+const stillWaitingIntervalMs = 30_000;
 
-const prefixes: Partial<Record<RecoveryNoteKind, string>> = {
+const prefixByNoteKind: Partial<Record<RecoveryNoteKind, string>> = {
   blocked: 'blocked: ',
   refused: 'nothing was changed: ',
 };
 
 /** Prints plain lines, for scripts and screen readers. `onActivity` is called with the current activity. */
-export function plainGuide(prompter: RecoveryPrompter, onDoing?: (words: string) => void): RecoveryUi {
+export function createPlainRecoveryGuide(prompter: RecoveryPrompter, onActivity?: (words: string) => void): RecoveryUi {
   let current = { words: '', since: 0 };
 
   function doing(words: string): void {
     if (words !== current.words) current = { words, since: Date.now() };
-    onDoing?.(words);
+    onActivity?.(words);
   }
 
   return {
@@ -28,16 +28,16 @@ export function plainGuide(prompter: RecoveryPrompter, onDoing?: (words: string)
       if (words !== current.words) {
         doing(words);
         await prompter.say([words]);
-      } else if (Date.now() - prompter.printedAt() >= silenceMs) {
+      } else if (Date.now() - prompter.printedAt() >= stillWaitingIntervalMs) {
         await prompter.say([`still waiting after ${formatDuration(Date.now() - current.since)}`]);
       }
     },
     progress: (words) => void prompter.say([words]),
     async notify(kind, ...lines) {
-      const prefix = prefixes[kind] ?? '';
+      const prefix = prefixByNoteKind[kind] ?? '';
       if (kind !== 'warning')
         await prompter.say(lines.map((line) => (typeof line === 'string' ? prefix + line : line)));
-      else for (const line of lines) warn(typeof line === 'string' ? line : line.command);
+      else for (const line of lines) printWarning(typeof line === 'string' ? line : line.command);
     },
     confirm: prompter.confirm,
     async confirmChange({ title, word, does, command, warnings }) {

@@ -8,37 +8,37 @@ import {
   type RemovalRequest,
 } from '../../domain/recovery/replacement.ts';
 import { openActions } from '../../program/actions/actions.ts';
-import { whenIn } from '../../program/actions/when-in.ts';
+import { waitForActionPhase } from '../../program/actions/when-in.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
-import { shownCommand } from '../../program/shown-command.ts';
+import { formatPlannedCommand } from '../../program/shown-command.ts';
 import { findNodeRemains } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
-import { type ActionTarget, type Preview, previewOfStep } from '../actions/preview.ts';
-import { plainText } from '../shared/dialogue.ts';
-import { jsonText, type Output } from '../shared/print.ts';
+import { type ActionTarget, buildActionPreview, type ChangePreview } from '../actions/preview.ts';
+import { joinPlainLines } from '../shared/dialogue.ts';
+import { type CommandOutput, formatJsonOutput } from '../shared/print.ts';
 
-interface PreviewedStep extends Pick<Preview, 'command' | 'does'> {
+interface PreviewedStep extends Pick<ChangePreview, 'command' | 'does'> {
   readonly action: 'snapshot' | RemovalRequest['kind'];
 }
 
 /** Describes what `replace` would do. The fields are listed in docs/dev/json.md. */
-interface ReplacementPreview extends Pick<Preview, 'verdict' | 'findings'> {
+interface ReplacementPreview extends Pick<ChangePreview, 'verdict' | 'findings'> {
   readonly node: ActionTarget;
   readonly steps: readonly PreviewedStep[];
 }
 
-const snapshotStep: PreviewedStep = {
+const snapshotPreviewStep: PreviewedStep = {
   action: 'snapshot',
   command: null,
   does: ['An etcd snapshot is saved in the state directory.'],
 };
 
 /** Runs the checks that precede the step's confirmation. The step is never confirmed, so it does not run. */
-async function checked(actions: ActionsSource, request: RemovalRequest): Promise<ActionStep | undefined> {
+async function checkRemovalStep(actions: ActionsSource, request: RemovalRequest): Promise<ActionStep | undefined> {
   const refusal = actions.begin(request);
-  if (refusal === null) await whenIn(actions, 'confirming', 'failed');
+  if (refusal === null) await waitForActionPhase(actions, 'confirming', 'failed');
   const [step] = (actions.getState()?.plan ?? actions.plan(request)).steps;
   actions.close();
   return step && refusal !== null ? { ...step, blocked: [refusal] } : step;
@@ -50,8 +50,8 @@ async function buildReplacementPreview(
   node: NodeRecord,
 ): Promise<ReplacementPreview> {
   const actions = openActions(engine, setup, () => null);
-  const shown = (step: ActionStep): Preview =>
-    previewOfStep(step, (command) => shownCommand(command, setup.transport.identity), []);
+  const toPreview = (step: ActionStep): ChangePreview =>
+    buildActionPreview(step, (command) => formatPlannedCommand(command, setup.transport.identity), []);
   await engine.kubernetesNodes.read();
   const remains = findNodeRemains(engine.store.getState(), node, actions.plan);
   const next = nextReplacementStep(remains, emptyReplacementHistory, Date.now());
@@ -65,20 +65,20 @@ async function buildReplacementPreview(
   });
   if (next.kind === 'blocked') return blockedBy(next.message);
   if (next.kind === 'wait') return blockedBy(stillReadyMessage(target.name));
-  const first = await checked(actions, next.request);
+  const first = await checkRemovalStep(actions, next.request);
   const steps = listPendingRemovals(remains, emptyReplacementHistory).flatMap((request, index): PreviewedStep[] => {
     const step = index === 0 ? first : actions.plan(request).steps[0];
     if (!step) return [];
-    const { command, does } = shown(step);
+    const { command, does } = toPreview(step);
     const own = { action: request.kind, command, does };
-    return request.kind === 'remove member' ? [snapshotStep, own] : [own];
+    return request.kind === 'remove member' ? [snapshotPreviewStep, own] : [own];
   });
   // Only the first step is checked, because the risks of a later step depend on the steps before it.
-  const { verdict, findings } = first ? shown(first) : blockedBy('it cannot be planned');
+  const { verdict, findings } = first ? toPreview(first) : blockedBy('it cannot be planned');
   return { verdict, node: target, steps, findings };
 }
 
-const titles: Readonly<Record<PreviewedStep['action'], string>> = {
+const titleByAction: Readonly<Record<PreviewedStep['action'], string>> = {
   snapshot: 'save an etcd snapshot',
   'remove member': 'remove the etcd member',
   'delete node': 'delete the Node object',
@@ -90,7 +90,7 @@ function replacementPreviewLines({ verdict, node, steps, findings }: Replacement
     `replace ${name}${name === address ? '' : ` (${address})`}`,
     ...(verdict === 'nothing to do' ? [`Nothing is left of ${name} in etcd and Kubernetes.`] : []),
     ...steps.flatMap(({ action, command, does }, index) => [
-      `${index + 1}. ${titles[action]}`,
+      `${index + 1}. ${titleByAction[action]}`,
       ...does,
       // A Node object is deleted through the Kubernetes API, so the kubectl command is only an equivalent.
       ...(command === null ? [] : [`${action === 'delete node' ? 'same as' : 'command'}: ${command}`]),
@@ -105,10 +105,12 @@ export async function previewReplacement(
   setup: ClusterSetup,
   node: NodeRecord,
   isJson: boolean,
-): Promise<Output> {
+): Promise<CommandOutput> {
   const preview = await buildReplacementPreview(engine, setup, node);
   return {
-    text: isJson ? jsonText({ action: 'replace', ...preview }) : plainText(replacementPreviewLines(preview)),
+    text: isJson
+      ? formatJsonOutput({ action: 'replace', ...preview })
+      : joinPlainLines(replacementPreviewLines(preview)),
     exitCode: preview.verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy,
   };
 }

@@ -1,36 +1,36 @@
 import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
-import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
+import { type Engine, startEngine, waitForAllNodesRead } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { replaceMachine } from '../../program/recovery/replace.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { warn, withCluster } from '../shared/print.ts';
-import { namedNodes, readDeadlineMs, whileAnswered, withAllNodes } from '../shared/read-cluster.ts';
-import { usage } from '../usage.ts';
+import { printWarning, runWithCluster } from '../shared/print.ts';
+import { clusterReadTimeoutMs, findNodesByName, withAllNodes, withUnreachableError } from '../shared/read-cluster.ts';
+import { createUsageError } from '../usage.ts';
 import { openLiveView } from '../view/open.ts';
-import { type RecoveryJob, withJob } from './job.ts';
-import { plainGuide, printRecoveryResult } from './plain-guide.ts';
+import { type RecoveryJob, withRecoveryJob } from './job.ts';
+import { createPlainRecoveryGuide, printRecoveryResult } from './plain-guide.ts';
 import { previewReplacement } from './replace-preview.ts';
 
 /** @throws AppError `configuration` if there is no such node */
-function nodeNamed(typed: string, { store }: Engine): NodeRecord {
+function requireNode(typed: string, { store }: Engine): NodeRecord {
   const state = store.getState();
-  const [node] = whileAnswered(state, () => namedNodes([typed], state));
-  if (!node) throw usage(`no node ${JSON.stringify(sanitizeLine(typed))}`);
+  const [node] = withUnreachableError(state, () => findNodesByName([typed], state));
+  if (!node) throw createUsageError(`no node ${JSON.stringify(sanitizeLine(typed))}`);
   return node;
 }
 
 /** @throws AppError `configuration` for invalid usage, or if there is no talosconfig */
-export async function runReplaceDry(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
-  await withCluster(program, shutdown, async (given) => {
+export async function runReplaceDryRun(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
+  await runWithCluster(program, shutdown, async (given) => {
     const setup = withAllNodes(given);
     const engine = startEngine({ ...setup, keepUpdated: true });
     shutdown.onCleanUp('processes', engine.stop);
-    if (process.stderr.isTTY) warn('reading the cluster');
-    await whenWhole(engine, readDeadlineMs);
-    return previewReplacement(engine, setup, nodeNamed(typed, engine), program.json);
+    if (process.stderr.isTTY) printWarning('reading the cluster');
+    await waitForAllNodesRead(engine, clusterReadTimeoutMs);
+    return previewReplacement(engine, setup, requireNode(typed, engine), program.json);
   });
 }
 
@@ -52,9 +52,9 @@ async function askForNewMachine({ prompter, setup }: RecoveryJob): Promise<reado
  */
 export async function runReplace(program: ProgramOptions, typed: string, shutdown: Shutdown): Promise<void> {
   const endDialogue = shutdown.startScope();
-  await withJob(program, 'replace', shutdown, async (job) => {
-    const node = nodeNamed(typed, job.engine);
-    const result = await replaceMachine({ ...job, guide: plainGuide(job.prompter) }, node);
+  await withRecoveryJob(program, 'replace', shutdown, async (job) => {
+    const node = requireNode(typed, job.engine);
+    const result = await replaceMachine({ ...job, guide: createPlainRecoveryGuide(job.prompter) }, node);
     const exitCode = await printRecoveryResult(job.prompter, result);
     job.conclude();
     const addresses = exitCode === exitCodes.healthy ? await askForNewMachine(job) : [];

@@ -14,7 +14,7 @@ import { openRestoreReader } from '../../program/recovery/restore-reader.ts';
 import { buildDecryptCommand, type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
-import { jsonText, type Output, warn } from '../shared/print.ts';
+import { type CommandOutput, formatJsonOutput, printWarning } from '../shared/print.ts';
 
 /** An encrypted snapshot was decrypted only for this check, so a manual restore must decrypt it again. */
 function toManualRestoreSnapshot(
@@ -35,17 +35,17 @@ const exitCodeByRestoreStep = {
 } as const;
 
 /** Checks the snapshot and describes the next step for `talos-tui etcd restore --dry-run`. It changes nothing. */
-export async function planRestore(
+export async function runRestoreDryRun(
   engine: Engine,
   setup: ClusterSetup,
   typed: string,
   ageIdentity: string | null,
   isJson = false,
-): Promise<Output> {
+): Promise<CommandOutput> {
   const { signal } = new AbortController();
   const opened = await openSnapshot(engine, setup, { typed, ageIdentity }, signal);
   if ('problem' in opened) {
-    warn(opened.problem);
+    printWarning(opened.problem);
     return { text: '', exitCode: exitCodes.notHealthy };
   }
   const reader = openRestoreReader(engine, setup, opened, signal);
@@ -56,7 +56,7 @@ export async function planRestore(
   );
   let preview = previewRestore(observation, memory);
   if (preview.step.kind === 'measure') {
-    if (process.stderr.isTTY) warn('checking what else a wipe would delete');
+    if (process.stderr.isTTY) printWarning('checking what else a wipe would delete');
     preview = previewRestore(observation, await reader.measure(observation, memory, preview.step.planes));
   }
   const lines = [
@@ -77,5 +77,5 @@ export async function planRestore(
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
     warnings: listRestoreWarnings(observation, preview),
   };
-  return { text: jsonText({ restore }), exitCode };
+  return { text: formatJsonOutput({ restore }), exitCode };
 }

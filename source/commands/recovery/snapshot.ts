@@ -1,28 +1,28 @@
-import { secretsSentence } from '../../program/deploy/cluster-secrets.ts';
+import { describeRestoreSecrets } from '../../program/deploy/cluster-secrets.ts';
 import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
-import { type BackupWanted, backUp, backupSentences } from '../../program/recovery/back-up.ts';
+import { type BackupRequest, backUpEtcd, describeBackup } from '../../program/recovery/back-up.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { etcdView } from '../../views/etcd.ts';
-import { type Output, warn } from '../shared/print.ts';
+import { type CommandOutput, printWarning } from '../shared/print.ts';
 
-export type SnapshotWanted = BackupWanted;
+export type EtcdSnapshotRequest = BackupRequest;
 
 /** Saves a snapshot for `talos-tui etcd snapshot`, and reports it as one line of JSON or as text. */
-export async function saveSnapshot(
+export async function runEtcdSnapshot(
   engine: Engine,
   setup: ClusterSetup,
-  wanted: SnapshotWanted,
+  request: EtcdSnapshotRequest,
   isJson: boolean,
-): Promise<Output> {
+): Promise<CommandOutput> {
   const cluster = engine.store.getState();
   const isUnread = etcdView.exitCode({ cluster, own: null, nodes: [], now: Date.now() }) === exitCodes.nothingRead;
-  if (process.stderr.isTTY) warn('saving an etcd snapshot');
-  const saved = await backUp(engine, setup, wanted, warn);
+  if (process.stderr.isTTY) printWarning('saving an etcd snapshot');
+  const saved = await backUpEtcd(engine, setup, request, printWarning);
   if (saved === null) return { text: '', exitCode: isUnread ? exitCodes.nothingRead : exitCodes.notHealthy };
   const { node, snapshot, info, decrypted, deleted, earlier, unproven, secrets } = saved;
-  if (isJson && secrets?.isOfCluster === false) warn(secretsSentence(secrets));
-  if (!isJson) return { text: `${backupSentences(saved).join('\n')}\n`, exitCode: exitCodes.healthy };
+  if (isJson && secrets?.isOfCluster === false) printWarning(describeRestoreSecrets(secrets));
+  if (!isJson) return { text: `${describeBackup(saved).join('\n')}\n`, exitCode: exitCodes.healthy };
   const { certificateNotAfter } = setup.settings;
   const report = {
     schema: 1,

@@ -30,38 +30,38 @@ function describeStepRow({ name, state, startedAt, endedAt, words }: StepRow): s
 }
 
 /** Numbers are masked so that a growing count does not print a new line. */
-const withoutNumbers = (words: string | null): string | null => words?.replaceAll(/\d+([.,]\d+)*/g, '#') ?? null;
+const maskNumbers = (words: string | null): string | null => words?.replaceAll(/\d+([.,]\d+)*/g, '#') ?? null;
 
-function isNews(old: StepRow | undefined, row: StepRow): boolean {
+function hasStepChanged(old: StepRow | undefined, row: StepRow): boolean {
   if (old === undefined) return row.state !== 'waiting';
   if (old.state !== row.state) return true;
-  return row.state === 'running' && withoutNumbers(old.words) !== withoutNumbers(row.words);
+  return row.state === 'running' && maskNumbers(old.words) !== maskNumbers(row.words);
 }
 
 /** Lists the current node's progress and the errors that talosctl printed. */
-function stepLines(before: RunProgress | null, now: RunProgress): readonly string[] {
+function stepProgressLines(before: RunProgress | null, now: RunProgress): readonly string[] {
   const turn = getCurrentStep(now.state);
   if (!turn) return [];
   const isSameStep = before !== null && before.state.step?.ticket === now.state.step?.ticket;
   const old = isSameStep ? buildNodeStepRows(before) : [];
-  const news = buildNodeStepRows(now).filter((row) =>
-    isNews(
+  const changedRows = buildNodeStepRows(now).filter((row) =>
+    hasStepChanged(
       old.find(({ name }) => name === row.name),
       row,
     ),
   );
-  const unseen = news.filter(({ state }) => state === 'not seen').map(({ name }) => name);
+  const unseen = changedRows.filter(({ state }) => state === 'not seen').map(({ name }) => name);
   return [
-    ...news.flatMap((row) => {
+    ...changedRows.flatMap((row) => {
       const words = describeStepRow(row);
       return words === null ? [] : [`${turn.node.name}: ${words}`];
     }),
     ...(unseen.length === 0 ? [] : [`${turn.node.name}: not seen: ${unseen.join(', ')}`]),
-    ...problemLines(before, now),
+    ...talosctlErrorLines(before, now),
   ];
 }
 
-function problemLines(before: RunProgress | null, { step, state }: RunProgress): readonly string[] {
+function talosctlErrorLines(before: RunProgress | null, { step, state }: RunProgress): readonly string[] {
   if (!step) return [];
   const known = before?.step?.ticket === step.ticket ? before.step.told.problems.length : 0;
   const name = state.plan.nodes.find(({ address }) => address === step.address)?.name ?? step.address;
@@ -74,14 +74,15 @@ function problemLines(before: RunProgress | null, { step, state }: RunProgress):
 }
 
 /** Prefixes the text with the node's name, unless the text already contains it. */
-export const aboutNode = (name: string, words: string): string => (words.includes(name) ? words : `${name}: ${words}`);
+export const prefixWithNodeName = (name: string, words: string): string =>
+  words.includes(name) ? words : `${name}: ${words}`;
 
 /** Pressing Enter shows the remaining reasons. */
 const maxReasonsPerLine = 3;
 
 const isChanged = (before: unknown, now: unknown): boolean => JSON.stringify(before) !== JSON.stringify(now);
 
-function kindLines(before: RunView, now: RunView): readonly string[] {
+function viewKindChangeLines(before: RunView, now: RunView): readonly string[] {
   if (now.kind === before.kind) return [];
   switch (now.kind) {
     case 'looking':
@@ -94,7 +95,7 @@ function kindLines(before: RunView, now: RunView): readonly string[] {
   }
 }
 
-function headLines({ state, journal, meanwhile }: RunProgress): readonly string[] {
+function runHeaderLines({ state, journal, meanwhile }: RunProgress): readonly string[] {
   const { nodes } = state.plan;
   return [
     `${formatRunTitle(state.plan)}, ${pluralize(nodes.length, getRunUnit(nodes))}`,
@@ -108,14 +109,14 @@ function describeProcessEnd(end: TalosctlExit): string {
 }
 
 /** Reports that talosctl has exited. This is not a verdict, because its exit code is not trusted. */
-function stepEndLines(before: RunState | null, { step, plan, at }: RunState): readonly string[] {
+function talosctlExitLines(before: RunState | null, { step, plan, at }: RunState): readonly string[] {
   const old = before?.step;
   if (!step?.end || (old?.ticket === step.ticket && old.end !== null)) return [];
   return [`${plan.nodes[at]?.name ?? 'the node'}: talosctl ${describeProcessEnd(step.end)}`];
 }
 
 /** The versions are shown only if they differ, which happens only in a Talos upgrade. */
-function doneLines({ state, turns }: RunProgress, index: number, node: RunPlanNode, own: RunNodeState) {
+function nodeDoneLines({ state, turns }: RunProgress, index: number, node: RunPlanNode, own: RunNodeState) {
   const { startedAt = null, endedAt = null } = turns[index] ?? {};
   const took = startedAt === null || endedAt === null ? null : formatDuration(endedAt - startedAt);
   const from = own.before?.version ?? node.fromVersion;
@@ -125,8 +126,8 @@ function doneLines({ state, turns }: RunProgress, index: number, node: RunPlanNo
 }
 
 /** Describes the result of a node whose turn is over. */
-function verdictLines(run: RunProgress, index: number, node: RunPlanNode, own: RunNodeState): readonly string[] {
-  if (own.state === 'done') return doneLines(run, index, node, own);
+function nodeVerdictLines(run: RunProgress, index: number, node: RunPlanNode, own: RunNodeState): readonly string[] {
+  if (own.state === 'done') return nodeDoneLines(run, index, node, own);
   if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
   if (own.state !== 'failed') return [];
   const isReportedDone = run.step?.ticket === run.state.step?.ticket && run.step?.told.isPostCheckPassed === true;
@@ -138,7 +139,7 @@ function verdictLines(run: RunProgress, index: number, node: RunPlanNode, own: R
   ];
 }
 
-function nodeLines(before: RunState | null, run: RunProgress): readonly string[] {
+function nodeChangeLines(before: RunState | null, run: RunProgress): readonly string[] {
   const { plan, nodes } = run.state;
   return plan.nodes.flatMap((node, index) => {
     const [old, own] = [before?.nodes[index], nodes[index]];
@@ -147,16 +148,16 @@ function nodeLines(before: RunState | null, run: RunProgress): readonly string[]
       one?.state,
       one?.state === 'failed' && [one.condition, one.reasons],
     ];
-    if (isChanged(reportedFields(old), reportedFields(own))) return verdictLines(run, index, node, own);
+    if (isChanged(reportedFields(old), reportedFields(own))) return nodeVerdictLines(run, index, node, own);
     const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
     return isWaiting ? [`${node.name}: waiting: ${formatShortList(own.reasons, maxReasonsPerLine)}`] : [];
   });
 }
 
 /** Describes the overall status of the run, if it has changed. */
-function phaseLines(before: RunState | null, run: RunProgress, isUnattended: boolean): readonly string[] {
+function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattended: boolean): readonly string[] {
   const { state } = run;
-  const stand = ({ phase, at, reasons, pauseWanted, action, isGatePassed }: RunState) => [
+  const statusFields = ({ phase, at, reasons, pauseWanted, action, isGatePassed }: RunState) => [
     isGatePassed,
     phase,
     at,
@@ -164,84 +165,89 @@ function phaseLines(before: RunState | null, run: RunProgress, isUnattended: boo
     pauseWanted,
     action,
   ];
-  if (before && !isChanged(stand(before), stand(state))) return [];
+  if (before && !isChanged(statusFields(before), statusFields(state))) return [];
   const turn = getCurrentStep(state);
-  if (state.phase === 'ended' || !turn) return endedLines(run);
+  if (state.phase === 'ended' || !turn) return runEndedLines(run);
   if (isUnattended && state.phase === 'confirming') return [];
   const words = describeRunPhase(state);
   if (isInFinalCheck(state)) return [words];
   const { length } = state.plan.nodes;
-  const place = length === 1 ? '' : `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${length}: `;
+  const position = length === 1 ? '' : `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${length}: `;
   // The node's verdict has already been printed on its own line.
   if (state.phase === 'failed') return isUnattended ? state.reasons : [...state.reasons, words];
   if (state.phase === 'paused') return ['paused', ...state.reasons.map((reason) => `paused: ${reason}`)];
-  return [`${place}${aboutNode(turn.node.name, words)}`];
+  return [`${position}${prefixWithNodeName(turn.node.name, words)}`];
 }
 
 /** A run's report is written next to its journal, as Markdown and as JSON. */
 const getReportPath = (journal: string): string => journal.replace(/\.jsonl$/, '.md');
 
 /** Describes how to go back and, if this run is complete, the next step of the upgrade path. */
-function nextStep(state: RunState): readonly string[] {
+function nextStepLines(state: RunState): readonly string[] {
   const next = isRunComplete(state) ? describeNextUpgradeStep(state) : null;
   return [...describeDowngradeOption(state), ...(next === null ? [] : [next])];
 }
 
 /** These lines are printed once the report has been written. */
-const reported = ({ state, journal, alsoLeft }: RunProgress): readonly string[] => [
+const closingLines = ({ state, journal, alsoLeft }: RunProgress): readonly string[] => [
   ...alsoLeft.map((sentence) => `left: ${sentence}`),
   `report: ${getReportPath(journal)}`,
-  ...nextStep(state),
+  ...nextStepLines(state),
 ];
 
-function endedLines(run: RunProgress): readonly string[] {
+function runEndedLines(run: RunProgress): readonly string[] {
   const { state, report } = run;
   const left = describeRunLeftovers(state);
   return [
     `the run is ${describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) })}`,
     ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
     ...left.map((sentence) => `left: ${sentence}`),
-    ...(report === null ? [] : reported(run)),
+    ...(report === null ? [] : closingLines(run)),
   ];
 }
 
-function reportLines(before: RunProgress | null, run: RunProgress): readonly string[] {
+function newReportLines(before: RunProgress | null, run: RunProgress): readonly string[] {
   const isNew = before?.state.phase === 'ended' && before.report === null && run.report !== null;
-  return run.state.phase === 'ended' && isNew ? reported(run) : [];
+  return run.state.phase === 'ended' && isNew ? closingLines(run) : [];
 }
 
-function snapshotLines(before: RunState | null, { snapshot }: RunState): readonly string[] {
+function newEtcdSnapshotLines(before: RunState | null, { snapshot }: RunState): readonly string[] {
   if (!snapshot || !isChanged(before?.snapshot, snapshot)) return [];
   const { path, bytes, sha256 } = snapshot;
   return [`etcd snapshot: ${path}`, `etcd snapshot: ${bytes} bytes, SHA-256 ${sha256}`];
 }
 
-function activityLines(before: RunProgress | null, { activity }: RunProgress, at: number): readonly string[] {
+function newActivityLines(before: RunProgress | null, { activity }: RunProgress, at: number): readonly string[] {
   if (!activity || before?.activity?.words === activity.words) return [];
   const { words, until } = activity;
   return [until === null || until <= at ? words : `${words}, for ${formatDuration(until - at)} at most`];
 }
 
-function remedyLines(before: RunState | null, now: RunState): readonly string[] {
+function newRemedyLines(before: RunState | null, now: RunState): readonly string[] {
   const said = before ? listDistinctRemedies(getAwaitedBlockers(before)) : [];
   return listDistinctRemedies(getAwaitedBlockers(now)).flatMap((remedy) =>
     said.includes(remedy) ? [] : [`what to do: ${remedy}`],
   );
 }
 
-function runLines(before: RunProgress | null, now: RunProgress, at: number, isUnattended: boolean): readonly string[] {
+function runChangeLines(
+  before: RunProgress | null,
+  now: RunProgress,
+  at: number,
+  isUnattended: boolean,
+): readonly string[] {
   const old = before?.state ?? null;
   return [
-    ...(before === null ? headLines(now) : []),
+    ...(before === null ? runHeaderLines(now) : []),
     ...(before !== null && isChanged(before.meanwhile, now.meanwhile) ? now.meanwhile : []),
-    ...snapshotLines(old, now.state),
-    ...activityLines(before, now, at),
-    ...remedyLines(old, now.state),
-    ...stepLines(before, now),
-    ...stepEndLines(old, now.state),
-    ...nodeLines(old, now),
-    ...phaseLines(old, now, isUnattended),
-    ...reportLines(before, now),
+    ...newEtcdSnapshotLines(old, now.state),
+    ...newActivityLines(before, now, at),
+    ...newRemedyLines(old, now.state),
+    ...stepProgressLines(before, now),
+    ...talosctlExitLines(old, now.state),
+    ...nodeChangeLines(old, now),
+    ...phaseChangeLines(old, now, isUnattended),
+    ...newReportLines(before, now),
     ...(now.trouble === null || now.trouble === before?.trouble ? [] : [`the run cannot continue: ${now.trouble}`]),
   ];
 }
@@ -251,10 +257,10 @@ function runLines(before: RunProgress | null, now: RunProgress, at: number, isUn
  * @param at - the current time in ms since the epoch
  * @param isUnattended - true if no user is asked, so no line says that the run is waiting for an answer
  */
-export function nextLines(before: RunView, now: RunView, at: number, isUnattended = false): readonly string[] {
+export function describeRunChanges(before: RunView, now: RunView, at: number, isUnattended = false): readonly string[] {
   const run = getRunProgress(now);
   return [
-    ...kindLines(before, now),
-    ...(run ? runLines(getRunProgress(before), run, at, isUnattended && now.kind === 'ours') : []),
+    ...viewKindChangeLines(before, now),
+    ...(run ? runChangeLines(getRunProgress(before), run, at, isUnattended && now.kind === 'ours') : []),
   ];
 }

@@ -7,9 +7,15 @@ import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import type { Question, TypedAnswer } from '../shared/question.ts';
-import { nextLines } from './next-lines.ts';
-import { getRunStateKey, type Intent, type RunChoiceWanted, type RunQuestion, runQuestion } from './run-question.ts';
-import { createTrialReminder, fullRunStatusLines, signOfLife } from './standing-lines.ts';
+import { describeRunChanges } from './next-lines.ts';
+import {
+  type AnswerIntent,
+  getRunQuestion,
+  getRunStateKey,
+  type PendingRunChoice,
+  type RunQuestion,
+} from './run-question.ts';
+import { createTrialReminder, fullRunStatusLines, runHeartbeatLines } from './standing-lines.ts';
 
 /** Prints a run's progress and provides the answers to its questions. */
 export interface RunDialogue extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatusLines' | 'openKey' | 'close'> {
@@ -19,7 +25,7 @@ export interface RunDialogue extends Pick<Dialogue, 'say' | 'printedAt' | 'setSt
   readonly isUnattended?: boolean;
 }
 
-export interface RunFlowOptions {
+export interface FollowRunOptions {
   readonly dialogue: RunDialogue;
   readonly run: RunSource;
   readonly shown: UpgradeSource['shown'];
@@ -33,18 +39,18 @@ export async function waitForRunLookup(run: RunSource): Promise<void> {
 }
 
 /** `quit` means that the user left while the run continues. */
-export type RunEnd = 'complete' | 'incomplete' | 'quit';
+export type FollowRunResult = 'complete' | 'incomplete' | 'quit';
 
 /** A progress line is printed after this much silence. */
-const silenceMs = 60_000;
+const heartbeatIntervalMs = 60_000;
 const statusCheckIntervalMs = 5000;
 /** The wait for the report is limited, because the file is never written if the disk is full. */
-const reportMs = 10_000;
+const reportTimeoutMs = 10_000;
 
 const staleConfirmationMessage = 'Nothing was started, because something has changed in the meantime.';
 
 /** Returns how the run ended, or null while it continues or its report is still expected. */
-function getFollowResult(view: RunView, isReportAwaited: boolean): RunEnd | null {
+function getFollowResult(view: RunView, isReportAwaited: boolean): FollowRunResult | null {
   if (view.kind === 'broken' || view.kind === 'none') return 'incomplete';
   if (view.kind === 'looking') return null;
   const { run } = view;
@@ -56,16 +62,22 @@ function getFollowResult(view: RunView, isReportAwaited: boolean): RunEnd | null
 }
 
 /** Shows a run and asks its questions, until it ends or the user leaves. */
-export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFlowOptions): Promise<RunEnd> {
+export function followRun({
+  dialogue,
+  run,
+  shown: formatCommand,
+  blockedEvictions,
+  now,
+}: FollowRunOptions): Promise<FollowRunResult> {
   return new Promise((resolve) => {
     let printedView: RunView = { kind: 'none' };
-    let wanted: RunChoiceWanted | null = null;
+    let pendingChoice: PendingRunChoice | null = null;
     let isReportAwaited = true;
     let reportTimer: NodeJS.Timeout | null = null;
-    const moment = () => ({ at: now(), blocked: blockedEvictions() });
+    const statusContext = () => ({ at: now(), blocked: blockedEvictions() });
 
-    const finish = (end: RunEnd): void => {
-      clearInterval(lifeTimer);
+    const finish = (end: FollowRunResult): void => {
+      clearInterval(heartbeatTimer);
       clearTimeout(reportTimer ?? undefined);
       unsubscribe();
       dialogue.close();
@@ -73,8 +85,8 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
       resolve(end);
     };
 
-    const want = (next: RunChoiceWanted | null): void => {
-      wanted = next;
+    const setPendingChoice = (next: PendingRunChoice | null): void => {
+      pendingChoice = next;
       show();
     };
 
@@ -83,22 +95,23 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
       await dialogue.say([await run.collectSupport()]);
     };
 
-    const act = (intent: Intent): void => {
+    const handleIntent = (intent: AnswerIntent): void => {
       const view = run.getState();
       switch (intent.kind) {
         case 'confirm':
           if (!run.confirm(intent.ticket, intent.word)) void dialogue.say([staleConfirmationMessage]);
           break;
         case 'want':
-          if (view.kind === 'ours') want({ choice: intent.choice, stateKey: getRunStateKey(view.run.state) });
+          if (view.kind === 'ours')
+            setPendingChoice({ choice: intent.choice, stateKey: getRunStateKey(view.run.state) });
           break;
         case 'choose':
-          wanted = null;
+          pendingChoice = null;
           run.choose(intent.choice);
           show();
           break;
         case 'back':
-          want(null);
+          setPendingChoice(null);
           break;
         case 'support':
           void collectSupport();
@@ -117,12 +130,12 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
 
     const answer = (asked: RunQuestion, given: TypedAnswer): void => {
       const intent = given.kind === 'option' ? asked.options[given.index] : asked.typed;
-      if (intent) act(intent);
+      if (intent) handleIntent(intent);
     };
 
     const show = (): void => {
       const view = run.getState();
-      const lines = nextLines(printedView, view, now(), dialogue.isUnattended);
+      const lines = describeRunChanges(printedView, view, now(), dialogue.isUnattended);
       printedView = view;
       void dialogue.say(lines);
       const end = getFollowResult(view, isReportAwaited);
@@ -130,7 +143,7 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
         finish(end);
         return;
       }
-      const next = runQuestion(view, wanted, shown);
+      const next = getRunQuestion(view, pendingChoice, formatCommand);
       if (next === null) dialogue.close();
       else if (next.question.key !== dialogue.openKey())
         dialogue.open(next.question, (given) => answer(next, given), next);
@@ -138,28 +151,29 @@ export function followRun({ dialogue, run, shown, blockedEvictions, now }: RunFl
         reportTimer ??= setTimeout(() => {
           isReportAwaited = false;
           show();
-        }, reportMs);
+        }, reportTimeoutMs);
       }
     };
 
     const unsubscribe = run.subscribe(show);
     const reportTrial = createTrialReminder((line) => void dialogue.say([line]));
-    const lifeTimer = setInterval(() => {
+    const heartbeatTimer = setInterval(() => {
       reportTrial(run.getState(), now());
-      if (now() - dialogue.printedAt() >= silenceMs) void dialogue.say(signOfLife(run.getState(), moment()));
+      if (now() - dialogue.printedAt() >= heartbeatIntervalMs)
+        void dialogue.say(runHeartbeatLines(run.getState(), statusContext()));
     }, statusCheckIntervalMs);
-    dialogue.setStatusLines(() => fullRunStatusLines(run.getState(), moment()));
+    dialogue.setStatusLines(() => fullRunStatusLines(run.getState(), statusContext()));
     show();
   });
 }
 
 /** The exit code is 0 only if the run is complete. */
-export async function finishRun(
-  { run, survey, shown }: UpgradeSource,
+export async function followRunToExitCode(
+  { run, survey, shown: formatCommand }: UpgradeSource,
   dialogue: RunDialogue,
   now: () => number,
 ): Promise<number> {
   const blockedEvictions = () => getLastValue(survey.getState().cluster.kubernetes)?.blocked ?? [];
-  const end = await followRun({ dialogue, run, shown, blockedEvictions, now });
+  const end = await followRun({ dialogue, run, shown: formatCommand, blockedEvictions, now });
   return end === 'complete' ? exitCodes.healthy : exitCodes.notHealthy;
 }

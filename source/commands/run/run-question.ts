@@ -8,10 +8,10 @@ import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getChoicePrompt, isConfirmedChoice } from '../../ui/pages/run-view.ts';
-import { option, type Question, type QuestionOption } from '../shared/question.ts';
+import { createQuestionOption, type Question, type QuestionOption } from '../shared/question.ts';
 
 /** The action that an answer triggers. */
-export type Intent =
+export type AnswerIntent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
   /** The user must first confirm this choice by typing its word. */
   | { readonly kind: 'want'; readonly choice: RunUserChoice }
@@ -21,12 +21,12 @@ export type Intent =
 /** A question about the run, with the intent of each possible answer. */
 export interface RunQuestion {
   readonly question: Question;
-  readonly typed: Intent | null;
-  readonly options: readonly Intent[];
+  readonly typed: AnswerIntent | null;
+  readonly options: readonly AnswerIntent[];
 }
 
 /** A choice that awaits confirmation. It is valid only while the run's state key is unchanged. */
-export interface RunChoiceWanted {
+export interface PendingRunChoice {
   readonly choice: RunUserChoice;
   readonly stateKey: string;
 }
@@ -37,20 +37,20 @@ export const getRunStateKey = (state: RunState): string =>
     ' ',
   );
 
-type Offer = readonly [QuestionOption, Intent];
+type OptionWithIntent = readonly [QuestionOption, AnswerIntent];
 
-const toIntent = (choice: RunUserChoice): Intent => ({
+const toIntent = (choice: RunUserChoice): AnswerIntent => ({
   kind: isConfirmedChoice(choice) ? 'want' : 'choose',
   choice,
 });
 
 /** The option has only a label, such as "skip" or "abort", and no description. */
-const short = (choice: RunUserChoice): Offer => [option(choice), toIntent(choice)];
+const toChoiceOption = (choice: RunUserChoice): OptionWithIntent => [createQuestionOption(choice), toIntent(choice)];
 
-const pause: Offer = [option('pause'), { kind: 'pause' }];
-const resume: Offer = [option('continue'), { kind: 'resume' }];
+const pauseOption: OptionWithIntent = [createQuestionOption('pause'), { kind: 'pause' }];
+const resumeOption: OptionWithIntent = [createQuestionOption('continue'), { kind: 'resume' }];
 
-function from(key: string, text: readonly string[], offers: readonly Offer[]): RunQuestion {
+function buildQuestion(key: string, text: readonly string[], offers: readonly OptionWithIntent[]): RunQuestion {
   return {
     question: { key, text, typed: null, options: offers.map(([one]) => one), other: null, isByLabel: true },
     typed: null,
@@ -58,7 +58,7 @@ function from(key: string, text: readonly string[], offers: readonly Offer[]): R
   };
 }
 
-const statuses: readonly (readonly [CheckStatus, string])[] = [
+const checkStatusLabels: readonly (readonly [CheckStatus, string])[] = [
   ['passed', 'passed'],
   ['warning', 'with a warning'],
   ['blocked', 'blocked'],
@@ -67,26 +67,26 @@ const statuses: readonly (readonly [CheckStatus, string])[] = [
 
 /** Returns text such as "checks: 17 passed, 2 with a warning". */
 function formatCheckCounts(checks: readonly RunCheck[]): string {
-  const parts = statuses.flatMap(([status, label]) => {
+  const parts = checkStatusLabels.flatMap(([status, label]) => {
     const count = checks.filter((check) => check.status === status).length;
     return count === 0 ? [] : [`${count} ${label}`];
   });
   return `checks: ${parts.join(', ')}`;
 }
 
-type Shown = (command: PlannedCommand) => string;
+type CommandFormatter = (command: PlannedCommand) => string;
 
-function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion | null {
+function confirmStepQuestion({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
   const [turn, confirm] = [getCurrentStep(state), getRunConfirmationText(state)];
   const { asked } = state;
   if (!turn || !confirm || !asked) return null;
   const { name } = turn.node;
-  const offers: readonly Offer[] = [
+  const offers: readonly OptionWithIntent[] = [
     ...listAvailableChoices(state)
       .filter((choice) => choice === 'skip' || choice === 'revert')
-      .map(short),
-    pause,
-    short('abort'),
+      .map(toChoiceOption),
+    pauseOption,
+    toChoiceOption('abort'),
   ];
   const text = [
     ...(checks.length === 0
@@ -97,10 +97,10 @@ function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion |
     ...asked.warnings.map((warning) => `Warning: ${warning}`),
     ...asked.does,
     ...asked.meanwhile.map((sentence) => `While ${name} is down: ${sentence}`),
-    `Will run: ${shown(asked.command)}`,
+    `Will run: ${formatCommand(asked.command)}`,
     confirm.why,
   ];
-  const { question, options } = from(`confirm ${state.ticket}`, text, offers);
+  const { question, options } = buildQuestion(`confirm ${state.ticket}`, text, offers);
   return {
     question: { ...question, typed: { word: confirm.word, prompt: confirm.prompt } },
     typed: { kind: 'confirm', ticket: state.ticket, word: confirm.word },
@@ -108,23 +108,26 @@ function confirming({ state, checks }: RunProgress, shown: Shown): RunQuestion |
   };
 }
 
-function failed({ state, step }: RunProgress): RunQuestion {
+function failureQuestion({ state, step }: RunProgress): RunQuestion {
   const choices = listAvailableChoices(state);
-  const offers = choices.map((choice): Offer => {
+  const offers = choices.map((choice): OptionWithIntent => {
     const { does } = describeRunChoice(choice, state, step?.told ?? null);
-    return [option(choice, does), toIntent(choice)];
+    return [createQuestionOption(choice, does), toIntent(choice)];
   });
-  const support: Offer = [option('support bundle', 'Collects one from this node, for support.'), { kind: 'support' }];
-  return from(`failed ${getRunStateKey(state)} ${choices.join()}`, ['What you can do:'], [...offers, support]);
+  const support: OptionWithIntent = [
+    createQuestionOption('support bundle', 'Collects one from this node, for support.'),
+    { kind: 'support' },
+  ];
+  return buildQuestion(`failed ${getRunStateKey(state)} ${choices.join()}`, ['What you can do:'], [...offers, support]);
 }
 
-function busy({ state }: RunProgress): RunQuestion {
+function inProgressMenu({ state }: RunProgress): RunQuestion {
   const { pauseWanted, phase } = state;
   const choices = listAvailableChoices(state);
-  const afterwards = phase === 'working' && pauseWanted !== null ? resume : pause;
-  const offers = [...(isInFinalCheck(state) ? [] : [afterwards]), ...choices.map(short)];
+  const afterwards = phase === 'working' && pauseWanted !== null ? resumeOption : pauseOption;
+  const offers = [...(isInFinalCheck(state) ? [] : [afterwards]), ...choices.map(toChoiceOption)];
   const key = `${phase} ${state.at} ${pauseWanted !== null} ${choices.join()}`;
-  const menu = from(
+  const menu = buildQuestion(
     key,
     ['Press Enter at any time for the current state and choices. A pause waits for the step in progress.'],
     offers,
@@ -139,7 +142,11 @@ function confirmChoiceQuestion({ state, step }: RunProgress, choice: RunUserChoi
     ? getChoicePrompt(choice, state)
     : { word: choice, purpose: `${choice} ${name}` };
   const { does } = describeRunChoice(choice, state, step?.told ?? null);
-  const { question, options } = from(`${word} ${getRunStateKey(state)}`, [does], [[option('back'), { kind: 'back' }]]);
+  const { question, options } = buildQuestion(
+    `${word} ${getRunStateKey(state)}`,
+    [does],
+    [[createQuestionOption('back'), { kind: 'back' }]],
+  );
   return {
     question: { ...question, typed: { word, prompt: `Type ${word} to ${purpose}` } },
     typed: { kind: 'choose', choice },
@@ -147,27 +154,33 @@ function confirmChoiceQuestion({ state, step }: RunProgress, choice: RunUserChoi
   };
 }
 
-function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): RunQuestion | null {
+function ownRunQuestion(
+  run: RunProgress,
+  pendingChoice: PendingRunChoice | null,
+  formatCommand: CommandFormatter,
+): RunQuestion | null {
   const { state, trouble } = run;
-  if (trouble !== null) return from('trouble', [], [[option('quit'), { kind: 'quit' }]]);
-  const isWanted =
-    wanted !== null && wanted.stateKey === getRunStateKey(state) && listAvailableChoices(state).includes(wanted.choice);
-  if (isWanted) return confirmChoiceQuestion(run, wanted.choice);
+  if (trouble !== null) return buildQuestion('trouble', [], [[createQuestionOption('quit'), { kind: 'quit' }]]);
+  const isChoicePending =
+    pendingChoice !== null &&
+    pendingChoice.stateKey === getRunStateKey(state) &&
+    listAvailableChoices(state).includes(pendingChoice.choice);
+  if (isChoicePending) return confirmChoiceQuestion(run, pendingChoice.choice);
   switch (state.phase) {
     case 'ended':
       return null;
     case 'confirming':
-      return confirming(run, shown);
+      return confirmStepQuestion(run, formatCommand);
     case 'failed':
-      return failed(run);
+      return failureQuestion(run);
     case 'paused':
-      return from(
+      return buildQuestion(
         `paused ${getRunStateKey(state)}`,
         ['It does not continue on its own.'],
-        [resume, ...listAvailableChoices(state).map(short)],
+        [resumeOption, ...listAvailableChoices(state).map(toChoiceOption)],
       );
     default:
-      return busy(run);
+      return inProgressMenu(run);
   }
 }
 
@@ -175,9 +188,13 @@ function ofRun(run: RunProgress, wanted: RunChoiceWanted | null, shown: Shown): 
  * Returns the current question, or null if there is none.
  * @param pendingChoice - the choice to confirm, which is ignored if the run has moved on
  */
-export function runQuestion(view: RunView, wanted: RunChoiceWanted | null, shown: Shown): RunQuestion | null {
-  if (view.kind === 'ours') return ofRun(view.run, wanted, shown);
+export function getRunQuestion(
+  view: RunView,
+  pendingChoice: PendingRunChoice | null,
+  formatCommand: CommandFormatter,
+): RunQuestion | null {
+  if (view.kind === 'ours') return ownRunQuestion(view.run, pendingChoice, formatCommand);
   if (view.kind !== 'theirs') return null;
   const text = ['You can only watch from here. Press Enter for the current state.'];
-  return from('theirs', text, [[option('quit'), { kind: 'quit' }]]);
+  return buildQuestion('theirs', text, [[createQuestionOption('quit'), { kind: 'quit' }]]);
 }

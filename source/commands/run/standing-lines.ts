@@ -8,12 +8,12 @@ import { getCurrentStep, getTaskAt } from '../../domain/run/turn.ts';
 import { describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
-import { aboutNode } from './next-lines.ts';
+import { prefixWithNodeName } from './next-lines.ts';
 
-const stepMs = 30_000;
+const trialReminderIntervalMs = 30_000;
 
 /** Describes the time left in a trial. Returns null if no change is on trial. */
-function trialLine(view: RunView, now: number): string | null {
+function trialCountdownLine(view: RunView, now: number): string | null {
   const run = getRunProgress(view);
   if (run?.trialEndsAt == null) return null;
   return describeTrialCountdown(run.state, run.trialEndsAt - now);
@@ -25,28 +25,32 @@ export function createTrialReminder(print: (line: string) => void): (view: RunVi
   return (view, now) => {
     const run = getRunProgress(view);
     const ends = run?.trialEndsAt ?? now;
-    const step = `${Math.ceil((ends - now) / stepMs)} ${run?.state.step?.isRevertChosen}`;
-    const line = trialLine(view, now);
+    const step = `${Math.ceil((ends - now) / trialReminderIntervalMs)} ${run?.state.step?.isRevertChosen}`;
+    const line = trialCountdownLine(view, now);
     if (step !== said && line !== null) print(line);
     said = step;
   };
 }
 
-interface Moment {
+interface RunStatusContext {
   /** The current time in ms since the epoch. */
   readonly at: number;
   /** The evictions that PodDisruptionBudgets block, according to the Kubernetes API. */
   readonly blocked: readonly BlockedEviction[];
 }
 
-function drainLines({ step }: RunProgress, { at, blocked }: Moment, isWhole: boolean): readonly string[] {
+function drainStatusLines(
+  { step }: RunProgress,
+  { at, blocked }: RunStatusContext,
+  includeOptions: boolean,
+): readonly string[] {
   if (!step || step.endedAt !== null) return [];
   const { pods, options } = describeDrainDelay(filterSlowEvictions(step.told.evictions, at), blocked, at);
-  return [...pods.map((pod) => `drain: ${pod}`), ...(isWhole ? options : [])];
+  return [...pods.map((pod) => `drain: ${pod}`), ...(includeOptions ? options : [])];
 }
 
 /** Describes the running step, e.g. "intel: reboot since 1 min 12 s", and when a node that is down was last seen. */
-function rowLines(run: RunProgress, at: number): readonly string[] {
+function currentStepLines(run: RunProgress, at: number): readonly string[] {
   const name = getCurrentStep(run.state)?.node.name;
   const row = buildNodeStepRows(run).find(({ state }) => state === 'running');
   if (name === undefined || !row || run.state.phase !== 'working') return [];
@@ -63,16 +67,20 @@ function rowLines(run: RunProgress, at: number): readonly string[] {
   ];
 }
 
-function activityLines({ activity }: RunProgress, at: number): readonly string[] {
+function currentActivityLines({ activity }: RunProgress, at: number): readonly string[] {
   return activity ? [`${activity.words}, since ${formatDuration(at - activity.since)}`] : [];
 }
 
 /** Returns a short progress report, or no lines if nothing is in progress. */
-export function signOfLife(view: RunView, moment: Moment): readonly string[] {
+export function runHeartbeatLines(view: RunView, context: RunStatusContext): readonly string[] {
   const run = getRunProgress(view);
   if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
   if (!run || ['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase)) return [];
-  const lines = [...rowLines(run, moment.at), ...activityLines(run, moment.at), ...drainLines(run, moment, false)];
+  const lines = [
+    ...currentStepLines(run, context.at),
+    ...currentActivityLines(run, context.at),
+    ...drainStatusLines(run, context, false),
+  ];
   return lines.length > 0 ? lines : [describeRunPhase(run.state)];
 }
 
@@ -82,24 +90,24 @@ const listDoneNodeDurations = ({ state, turns }: RunProgress): readonly number[]
   );
 
 /** These lines are printed when the user presses Enter on an empty line. */
-export function fullRunStatusLines(view: RunView, moment: Moment): readonly string[] {
+export function fullRunStatusLines(view: RunView, context: RunStatusContext): readonly string[] {
   if (view.kind === 'looking') return ['looking for an unfinished upgrade'];
   const run = getRunProgress(view);
   if (!run) return 'words' in view ? [view.words] : [];
   const { state, step, trouble } = run;
   const isWorking = state.phase === 'working';
-  const trial = trialLine(view, moment.at);
+  const trial = trialCountdownLine(view, context.at);
   const said = isWorking && step?.endedAt === null ? step.output.at(-1) : undefined;
   return [
     ...(view.kind === 'theirs' ? [view.words] : []),
     ...(trial === null ? [] : [trial]),
-    ...state.plan.nodes.map(({ name }, index) => aboutNode(name, describeRunNode(state, index))),
+    ...state.plan.nodes.map(({ name }, index) => prefixWithNodeName(name, describeRunNode(state, index))),
     ...(isWorking
       ? [`per node: ${describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state))}`]
       : []),
-    ...rowLines(run, moment.at),
-    ...activityLines(run, moment.at),
-    ...drainLines(run, moment, true),
+    ...currentStepLines(run, context.at),
+    ...currentActivityLines(run, context.at),
+    ...drainStatusLines(run, context, true),
     ...(said === undefined ? [] : [`last output of talosctl: ${said}`]),
     ...(trouble === null ? [] : [`the run cannot continue: ${trouble}`]),
   ];

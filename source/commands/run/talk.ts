@@ -1,24 +1,24 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { getKubeUpgrade } from '../../domain/run/turn.ts';
-import { folderOpener } from '../../program/drift/drift.ts';
+import { createFolderOpener } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
-import type { WantedUpgrade } from '../../program/program-options.ts';
-import type { OpenUpgrade } from '../../program/upgrade/upgrade.ts';
-import { openUpgrade } from '../../program/upgrade/upgrade.ts';
+import type { UpgradeArguments } from '../../program/program-options.ts';
+import type { UpgradeServices } from '../../program/upgrade/upgrade.ts';
+import { openUpgradeServices } from '../../program/upgrade/upgrade.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
-import { warn } from '../shared/print.ts';
+import { printWarning } from '../shared/print.ts';
 
 /**
  * Says what continues if the user quits before the run has ended, and how to resume it.
  * @param left - one sentence for each operation that continues on its own
  */
-export function leavingLines(view: RunView, left: readonly string[]): readonly string[] {
+export function runExitNoticeLines(view: RunView, left: readonly string[]): readonly string[] {
   const run = getRunProgress(view);
   if (view.kind === 'theirs') return ['left: the run continues in the other talos-tui'];
   if (view.kind !== 'ours' || !run) return ['left: nothing was started'];
@@ -33,7 +33,7 @@ export function leavingLines(view: RunView, left: readonly string[]): readonly s
 }
 
 /** Notifies an absent user that a question is waiting, if notifications are configured. */
-async function notify(
+async function startSessionNotifications(
   { engine, opened, dialogue }: PlainSession,
   setup: ClusterSetup,
   shutdown: Shutdown,
@@ -62,7 +62,7 @@ async function notify(
 /** A connection to a cluster, with a line-based dialogue about its run. */
 export interface PlainSession {
   readonly engine: Engine;
-  readonly opened: OpenUpgrade;
+  readonly opened: UpgradeServices;
   readonly dialogue: Dialogue;
   /** Marks the outcome as reported, so that no further message is printed on exit. */
   readonly conclude: () => void;
@@ -73,25 +73,29 @@ export interface PlainSession {
  * @param typed - the requested upgrade, or null if there is none
  * @throws AppError `configuration` for an invalid target
  */
-export function openTalk(setup: ClusterSetup, typed: WantedUpgrade | null, shutdown: Shutdown): PlainSession {
+export function openPlainSession(
+  setup: ClusterSetup,
+  typed: UpgradeArguments | null,
+  shutdown: Shutdown,
+): PlainSession {
   const engine = startEngine({ ...setup, keepUpdated: true });
   shutdown.onCleanUp('processes', engine.stop);
-  const opened = openUpgrade(engine, setup, typed, folderOpener(setup, true));
-  for (const warning of opened.warnings) warn(warning);
+  const opened = openUpgradeServices(engine, setup, typed, createFolderOpener(setup, true));
+  for (const warning of opened.warnings) printWarning(warning);
   const { run } = opened.upgrade;
   const dialogue = openDialogue(shutdown);
   // A practice cluster and its run end with the program, so there is nothing to report on exit.
   let isConcluded = setup.faults !== null;
   shutdown.onCleanUp('screen', async () => {
     dialogue.stop();
-    const lines = isConcluded ? [] : leavingLines(run.getState(), run.leftRunning());
+    const lines = isConcluded ? [] : runExitNoticeLines(run.getState(), run.leftRunning());
     // The empty line is needed because Ctrl+C leaves "^C" on the current line.
     if (lines.length > 0) await dialogue.say(['', ...lines]);
   });
   const conclude = (): void => {
     isConcluded = true;
   };
-  const talk = { engine, opened, dialogue, conclude };
-  void notify(talk, setup, shutdown);
-  return talk;
+  const session = { engine, opened, dialogue, conclude };
+  void startSessionNotifications(session, setup, shutdown);
+  return session;
 }

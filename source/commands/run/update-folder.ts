@@ -5,40 +5,42 @@ import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { getKubeUpgrade } from '../../domain/run/turn.ts';
 import { findChangedKubernetesParts } from '../../domain/upgrade-k8s/images.ts';
 import { formatNameList, pluralize } from '../../domain/words.ts';
-import { folderOpener, openDrift } from '../../program/drift/drift.ts';
+import { createFolderOpener, openDrift } from '../../program/drift/drift.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { refreshLiveData } from '../../state/preflight/read-live.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { option } from '../shared/question.ts';
+import { createQuestionOption } from '../shared/question.ts';
 import type { PlainSession } from './talk.ts';
 
 /** Lists the old versions that remain in the folder, with file and line, and without duplicates. */
-function olderVersions({ nodes }: DriftState): readonly string[] {
+function listOutdatedVersions({ nodes }: DriftState): readonly string[] {
   const lines = Object.values(nodes).flatMap((one) =>
     one.kind !== 'compared'
       ? []
       : one.drift.differences.flatMap((difference, index) => {
           const versions = getFolderVersionUpdate(difference);
-          const place = one.places?.[index];
-          const where = place ? `${place.file}:${place.line}` : `${one.file}, ${formatConfigLocation(difference)}`;
+          const position = one.places?.[index];
+          const where = position
+            ? `${position.file}:${position.line}`
+            : `${one.file}, ${formatConfigLocation(difference)}`;
           return versions ? [`${where}: ${versions.from} → ${versions.to}`] : [];
         }),
   );
   return [...new Set(lines)];
 }
 
-const withoutComment = (line: string): string => line.replace(/\s#.*$/, '').trim();
+const stripYamlComment = (line: string): string => line.replace(/\s#.*$/, '').trim();
 
 /** Lists the Kubernetes components whose images are set on the nodes but not in the folder. */
-function partsLeftOut({ nodes }: DriftState): readonly string[] {
+function listUnsetKubernetesParts({ nodes }: DriftState): readonly string[] {
   const differences = Object.values(nodes).flatMap((one) => (one.kind === 'compared' ? one.drift.differences : []));
   return findChangedKubernetesParts(differences.filter(({ folder }) => folder === undefined));
 }
 
 /** The operations that update the versions in the user's folder after an upgrade. */
-export interface FolderOfUpgrade extends Pick<DriftSource, 'getState' | 'findVersions' | 'writeVersions'> {
+export interface FolderVersionSource extends Pick<DriftSource, 'getState' | 'findVersions' | 'writeVersions'> {
   /** Compares the folder with the current state of the nodes. */
   read(): Promise<void>;
 }
@@ -47,7 +49,10 @@ export interface FolderOfUpgrade extends Pick<DriftSource, 'getState' | 'findVer
  * Offers to write the running versions to the user's folder, because its next apply could otherwise revert them. Lines
  * that cannot be changed safely are listed.
  */
-export async function offerVersions(dialogue: Pick<Dialogue, 'say' | 'ask'>, source: FolderOfUpgrade): Promise<void> {
+export async function offerToUpdateVersions(
+  dialogue: Pick<Dialogue, 'say' | 'ask'>,
+  source: FolderVersionSource,
+): Promise<void> {
   await source.read();
   const { folder } = source.getState();
   if (folder.kind === 'none' || folder.kind === 'reading') return;
@@ -61,24 +66,24 @@ export async function offerVersions(dialogue: Pick<Dialogue, 'say' | 'ask'>, sou
     const count = pluralize(more.length + 1, 'node');
     await dialogue.say([`${folder.path} could not be compared with ${count}: ${unread.reason}`]);
   }
-  const missing = partsLeftOut(source.getState());
+  const missing = listUnsetKubernetesParts(source.getState());
   if (missing.length > 0) {
     await dialogue.say([
       `${folder.path} does not set the images of ${formatNameList(missing)}. talos-tui apply leaves them as they are; other tools would revert them.`,
       `To add them, press ${actionKeyLabel('compare', 'c')} in the live view, then ${actionKeyLabel('copy-for-folder', 'Y')} on each.`,
     ]);
   }
-  if (olderVersions(source.getState()).length === 0) return;
+  if (listOutdatedVersions(source.getState()).length === 0) return;
   const reason = (await source.findVersions()) ?? (await confirmAndWriteVersions(dialogue, source, folder.path));
   if (reason === null) return;
-  const left = olderVersions(source.getState());
+  const left = listOutdatedVersions(source.getState());
   if (left.length > 0) await dialogue.say([`${folder.path} still has older versions: ${reason}`, ...left]);
 }
 
 /** Shows the edits and writes them if confirmed. Returns why some may remain, or null if the user declines. */
 async function confirmAndWriteVersions(
   dialogue: Pick<Dialogue, 'say' | 'ask'>,
-  source: FolderOfUpgrade,
+  source: FolderVersionSource,
   path: string,
 ): Promise<string | null> {
   const edits = source.getState().edits?.edits ?? [];
@@ -87,11 +92,11 @@ async function confirmAndWriteVersions(
     text: [
       `${path} has the versions from before the upgrade. These lines get the new ones:`,
       ...edits.map(
-        ({ file, line, before, after }) => `${file}:${line}: ${withoutComment(before)} → ${withoutComment(after)}`,
+        ({ file, line, before, after }) => `${file}:${line}: ${stripYamlComment(before)} → ${stripYamlComment(after)}`,
       ),
     ],
     typed: null,
-    options: [option('write'), option('leave')],
+    options: [createQuestionOption('write'), createQuestionOption('leave')],
     other: null,
     isByLabel: true,
   });
@@ -116,9 +121,9 @@ export function hasUpgraded(view: RunView): boolean {
 }
 
 /** Calls `offerToUpdateVersions` for this cluster's folder. */
-export async function updateFolder({ engine, dialogue }: PlainSession, setup: ClusterSetup): Promise<void> {
+export async function updateFolderAfterUpgrade({ engine, dialogue }: PlainSession, setup: ClusterSetup): Promise<void> {
   // The user is not waiting for the folder, so its program must not ask for a password now.
-  const { reader, source } = openDrift(engine, folderOpener(setup, false));
+  const { reader, source } = openDrift(engine, createFolderOpener(setup, false));
   await refreshLiveData(engine, new AbortController().signal);
-  await offerVersions(dialogue, { ...source, read: reader.read });
+  await offerToUpdateVersions(dialogue, { ...source, read: reader.read });
 }

@@ -1,32 +1,32 @@
 import { assignmentLines, reassignHint, reassignPatch, toNodesByPatch } from '../../domain/drift/assignment.ts';
-import type { unconfirmedPatches } from '../../program/drift/drift.ts';
+import type { findUnconfirmedPatches } from '../../program/drift/drift.ts';
 import { explainError } from '../../text/file-words.ts';
 import type { Dialogue } from './dialogue.ts';
-import { option } from './question.ts';
+import { createQuestionOption } from './question.ts';
 
 /** Asks which nodes get which patch, unless config.json already says. Returns true if an answer was saved. */
 export async function askAboutPatches(
   dialogue: Dialogue,
-  open: Awaited<ReturnType<typeof unconfirmedPatches>>,
+  unconfirmed: Awaited<ReturnType<typeof findUnconfirmedPatches>>,
 ): Promise<boolean> {
-  if (!open) return false;
-  let { patches } = open;
+  if (!unconfirmed) return false;
+  let { patches } = unconfirmed;
   for (let round = 0; ; round += 1) {
     const answer = await dialogue.ask({
       key: `patches ${round}`,
       text: ['Which nodes get which patch? They are applied in this order:', ...assignmentLines(patches)],
       typed: { word: 'yes', prompt: 'Type yes to save this in config.json' },
-      options: [option('quit')],
+      options: [createQuestionOption('quit')],
       other: reassignHint,
     });
     if (answer.kind === 'option') return false;
     if (answer.kind === 'typed') break;
-    const changed = reassignPatch(patches, answer.text, open.nodes);
+    const changed = reassignPatch(patches, answer.text, unconfirmed.nodes);
     if ('problem' in changed) await dialogue.say([changed.problem]);
     else patches = changed;
   }
   try {
-    await dialogue.say([`saved in ${await open.save(toNodesByPatch(patches))}`]);
+    await dialogue.say([`saved in ${await unconfirmed.save(toNodesByPatch(patches))}`]);
     return true;
   } catch (error) {
     await dialogue.say([`not saved: ${explainError(error)}`]);

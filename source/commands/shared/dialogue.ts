@@ -1,7 +1,7 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
 import {
   formatQuestionPrompt,
-  isAsShown,
+  isSameOptionAsShown,
   parseAnswer,
   type Question,
   questionLines,
@@ -20,7 +20,7 @@ export interface LineSource {
 }
 
 /** The lines that arrived together, before a pause in the input. */
-interface Burst<Tag> {
+interface InputBurst<Tag> {
   /** The tag that was current when the first byte arrived. */
   readonly tag: Tag;
   readonly lines: readonly string[];
@@ -36,7 +36,7 @@ interface LineReader {
  * Nobody types two lines this fast. A terminal in line mode delivers pasted lines one by one, and a slow serial line
  * adds a delay between them.
  */
-const burstMs = 200;
+const pasteWindowMs = 200;
 
 /** A longer line cannot be an answer. */
 const maxInputLineLength = 1000;
@@ -45,15 +45,15 @@ const maxInputLineLength = 1000;
  * Splits the input into lines, and groups lines that arrive together because they were pasted.
  * @param tag - called when the first byte of a line arrives
  */
-function readLines<Tag>(
+function createLineReader<Tag>(
   source: Pick<LineSource, 'listen'>,
   tag: () => Tag,
-  onBurst: (burst: Burst<Tag>) => void,
+  onBurst: (burst: InputBurst<Tag>) => void,
   onEnd: () => void,
 ): LineReader {
-  let begun = '';
-  let begunWith: { readonly tag: Tag } | null = null;
-  let burst: Burst<Tag> | null = null;
+  let partialLine = '';
+  let partialLineTag: { readonly tag: Tag } | null = null;
+  let burst: InputBurst<Tag> | null = null;
   let timer: NodeJS.Timeout | null = null;
   const deliver = (): void => {
     timer = null;
@@ -62,14 +62,14 @@ function readLines<Tag>(
     if (gathered) onBurst(gathered);
   };
   const take = (chunk: string): void => {
-    begunWith ??= { tag: tag() };
-    const pieces = (begun + chunk).split(/\r\n|\r|\n/);
-    begun = (pieces.pop() ?? '').slice(0, maxInputLineLength);
+    partialLineTag ??= { tag: tag() };
+    const pieces = (partialLine + chunk).split(/\r\n|\r|\n/);
+    partialLine = (pieces.pop() ?? '').slice(0, maxInputLineLength);
     if (pieces.length === 0) return;
-    burst = { tag: (burst ?? begunWith).tag, lines: [...(burst?.lines ?? []), ...pieces] };
-    begunWith = begun === '' ? null : { tag: tag() };
+    burst = { tag: (burst ?? partialLineTag).tag, lines: [...(burst?.lines ?? []), ...pieces] };
+    partialLineTag = partialLine === '' ? null : { tag: tag() };
     clearTimeout(timer ?? undefined);
-    timer = setTimeout(deliver, burstMs);
+    timer = setTimeout(deliver, pasteWindowMs);
   };
   const stopListening = source.listen(take, () => {
     clearTimeout(timer ?? undefined);
@@ -78,10 +78,10 @@ function readLines<Tag>(
   });
   return {
     forget() {
-      const wasBegun = begun !== '';
-      begun = '';
-      begunWith = null;
-      return wasBegun;
+      const hadPartialLine = partialLine !== '';
+      partialLine = '';
+      partialLineTag = null;
+      return hadPartialLine;
     },
     stop() {
       clearTimeout(timer ?? undefined);
@@ -91,7 +91,7 @@ function readLines<Tag>(
 }
 
 /** A screen reader would spell these symbols out, and a serial console cannot print them. */
-const spelled: readonly (readonly [RegExp, string])[] = [
+const symbolReplacements: readonly (readonly [RegExp, string])[] = [
   [/→/g, 'to'],
   [/[–—]/g, '-'],
   [/[‘’]/g, "'"],
@@ -102,12 +102,15 @@ const spelled: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Sanitises a line and replaces or removes its graphical symbols. */
-export function plainLine(text: string): string {
-  const harmless = sanitizeLine(text);
-  return spelled.reduce((line, [sign, replacement]) => line.replace(sign, replacement), harmless).trim();
+export function toPlainLine(text: string): string {
+  const sanitized = sanitizeLine(text);
+  return symbolReplacements
+    .reduce((line, [symbol, replacement]) => line.replace(symbol, replacement), sanitized)
+    .trim();
 }
 
-export const plainText = (lines: readonly string[]): string => lines.map((line) => `${plainLine(line)}\n`).join('');
+export const joinPlainLines = (lines: readonly string[]): string =>
+  lines.map((line) => `${toPlainLine(line)}\n`).join('');
 
 /** Prints lines, asks one question at a time, and reads the answers. */
 export interface Dialogue {
@@ -136,7 +139,7 @@ interface DialogueOptions {
   readonly now: () => number;
 }
 
-interface Open {
+interface OpenQuestion {
   readonly question: Question;
   readonly onAnswer: (answer: TypedAnswer) => void;
   /** This becomes true once the question has been fully printed. Only later input counts as an answer. */
@@ -144,19 +147,19 @@ interface Open {
 }
 
 /** A line that was started before the question arrives within this time after a flush. */
-const flushMs = 100;
+const flushDelayMs = 100;
 const maxQuotedLength = 40;
 
-const quoted = (line: string): string => {
-  const text = plainLine(line);
+const quoteInput = (line: string): string => {
+  const text = toPlainLine(line);
   return `"${text.length > maxQuotedLength ? `${text.slice(0, maxQuotedLength)}...` : text}"`;
 };
 
 export function createDialogue({ source, write, onEnd, now }: DialogueOptions): Dialogue {
-  let current: Open | null = null;
+  let current: OpenQuestion | null = null;
   let getStatusLines: () => readonly string[] = () => [];
   /** This is the question that was printed last, or null once it has been answered. */
-  let shown: Question | null = null;
+  let shownQuestion: Question | null = null;
   let hasShownMenu = false;
   let printedAt = now();
   let printing: Promise<unknown> = Promise.resolve();
@@ -164,29 +167,33 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
   const print = async (lines: readonly string[]): Promise<void> => {
     if (lines.length === 0) return;
     printedAt = now();
-    const written = printing.then(() => write(plainText(lines)));
+    const written = printing.then(() => write(joinPlainLines(lines)));
     printing = written;
     await written;
   };
 
   const promptAgain = (): readonly string[] => {
     if (!current?.isLive) return [];
-    shown = current.question;
-    return [formatQuestionPrompt(shown)];
+    shownQuestion = current.question;
+    return [formatQuestionPrompt(shownQuestion)];
   };
 
-  const answer = (open: Open, line: string): void => {
-    const meant = parseAnswer(open.question, line);
-    if (!meant) void print([`${quoted(line)} does not match. Nothing was done.`, ...promptAgain()]);
-    else if (open.question.isMenu && /^\d+$/.test(line.trim()) && !isAsShown(open.question, shown, meant)) {
+  const answer = (open: OpenQuestion, line: string): void => {
+    const parsed = parseAnswer(open.question, line);
+    if (!parsed) void print([`${quoteInput(line)} does not match. Nothing was done.`, ...promptAgain()]);
+    else if (
+      open.question.isMenu &&
+      /^\d+$/.test(line.trim()) &&
+      !isSameOptionAsShown(open.question, shownQuestion, parsed)
+    ) {
       void print(['The choices have changed. Nothing was done.', ...promptAgain()]);
     } else {
-      shown = null;
-      open.onAnswer(meant);
+      shownQuestion = null;
+      open.onAnswer(parsed);
     }
   };
 
-  const hear = ({ tag, lines }: Burst<Open | null>): void => {
+  const handleBurst = ({ tag, lines }: InputBurst<OpenQuestion | null>): void => {
     const [line = '', ...others] = lines;
     if (others.length > 0) {
       const dropped = `${lines.length} lines came at once and were dropped, because pasting does not work.`;
@@ -195,30 +202,30 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
       void print([...getStatusLines(), ...promptAgain()]);
     } else if (tag === null || tag !== current) {
       const reason = current === null ? 'there was no question' : 'it came before the question';
-      void print([`Dropped ${quoted(line)}: ${reason}.`, ...promptAgain()]);
+      void print([`Dropped ${quoteInput(line)}: ${reason}.`, ...promptAgain()]);
     } else {
       answer(tag, line);
     }
   };
 
-  const reader = readLines(source, () => (current?.isLive ? current : null), hear, onEnd);
+  const reader = createLineReader(source, () => (current?.isLive ? current : null), handleBurst, onEnd);
 
-  const goLive = (open: Open): void => {
+  const goLive = (open: OpenQuestion): void => {
     if (open !== current) return;
     source.flush();
     setTimeout(() => {
       if (open !== current) return;
       open.isLive = true;
       if (reader.forget()) void print(['Dropped what you typed before the question. Type it again.', ...promptAgain()]);
-    }, flushMs);
+    }, flushDelayMs);
   };
 
-  const open = (question: Question, onAnswer: Open['onAnswer']): void => {
-    const mine: Open = { question, onAnswer, isLive: false };
+  const open = (question: Question, onAnswer: OpenQuestion['onAnswer']): void => {
+    const mine: OpenQuestion = { question, onAnswer, isLive: false };
     current = mine;
     const isQuiet = question.isMenu === true && hasShownMenu;
     hasShownMenu ||= question.isMenu === true;
-    if (!isQuiet) shown = question;
+    if (!isQuiet) shownQuestion = question;
     void print(isQuiet ? [] : questionLines(question)).then(() => goLive(mine));
   };
 

@@ -25,7 +25,7 @@ export interface NotifierOptions {
 
 /** Most desktops cut off notifications that are longer than this many columns. */
 const maxNotificationWidth = 240;
-const commandMs = 10_000;
+const notifyCommandTimeoutMs = 10_000;
 
 /** The text must be sanitised, hold no secret and start with a letter, as it may become a command argument. */
 export function createNotifier(options: NotifierOptions): (text: string) => void {
@@ -39,7 +39,7 @@ export function createNotifier(options: NotifierOptions): (text: string) => void
       arguments: words.map((word) => word.replaceAll('{text}', () => text)),
       environment: { TALOS_TUI_TEXT: text },
       folder,
-      timeoutMs: commandMs,
+      timeoutMs: notifyCommandTimeoutMs,
       signal,
     });
     if (signal.aborted || hasFailed || (failure === null && exitCode === 0)) return;
@@ -47,8 +47,8 @@ export function createNotifier(options: NotifierOptions): (text: string) => void
     options.onFailure(`notify.command failed: ${failure?.message ?? `exit code ${exitCode}`}`);
   };
 
-  return (whole) => {
-    const text = truncate(whole, maxNotificationWidth);
+  return (fullText) => {
+    const text = truncate(fullText, maxNotificationWidth);
     const sequence = desktop === 'off' ? null : buildNotificationSequence(text, desktop, environment);
     const bytes = `${sequence ?? ''}${bell ? '\x07' : ''}`;
     if (bytes !== '') write?.(bytes);
@@ -56,7 +56,7 @@ export function createNotifier(options: NotifierOptions): (text: string) => void
   };
 }
 
-export interface NotifyOptions
+export interface StartNotifyingOptions
   extends Pick<NotifierOptions, 'write' | 'onFailure'>,
     Omit<UserChangeTrackerOptions, 'now'> {
   readonly settings: NotifySettings;
@@ -66,23 +66,23 @@ export interface NotifyOptions
 }
 
 /** A user who has typed within this time is assumed to be looking at the screen. */
-export const presentMs = 15_000;
+export const userIdleTimeoutMs = 15_000;
 /** A change of health must last this long to be reported, because a service restarts within seconds. */
-const steadyMs = 15_000;
+const minHealthChangeAgeMs = 15_000;
 /** Changes are batched, because nodes that go down together are noticed within seconds of each other. */
-const gatherMs = 5000;
+const healthBatchWindowMs = 5000;
 
 /** Sends notifications while the user is away, until the program ends. */
-export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void {
+export function startNotifying(options: StartNotifyingOptions, shutdown: Shutdown): void {
   const { settings, cluster, run, actions, typedAt, write, onFailure } = options;
-  const ending = new AbortController();
+  const abortController = new AbortController();
   const notify = createNotifier({
     settings,
     environment: process.env,
     write,
     run: runLocalProgram,
     folder: process.cwd(),
-    signal: ending.signal,
+    signal: abortController.signal,
     onFailure,
   });
   const notifyAboutCluster = (words: string): void => {
@@ -90,22 +90,24 @@ export function startNotifying(options: NotifyOptions, shutdown: Shutdown): void
     notify(`Talos ${getLastValue(clusterName) ?? context}: ${words}`);
   };
   const startedAt = Date.now();
-  const awayMs = (): number => Date.now() - Math.max(startedAt, typedAt());
-  const stops: (() => void)[] = [() => ending.abort()];
+  const getIdleMs = (): number => Date.now() - Math.max(startedAt, typedAt());
+  const stops: (() => void)[] = [() => abortController.abort()];
   if (settings.questions && run)
-    stops.push(reportUnansweredQuestions({ run, awayMs, timeoutMs: presentMs, notify: notifyAboutCluster }));
+    stops.push(
+      reportUnansweredQuestions({ run, awayMs: getIdleMs, timeoutMs: userIdleTimeoutMs, notify: notifyAboutCluster }),
+    );
   if (settings.health) {
     const own = trackUserChanges({ run, actions, now: Date.now });
     const stopChanges = reportHealthChanges({
       cluster,
-      steadyMs,
-      gatherMs,
+      steadyMs: minHealthChangeAgeMs,
+      gatherMs: healthBatchWindowMs,
       pauseMs: settings.pause,
       shouldReportNew: false,
       decideReport: (key, change) => {
         if (!isHealthChange(change)) return 'drop';
         // A user who is typing already sees the change on the screen.
-        return own.decideReport(key) ?? (awayMs() < presentMs ? 'drop' : 'tell');
+        return own.decideReport(key) ?? (getIdleMs() < userIdleTimeoutMs ? 'drop' : 'tell');
       },
       notify: (changes) => notifyAboutCluster(describeHealthChanges(changes)),
     });

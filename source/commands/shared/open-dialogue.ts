@@ -4,10 +4,10 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { Dialogue, LineSource } from './dialogue.ts';
 import { createDialogue } from './dialogue.ts';
-import { written } from './print.ts';
+import { writeToStream } from './print.ts';
 
 /** Reads lines from a terminal that does its own editing and echoing. The caller handles errors of `stdin`. */
-export function terminalLines(stdin: ReadStream): LineSource {
+export function createTerminalLineSource(stdin: ReadStream): LineSource {
   return {
     listen(onChunk, onEnd) {
       stdin.setEncoding('utf8');
@@ -39,8 +39,8 @@ export function openDialogue(shutdown: Shutdown): Dialogue {
   // Standard error may be a file instead of the terminal. Nothing depends on it, so errors are ignored.
   process.stderr.on('error', () => {});
   return createDialogue({
-    source: terminalLines(stdin),
-    write: async (text) => (await written(stdout, text)) === null,
+    source: createTerminalLineSource(stdin),
+    write: async (text) => (await writeToStream(stdout, text)) === null,
     onEnd: () => shutdown.begin({ kind: 'quit', exitCode: exitCodes.notHealthy, message: null }),
     now: Date.now,
   });

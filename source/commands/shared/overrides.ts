@@ -2,10 +2,10 @@ import type { PowerOverride, PowerPlan } from '../../domain/power/types.ts';
 import { listOpenBlockers } from '../../domain/preflight/finding.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import type { Dialogue } from './dialogue.ts';
-import { option } from './question.ts';
+import { createQuestionOption } from './question.ts';
 
 /** Finds the blockers that `--override` names. An unmatched key is ignored, because its cause may be gone. */
-export function namedOverrides({ checks }: PowerPlan, keys: readonly string[]): readonly PowerOverride[] {
+export function resolveOverrideKeys({ checks }: PowerPlan, keys: readonly string[]): readonly PowerOverride[] {
   return checks.flatMap(({ id, findings }) =>
     listOpenBlockers(findings).flatMap(({ address, key }) =>
       key !== undefined && keys.includes(key) ? [{ check: id, address, key }] : [],
@@ -25,7 +25,7 @@ export async function confirmOverrides(
       key: `override ${address} ${key}`,
       text: [reason],
       typed: { word, prompt: `Type ${word} to override it` },
-      options: [option('quit')],
+      options: [createQuestionOption('quit')],
       other: null,
       isByLabel: true,
     });
@@ -35,5 +35,5 @@ export async function confirmOverrides(
 }
 
 /** Returns the suffix for a blocker's line, which is empty if the blocker cannot be overridden. */
-export const overrideOffer = (key: Finding['key']): string =>
+export const formatOverrideHint = (key: Finding['key']): string =>
   key === undefined ? '' : `; to continue anyway: --override ${key}`;

@@ -1,11 +1,11 @@
 import {
   type ClusterSetup,
-  find,
+  findMissingPrerequisite,
   listStartupWarnings,
-  type Missing,
-  missingLines,
+  type MissingPrerequisite,
+  missingPrerequisiteLines,
   practiceHint,
-  whatIsMissing,
+  resolveClusterSetup,
 } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -13,24 +13,24 @@ import { AppError, exitCodes } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 
-export interface Output {
+export interface CommandOutput {
   readonly text: string;
   readonly exitCode: number;
 }
 
 /** The exit code depends on whether all, some or none of the nodes could be read. */
-export function readExitCode(nodes: readonly { readonly isRead: boolean }[]): number {
+export function exitCodeForReadNodes(nodes: readonly { readonly isRead: boolean }[]): number {
   if (!nodes.some(({ isRead }) => isRead)) return exitCodes.nothingRead;
   return nodes.every(({ isRead }) => isRead) ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
 /** Formats the value as one JSON object, adding the schema version. */
-export function jsonText(value: object): string {
+export function formatJsonOutput(value: object): string {
   return `${JSON.stringify({ schema: 1, ...value }, null, 2)}\n`;
 }
 
 /** Writes a message to standard error. All commands without a screen use this. */
-export function warn(text: string): void {
+export function printWarning(text: string): void {
   process.stderr.write(`talos-tui: ${sanitizeText(text)}\n`);
 }
 
@@ -39,25 +39,25 @@ export function warn(text: string): void {
  * @throws AppError `configuration` if there is no talosconfig, or `jump-host` if the first connection fails (unlike the
  * live view, a command does not wait for the next attempt)
  */
-export async function findPlainly(
+export async function loadSetupForCommand(
   program: ProgramOptions,
   shutdown: Shutdown,
-): Promise<{ readonly setup: ClusterSetup; readonly missing: Missing | null }> {
-  const setup = await find(program, program.demo, (work) => work());
+): Promise<{ readonly setup: ClusterSetup; readonly missing: MissingPrerequisite | null }> {
+  const setup = await resolveClusterSetup(program, program.demo, (work) => work());
   shutdown.onCleanUp('files', setup.remove);
   const jump = setup.transport.link?.getState();
   if (jump?.kind === 'lost') throw new AppError('jump-host', jump.failure.message, jump.failure.hint);
-  const missing = whatIsMissing(setup);
+  const missing = findMissingPrerequisite(setup);
   if (missing?.kind === 'configuration') {
-    throw new AppError('configuration', missingLines(missing).join('\n'), practiceHint);
+    throw new AppError('configuration', missingPrerequisiteLines(missing).join('\n'), practiceHint);
   }
-  for (const warning of listStartupWarnings(setup.settings, Date.now())) warn(warning);
-  if (missing) warn([...missingLines(missing), practiceHint].join('\n'));
+  for (const warning of listStartupWarnings(setup.settings, Date.now())) printWarning(warning);
+  if (missing) printWarning([...missingPrerequisiteLines(missing), practiceHint].join('\n'));
   return { setup, missing };
 }
 
 /** Resolves with null once the text has been written, or with the error if the write failed. */
-export function written(
+export function writeToStream(
   stdout: Pick<NodeJS.WriteStream, 'write'>,
   text: string,
 ): Promise<NodeJS.ErrnoException | null> {
@@ -67,16 +67,16 @@ export function written(
 }
 
 /** Writes to standard output. Resolves to false if the reader has gone. Other write errors end the program. */
-export type Print = (text: string) => Promise<boolean>;
+export type StdoutPrinter = (text: string) => Promise<boolean>;
 
-export function openPrint(shutdown: Shutdown): Print {
+export function openStdoutPrinter(shutdown: Shutdown): StdoutPrinter {
   // A reader that stops early (`| head`) is not an error. The write callback still runs.
   process.stdout.on('error', () => {});
   return async (text) => {
-    const error = await written(process.stdout, text);
+    const error = await writeToStream(process.stdout, text);
     if (!error) return true;
     if (error.code === 'EPIPE') return false;
-    warn(`the output could not be written: ${explainError(error)}`);
+    printWarning(`the output could not be written: ${explainError(error)}`);
     shutdown.begin({ kind: 'quit', exitCode: exitCodes.outputLost, message: null });
     return false;
   };
@@ -86,19 +86,19 @@ export function openPrint(shutdown: Shutdown): Print {
  * Loads the cluster setup, runs `work`, prints its output and exits with its code. main.ts handles errors.
  * @throws AppError `configuration` if there is no talosconfig
  */
-export async function withCluster(
+export async function runWithCluster(
   program: ProgramOptions,
   shutdown: Shutdown,
-  work: (setup: ClusterSetup) => Promise<Output | number>,
+  work: (setup: ClusterSetup) => Promise<CommandOutput | number>,
 ): Promise<void> {
-  const { setup, missing } = await findPlainly(program, shutdown);
+  const { setup, missing } = await loadSetupForCommand(program, shutdown);
   const output = missing ? exitCodes.nothingRead : await work(setup);
-  if (typeof output !== 'number') await openPrint(shutdown)(output.text);
+  if (typeof output !== 'number') await openStdoutPrinter(shutdown)(output.text);
   const exitCode = typeof output === 'number' ? output : output.exitCode;
   shutdown.begin({ kind: 'quit', exitCode, message: null });
 }
 
 /** Exits with the code that `work` returns. main.ts handles any error that it throws. */
-export async function endWith(work: () => Promise<number>, shutdown: Shutdown): Promise<void> {
+export async function runAndExit(work: () => Promise<number>, shutdown: Shutdown): Promise<void> {
   shutdown.begin({ kind: 'quit', exitCode: await work(), message: null });
 }

@@ -28,7 +28,7 @@ export type TypedAnswer =
   | { readonly kind: 'option'; readonly index: number }
   | { readonly kind: 'other'; readonly text: string };
 
-export const option = (label: string, words: string | null = null): QuestionOption => ({ label, words });
+export const createQuestionOption = (label: string, words: string | null = null): QuestionOption => ({ label, words });
 
 /** If the confirmation word is a number (a node named "1"), options get a "#", which no name contains. */
 function formatOptionNumber({ typed }: Question, index: number): string {
@@ -37,21 +37,21 @@ function formatOptionNumber({ typed }: Question, index: number): string {
 }
 
 /** Labels are not used if they are ambiguous, e.g. for a node named "skip" or "2", or duplicate names. */
-function hasLabels({ isByLabel, typed, options }: Question): boolean {
+function isAnsweredByLabel({ isByLabel, typed, options }: Question): boolean {
   const labels = new Set(
     options.map(({ label }) => label).filter((label) => label !== typed?.word && !/^\d+$/.test(label)),
   );
   return isByLabel === true && options.length > 0 && labels.size === options.length;
 }
 
-const isListed = ({ options }: Question): boolean => options.some(({ words }) => words !== null);
+const hasOptionDescriptions = ({ options }: Question): boolean => options.some(({ words }) => words !== null);
 
 /** The prompt does not repeat a longer list of options. */
 const maxLabelsInPrompt = 10;
 
-function labelPrompt(question: Question): string {
+function formatLabelPrompt(question: Question): string {
   const { typed, options, other } = question;
-  const isLong = isListed(question) && options.length > maxLabelsInPrompt;
+  const isLong = hasOptionDescriptions(question) && options.length > maxLabelsInPrompt;
   const labels = isLong ? ['one of the choices above'] : options.map(({ label }) => `"${label}"`);
   const named = [labels.slice(0, -1).join(', '), labels.at(-1)].filter(Boolean).join(' or ');
   const choices = other === null ? named : `${named}, or ${other}`;
@@ -60,14 +60,14 @@ function labelPrompt(question: Question): string {
 
 /** Returns the last line of a question, which says what to type. */
 export function formatQuestionPrompt(question: Question): string {
-  if (hasLabels(question)) return labelPrompt(question);
+  if (isAnsweredByLabel(question)) return formatLabelPrompt(question);
   const { typed, options, other } = question;
   const numbers = options.map((_, index) => formatOptionNumber(question, index));
   const named = options.map(({ label }, index) => `${numbers[index]} ${label}`).join(', ');
   const range = options.length === 1 ? 'number 1' : `a number from ${numbers[0]} to ${numbers.at(-1)}`;
   const parts = [
     ...(typed === null ? [] : [typed.prompt]),
-    ...(options.length === 0 ? [] : [isListed(question) ? range : `a number: ${named}`]),
+    ...(options.length === 0 ? [] : [hasOptionDescriptions(question) ? range : `a number: ${named}`]),
     ...(other === null ? [] : [other]),
   ].join(', or ');
   return `${typed === null ? 'Type ' : ''}${parts}.`;
@@ -75,16 +75,16 @@ export function formatQuestionPrompt(question: Question): string {
 
 export function questionLines(question: Question): readonly string[] {
   const { text, options } = question;
-  const isByLabel = hasLabels(question);
+  const isByLabel = isAnsweredByLabel(question);
   const list = options.map(({ label, words }, index) => {
     const head = isByLabel ? label : `${formatOptionNumber(question, index)} ${label}`;
     return words === null ? head : `${head}: ${words}`;
   });
-  return [...text, ...(isListed(question) ? list : []), formatQuestionPrompt(question)];
+  return [...text, ...(hasOptionDescriptions(question) ? list : []), formatQuestionPrompt(question)];
 }
 
 /** Returns true if the typed number selects the same option as in the question that the user last saw. */
-export function isAsShown(question: Question, shown: Question | null, answer: TypedAnswer): boolean {
+export function isSameOptionAsShown(question: Question, shown: Question | null, answer: TypedAnswer): boolean {
   if (answer.kind !== 'option') return true;
   const [now, then] = [question, shown].map((one) => one?.options[answer.index]);
   return now?.label === then?.label;
@@ -94,7 +94,7 @@ export function isAsShown(question: Question, shown: Question | null, answer: Ty
 export function parseAnswer(question: Question, line: string): TypedAnswer | null {
   if (question.typed !== null && line === question.typed.word) return { kind: 'typed' };
   const text = line.trim();
-  const isByLabel = hasLabels(question);
+  const isByLabel = isAnsweredByLabel(question);
   const index = question.options.findIndex(
     ({ label }, at) => formatOptionNumber(question, at) === text || (isByLabel && label === text),
   );

@@ -1,32 +1,32 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { type Engine, startEngine, whenWhole } from '../../program/engine.ts';
+import { type Engine, startEngine, waitForAllNodesRead } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
-import { findMachines } from '../../program/machine-names.ts';
-import { showReleases } from '../../program/releases/show-releases.ts';
-import { readRemembered } from '../../program/remembered-file.ts';
+import { resolveMachineNames } from '../../program/machine-names.ts';
+import { syncReleasesToStore } from '../../program/releases/show-releases.ts';
+import { readRememberedCluster } from '../../program/remembered-file.ts';
 import { resolveNodeAddress } from '../../program/upgrade/choices.ts';
-import { readDeadlineMs, withAllNodes } from '../../program/whole-cluster.ts';
+import { clusterReadTimeoutMs, withAllNodes } from '../../program/whole-cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { waitUntilFullyRead } from '../../state/settled.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError } from '../../text/errors.ts';
-import { warn } from './print.ts';
+import { printWarning } from './print.ts';
 
-export const isAnswered = ({ nodes }: ClusterState): boolean =>
+export const isAnyNodeResponding = ({ nodes }: ClusterState): boolean =>
   selectNodes(nodes).some(({ contact }) => contact.state === 'answering');
 
 /**
  * Runs a lookup by node name. Names are known only from nodes that have responded.
  * @throws AppError of the same kind as the nodes' failure, if the lookup fails and no node responds
  */
-export function whileAnswered<T>(state: ClusterState, find: () => T): T {
+export function withUnreachableError<T>(state: ClusterState, find: () => T): T {
   try {
     return find();
   } catch (error) {
     const [failure] = selectNodes(state.nodes).flatMap(({ contact }) => contact.error ?? []);
-    if (isAnswered(state) || !failure) throw error;
+    if (isAnyNodeResponding(state) || !failure) throw error;
     const message = `cannot find nodes by name, because no node responds: ${failure.message}`;
     throw new AppError(failure.kind, message, failure.hint ?? 'use IP addresses for the nodes');
   }
@@ -36,33 +36,33 @@ export function whileAnswered<T>(state: ClusterState, find: () => T): T {
  * Returns the named nodes in the cluster's order, or all nodes if `names` is empty.
  * @throws AppError `configuration` for an unknown node name
  */
-export function namedNodes(names: readonly string[], { nodes }: ClusterState): readonly NodeRecord[] {
+export function findNodesByName(names: readonly string[], { nodes }: ClusterState): readonly NodeRecord[] {
   const all = selectNodes(nodes);
   if (names.length === 0) return all;
-  const wanted = new Set(names.map((name) => resolveNodeAddress(name, all)));
-  return all.filter(({ address }) => wanted.has(address));
+  const requested = new Set(names.map((name) => resolveNodeAddress(name, all)));
+  return all.filter(({ address }) => requested.has(address));
 }
 
-export { readDeadlineMs, withAllNodes };
+export { clusterReadTimeoutMs, withAllNodes };
 
-type IsEnough = (state: ClusterState) => boolean;
+type ClusterStatePredicate = (state: ClusterState) => boolean;
 
 /** Starts an engine and waits until everything has been read once, or until `isEnough` returns true. */
-export async function readCluster(
+export async function readClusterOnce(
   setup: ClusterSetup & { readonly showsHealth?: boolean; readonly readsStorage?: boolean },
   shutdown: Shutdown,
-  isEnough?: IsEnough,
+  isEnough?: ClusterStatePredicate,
 ): Promise<Engine> {
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.onCleanUp('processes', engine.stop);
-  showReleases(engine.store, setup);
-  const whole = whenWhole(engine, readDeadlineMs);
-  const enough = isEnough ? waitUntilFullyRead(engine.store, readDeadlineMs, isEnough) : whole;
-  if (!(await Promise.race([whole, enough]))) warn('some requests timed out');
+  syncReleasesToStore(engine.store, setup);
+  const whole = waitForAllNodesRead(engine, clusterReadTimeoutMs);
+  const enough = isEnough ? waitUntilFullyRead(engine.store, clusterReadTimeoutMs, isEnough) : whole;
+  if (!(await Promise.race([whole, enough]))) printWarning('some requests timed out');
   return engine;
 }
 
-interface ReadNodes {
+interface ReadNodesResult {
   readonly engine: Engine;
   readonly nodes: readonly NodeRecord[];
 }
@@ -73,8 +73,8 @@ async function resolveKnownAddresses(
   names: readonly string[],
 ): Promise<readonly string[] | null> {
   if (names.length === 0 || settings.nodesFrom === 'configuration') return null;
-  const remembered = readRemembered(stateFolder, settings).nodes;
-  const { addresses, machines } = await findMachines(names, { settings, transport, remembered });
+  const remembered = readRememberedCluster(stateFolder, settings).nodes;
+  const { addresses, machines } = await resolveMachineNames(names, { settings, transport, remembered });
   const listed = machines.map(({ address }) => address);
   const known = [...listed, ...settings.nodes, ...settings.endpoints, ...Object.keys(remembered)].map(toCanonicalHost);
   const found = names.map((name) => addresses.get(name) ?? '');
@@ -86,15 +86,15 @@ async function resolveKnownAddresses(
  * @param shouldReadAll - read the other nodes too
  * @throws AppError `configuration` for an unknown node name
  */
-export async function readNodes(
+export async function readNamedNodes(
   setup: ClusterSetup,
   names: readonly string[],
   shutdown: Shutdown,
-  isWhole = false,
-  isEnough?: IsEnough,
-): Promise<ReadNodes> {
-  const only = isWhole ? null : await resolveKnownAddresses(setup, names);
+  shouldReadAll = false,
+  isEnough?: ClusterStatePredicate,
+): Promise<ReadNodesResult> {
+  const only = shouldReadAll ? null : await resolveKnownAddresses(setup, names);
   const settings = only && ({ ...setup.settings, nodes: only, nodesFrom: 'configuration' } as const);
-  const engine = await readCluster(settings ? { ...setup, settings } : setup, shutdown, isEnough);
-  return { engine, nodes: namedNodes(only ? [] : names, engine.store.getState()) };
+  const engine = await readClusterOnce(settings ? { ...setup, settings } : setup, shutdown, isEnough);
+  return { engine, nodes: findNodesByName(only ? [] : names, engine.store.getState()) };
 }

@@ -4,20 +4,20 @@ import type { Engine } from '../../program/engine.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 
 /** The timeout is long because a configuration folder may be rendered by external programs. */
-const planMs = 120_000;
+const planTimeoutMs = 120_000;
 
 /**
  * Resolves with the plan once all of its inputs have been read, or after a timeout.
  * @param isRead - returns true once the survey has the data that the checks themselves do not wait for
  */
-export function whenPlanned(
+export function waitForPlan(
   engine: Pick<Engine, 'store' | 'surveyStore'>,
   power: Pick<PowerSource, 'plan'>,
   request: PowerRequest,
   isRead: (survey: PlanSurvey) => boolean,
 ): Promise<PowerPlan> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => end(), planMs);
+    const timer = setTimeout(() => end(), planTimeoutMs);
     const stops = [engine.surveyStore.subscribe(check), engine.store.subscribe(check)];
     function end(): void {
       clearTimeout(timer);

@@ -1,7 +1,7 @@
-import { defineCommand, type Values } from '../command.ts';
-import { parseNodeArguments, usage } from '../usage.ts';
+import { defineCommand, type OptionValues } from '../command.ts';
+import { createUsageError, parseNodeArguments } from '../usage.ts';
 
-const options = {
+const supportOptions = {
   output: { type: 'string', short: 'O', value: 'FILE', help: 'where to write the bundle' },
   'no-encryption': {
     type: 'boolean',
@@ -9,8 +9,8 @@ const options = {
   },
 } as const;
 
-function read(values: Values<typeof options>, words: readonly string[]) {
-  if (values.output === '') throw usage('--output needs a non-empty path');
+function parseSupportFlags(values: OptionValues<typeof supportOptions>, words: readonly string[]) {
+  if (values.output === '') throw createUsageError('--output needs a non-empty path');
   return {
     /** These are node names or addresses. An empty list means all nodes. */
     nodes: parseNodeArguments(words),
@@ -21,14 +21,14 @@ function read(values: Values<typeof options>, words: readonly string[]) {
   };
 }
 
-export type SupportFlags = Readonly<ReturnType<typeof read>>;
+export type SupportFlags = Readonly<ReturnType<typeof parseSupportFlags>>;
 
-export const support = defineCommand({
+export const supportCliCommand = defineCommand({
   name: 'support',
   group: 'cluster',
   words: '[NODE…]',
   summary: 'collect a support bundle',
-  options,
-  read,
+  options: supportOptions,
+  read: parseSupportFlags,
   run: async (program, request, shutdown) => (await import('./run.ts')).runSupport(program, request, shutdown),
 });

@@ -8,7 +8,7 @@ import { describeBundle } from '../../domain/support/words.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { supportFiles } from '../../program/support/support.ts';
+import { openSupportFiles } from '../../program/support/support.ts';
 import {
   type BundleCollector,
   type BundleStatus,
@@ -20,9 +20,9 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { openCluster } from '../logs/cluster.ts';
-import { type NamedNode, resolveNodes } from '../logs/nodes.ts';
-import { jsonText, type Output, warn, withCluster } from '../shared/print.ts';
+import { openLogsConnection } from '../logs/cluster.ts';
+import { type LogTargetNode, resolveLogNodes } from '../logs/nodes.ts';
+import { type CommandOutput, formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
 import type { SupportFlags } from './command.ts';
 
 function isFolder(file: string): boolean {
@@ -30,7 +30,7 @@ function isFolder(file: string): boolean {
 }
 
 /** With several nodes, `bundle.zip` becomes `bundle-NODE.zip` for each node. */
-function ofNode(file: string, name: string, isOne: boolean): string {
+function withNodeSuffix(file: string, name: string, isOne: boolean): string {
   if (isOne) return file;
   const { dir, name: base, ext } = path.parse(file);
   return path.join(dir, `${base}-${toFileNamePart(name)}${ext}`);
@@ -38,17 +38,21 @@ function ofNode(file: string, name: string, isOne: boolean): string {
 
 /** Chooses the file for each node's bundle. If `typed` is null, the working directory is used. */
 function buildSupportTargets(
-  nodes: readonly NamedNode[],
+  nodes: readonly LogTargetNode[],
   typed: string | null,
   isEncrypted: boolean,
 ): readonly SupportTarget[] {
   const { workingDirectory, homeDirectory } = getHostEnvironment();
-  const place = expandPath(typed ?? '.', workingDirectory, homeDirectory);
-  const isPlace = typed === null || typed.endsWith('/') || isFolder(place);
+  const targetPath = expandPath(typed ?? '.', workingDirectory, homeDirectory);
+  const isDirectory = typed === null || typed.endsWith('/') || isFolder(targetPath);
   const at = Date.now();
   return withUniqueNames(nodes).map(({ address, name }) => {
     const own = buildBundleFileName(name, at, isEncrypted);
-    return { address, name, file: isPlace ? path.join(place, own) : ofNode(place, name, nodes.length === 1) };
+    return {
+      address,
+      name,
+      file: isDirectory ? path.join(targetPath, own) : withNodeSuffix(targetPath, name, nodes.length === 1),
+    };
   });
 }
 
@@ -58,7 +62,7 @@ function reportProgress(files: BundleCollector): () => void {
     const part = files.getState().parts.find(({ state }) => state === 'collecting');
     if (!part || reported.has(part.address)) return;
     reported.add(part.address);
-    warn(`${part.name}: collecting; this may take a few minutes`);
+    printWarning(`${part.name}: collecting; this may take a few minutes`);
   });
 }
 
@@ -90,7 +94,7 @@ function formatBundlesJson(parts: readonly BundleStatus[]): string {
       problems: listBundleProblems(part),
     };
   });
-  return jsonText({ bundles });
+  return formatJsonOutput({ bundles });
 }
 
 function getExitCode(parts: readonly BundleStatus[]): number {
@@ -100,40 +104,41 @@ function getExitCode(parts: readonly BundleStatus[]): number {
 
 async function resolveSupportNodes(
   program: ProgramOptions,
-  wanted: SupportFlags,
+  flags: SupportFlags,
   setup: ClusterSetup,
-): Promise<readonly NamedNode[]> {
-  const cluster = openCluster(setup.settings, setup.transport, wanted.nodes);
+): Promise<readonly LogTargetNode[]> {
+  const cluster = openLogsConnection(setup.settings, setup.transport, flags.nodes);
   try {
     const typedNames = program.flags.nodes === undefined ? null : setup.typedNames;
-    return await resolveNodes(wanted.nodes, typedNames, setup.settings, cluster, warn);
+    return await resolveLogNodes(flags.nodes, typedNames, setup.settings, cluster, printWarning);
   } finally {
     await cluster.stop();
   }
 }
 
-async function run(
+async function collectSupportBundles(
   program: ProgramOptions,
-  wanted: SupportFlags,
+  flags: SupportFlags,
   setup: ClusterSetup,
   shutdown: Shutdown,
-): Promise<Output> {
+): Promise<CommandOutput> {
   const reason = findPermissionBlocker({ readOnly: false, roles: setup.settings.roles }, 'support');
   if (reason !== null) throw new AppError('permission', reason);
-  const nodes = await resolveSupportNodes(program, wanted, setup);
+  const nodes = await resolveSupportNodes(program, flags, setup);
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.onCleanUp('processes', engine.stop);
-  const files = supportFiles(engine);
+  const files = openSupportFiles(engine);
   await files.open();
   const { version } = files.getState();
-  const isEncrypted = wanted.encrypts && canEncryptBundles(version);
-  const targets = buildSupportTargets(nodes, wanted.file, isEncrypted);
-  const stopTelling = process.stderr.isTTY ? reportProgress(files) : () => {};
-  await files.start({ targets, encrypts: wanted.encrypts });
-  stopTelling();
+  const isEncrypted = flags.encrypts && canEncryptBundles(version);
+  const targets = buildSupportTargets(nodes, flags.file, isEncrypted);
+  const stopReporting = process.stderr.isTTY ? reportProgress(files) : () => {};
+  await files.start({ targets, encrypts: flags.encrypts });
+  stopReporting();
   const { parts } = files.getState();
-  for (const part of parts) for (const problem of listBundleProblems(part)) warn(`${part.name}: ${problem}`);
-  if (parts.some((part) => getBundle(part) !== null)) warn(isEncrypted ? encryptedBundleText : sharingWarningText);
+  for (const part of parts) for (const problem of listBundleProblems(part)) printWarning(`${part.name}: ${problem}`);
+  if (parts.some((part) => getBundle(part) !== null))
+    printWarning(isEncrypted ? encryptedBundleText : sharingWarningText);
   return { text: program.json ? formatBundlesJson(parts) : formatBundlePaths(parts), exitCode: getExitCode(parts) };
 }
 
@@ -141,6 +146,6 @@ async function run(
  * Runs `talos-tui support`, which writes one support bundle per node and prints their paths.
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
-export async function runSupport(program: ProgramOptions, wanted: SupportFlags, shutdown: Shutdown): Promise<void> {
-  await withCluster(program, shutdown, (setup) => run(program, wanted, setup, shutdown));
+export async function runSupport(program: ProgramOptions, flags: SupportFlags, shutdown: Shutdown): Promise<void> {
+  await runWithCluster(program, shutdown, (setup) => collectSupportBundles(program, flags, setup, shutdown));
 }

@@ -1,11 +1,11 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { initialTabChoices, type TabChoices } from '../../views/tabs/tab.ts';
-import { type AnyCommand, defineCommand, type Options, type Values } from '../command.ts';
-import { parseNodeArguments, parseOptionChoice, usage } from '../usage.ts';
+import { type AnyCommand, defineCommand, type OptionSpecs, type OptionValues } from '../command.ts';
+import { createUsageError, parseNodeArguments, parseOptionChoice } from '../usage.ts';
 
 /** A request to print a tab of the node screen. */
-export interface TabCommand {
+export interface TabRequest {
   readonly tab: TabName;
   /** The key of the only section to print, or null for all sections. */
   readonly section: string | null;
@@ -14,7 +14,7 @@ export interface TabCommand {
   readonly nodes: readonly string[];
 }
 
-interface Tab<T extends Options> {
+interface TabCommandSpec<T extends OptionSpecs> {
   readonly name: string;
   readonly summary: string;
   readonly tab: TabName;
@@ -25,10 +25,10 @@ interface Tab<T extends Options> {
   /** If `words` is set, this picks the arguments that name nodes. By default none do. */
   nodesIn?(words: readonly string[]): readonly string[];
   /** Converts the command-line options to the choices that the user would make with keys in the tab. */
-  choose?(values: Values<T>, words: readonly string[]): Partial<TabChoices>;
+  choose?(values: OptionValues<T>, words: readonly string[]): Partial<TabChoices>;
 }
 
-function tabCommand<const T extends Options>(tab: Tab<T>): AnyCommand {
+function defineTabCommand<const T extends OptionSpecs>(tab: TabCommandSpec<T>): AnyCommand {
   const { name, summary, section = null, words = '[NODE…]', choose } = tab;
   const takesNodes = tab.words === undefined;
   return defineCommand({
@@ -38,14 +38,14 @@ function tabCommand<const T extends Options>(tab: Tab<T>): AnyCommand {
     summary,
     ...(takesNodes || tab.nodesIn ? {} : { details: 'Select nodes with --nodes.' }),
     options: tab.options ?? {},
-    read: (values, typed): TabCommand => ({
+    read: (values, typed): TabRequest => ({
       tab: tab.tab,
       section,
       choices: {
         ...initialTabChoices,
         // Printed output has no keys and no page limit, so everything is shown.
         network: { isWhole: true, connections: 'each', hasPrograms: true },
-        ...choose?.(values as Values<T>, typed),
+        ...choose?.(values as OptionValues<T>, typed),
       },
       nodes: parseNodeArguments(takesNodes ? typed : (tab.nodesIn?.(typed) ?? [])),
     }),
@@ -53,42 +53,42 @@ function tabCommand<const T extends Options>(tab: Tab<T>): AnyCommand {
   });
 }
 
-const orders = ['cpu', 'memory', 'pid', 'command'] as const;
-const namespaces = ['cri', 'system'] as const;
-const secrets = { 'show-secrets': { type: 'boolean', help: 'show secret values' } } as const;
+const processSortKeys = ['cpu', 'memory', 'pid', 'command'] as const;
+const imageNamespaces = ['cri', 'system'] as const;
+const showSecretsOptions = { 'show-secrets': { type: 'boolean', help: 'show secret values' } } as const;
 
-const isPath = (word: string): boolean => word.startsWith('/');
+const isAbsolutePath = (word: string): boolean => word.startsWith('/');
 
 /** A word without a leading slash could be a node or a relative path, so it is refused if there is no path. */
 function parsePathArgument(words: readonly string[]): string {
-  const [path, ...more] = words.length === 0 ? ['/var'] : words.filter(isPath);
-  if (path === undefined) throw usage('the path on the node must start with /; select nodes with --nodes');
-  if (more.length > 0) throw usage('give only one path');
+  const [path, ...more] = words.length === 0 ? ['/var'] : words.filter(isAbsolutePath);
+  if (path === undefined) throw createUsageError('the path on the node must start with /; select nodes with --nodes');
+  if (more.length > 0) throw createUsageError('give only one path');
   return path;
 }
 
-const besidePath = (words: readonly string[]): readonly string[] => words.filter((word) => !isPath(word));
+const withoutPaths = (words: readonly string[]): readonly string[] => words.filter((word) => !isAbsolutePath(word));
 
 function parseResourceArguments(words: readonly string[], showsSecrets: boolean): TabChoices['resources'] {
   const [type, id = null, ...more] = words;
-  if (more.length > 0) throw usage('get takes a type and an ID; select nodes with --nodes');
+  if (more.length > 0) throw createUsageError('get takes a type and an ID; select nodes with --nodes');
   const bad = [type, id].find((word) => word === '' || word?.startsWith('-'));
-  if (bad !== undefined) throw usage(`get does not take ${JSON.stringify(sanitizeLine(bad ?? ''))}`);
+  if (bad !== undefined) throw createUsageError(`get does not take ${JSON.stringify(sanitizeLine(bad ?? ''))}`);
   return { type: type ?? null, id, isWatched: false, showsSecrets };
 }
 
-const networkPart = (name: string, summary: string): AnyCommand =>
-  tabCommand({ name, summary, tab: 'network', section: name });
+const defineNetworkCommand = (name: string, summary: string): AnyCommand =>
+  defineTabCommand({ name, summary, tab: 'network', section: name });
 
 /** These commands print the node screen's tabs or their sections. Services and etcd are defined elsewhere. */
 export const tabCommandList: readonly AnyCommand[] = [
-  tabCommand({
+  defineTabCommand({
     name: 'overview',
     summary: 'show hardware, load, addresses, time and state',
     tab: 'overview',
   }),
-  tabCommand({ name: 'disks', summary: 'list disks, their contents and usage', tab: 'disks' }),
-  tabCommand({
+  defineTabCommand({ name: 'disks', summary: 'list disks, their contents and usage', tab: 'disks' }),
+  defineTabCommand({
     name: 'processes',
     summary: 'list processes, busiest first',
     tab: 'processes',
@@ -96,40 +96,40 @@ export const tabCommandList: readonly AnyCommand[] = [
       sort: {
         type: 'string',
         value: 'BY',
-        choices: orders,
+        choices: processSortKeys,
         help: 'sort by cpu (default), memory, pid or command',
       },
     },
     choose({ sort }) {
-      const by = parseOptionChoice('sort', sort, orders);
+      const by = parseOptionChoice('sort', sort, processSortKeys);
       return by === null ? {} : { processes: { ...initialTabChoices.processes, sort: by } };
     },
   }),
-  tabCommand({
+  defineTabCommand({
     name: 'containers',
     summary: 'list containers and static pods',
     tab: 'containers',
   }),
-  tabCommand({
+  defineTabCommand({
     name: 'network',
     summary: 'show links, addresses, routes, resolvers and connections',
     tab: 'network',
   }),
-  networkPart('links', 'list network links and their traffic'),
-  networkPart('addresses', 'list IP addresses'),
-  networkPart('routes', 'list routes'),
-  networkPart('resolvers', 'list DNS and time servers'),
-  networkPart('connections', 'list open ports and connections'),
-  tabCommand({
+  defineNetworkCommand('links', 'list network links and their traffic'),
+  defineNetworkCommand('addresses', 'list IP addresses'),
+  defineNetworkCommand('routes', 'list routes'),
+  defineNetworkCommand('resolvers', 'list DNS and time servers'),
+  defineNetworkCommand('connections', 'list open ports and connections'),
+  defineTabCommand({
     name: 'config',
     summary: 'print the machine configuration, with secrets hidden',
     tab: 'configuration',
-    options: secrets,
+    options: showSecretsOptions,
     choose: (values) => ({
       configuration: { ...initialTabChoices.configuration, showsSecrets: values['show-secrets'] === true },
     }),
   }),
-  tabCommand({
+  defineTabCommand({
     name: 'images',
     summary: 'list container images',
     tab: 'images',
@@ -137,33 +137,33 @@ export const tabCommandList: readonly AnyCommand[] = [
       namespace: {
         type: 'string',
         value: 'NAME',
-        choices: namespaces,
+        choices: imageNamespaces,
         help: 'cri for Kubernetes images (default), or system for Talos images',
       },
     },
     choose({ namespace }) {
-      const chosen = parseOptionChoice('namespace', namespace, namespaces);
+      const chosen = parseOptionChoice('namespace', namespace, imageNamespaces);
       return chosen === null ? {} : { images: { ...initialTabChoices.images, namespace: chosen } };
     },
   }),
-  tabCommand({ name: 'diagnostics', summary: 'list the problems that Talos reports', tab: 'diagnostics' }),
-  tabCommand({
+  defineTabCommand({ name: 'diagnostics', summary: 'list the problems that Talos reports', tab: 'diagnostics' }),
+  defineTabCommand({
     name: 'security',
     summary: 'show Secure Boot, encryption, roles and certificates',
     tab: 'security',
   }),
-  tabCommand({
+  defineTabCommand({
     name: 'files',
     words: '[PATH [NODE…]]',
-    nodesIn: besidePath,
+    nodesIn: withoutPaths,
     summary: 'list the files in a directory; default: /var',
     tab: 'files',
     choose: (_values, words) => ({ files: { ...initialTabChoices.files, path: parsePathArgument(words) } }),
   }),
-  tabCommand({
+  defineTabCommand({
     name: 'usage',
     words: '[PATH [NODE…]]',
-    nodesIn: besidePath,
+    nodesIn: withoutPaths,
     summary: 'show disk usage by directory; default: /var',
     tab: 'files',
     choose: (_values, words) => ({
@@ -171,12 +171,12 @@ export const tabCommandList: readonly AnyCommand[] = [
       files: { ...initialTabChoices.files, path: parsePathArgument(words), mode: 'usage', sort: 'size' },
     }),
   }),
-  tabCommand({
+  defineTabCommand({
     name: 'get',
     words: '[TYPE [ID]]',
     summary: 'print any resource, like talosctl get',
     tab: 'resources',
-    options: secrets,
+    options: showSecretsOptions,
     choose: (values, words) => ({ resources: parseResourceArguments(words, values['show-secrets'] === true) }),
   }),
 ];

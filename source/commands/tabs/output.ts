@@ -10,8 +10,8 @@ import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.t
 import { tabsByName } from '../../views/tabs/tabs.ts';
 import { partCommandText } from '../../views/tabs/wanted.ts';
 import { getFailureAdvice } from '../../views/words.ts';
-import { jsonText, type Output, readExitCode } from '../shared/print.ts';
-import type { TabCommand } from './command.ts';
+import { type CommandOutput, exitCodeForReadNodes, formatJsonOutput } from '../shared/print.ts';
+import type { TabRequest } from './command.ts';
 
 /** A node with the tab data that was read from it for a command. */
 export interface NodeTabReadings {
@@ -35,14 +35,14 @@ function toTabInput(
 }
 
 /** Returns all sections of the tab, or only the one that the command asks for. */
-function selectPrintedSections({ sections }: Sheet, { section }: TabCommand): readonly SheetSection[] {
+function selectPrintedSections({ sections }: Sheet, { section }: TabRequest): readonly SheetSection[] {
   return section === null ? sections : sections.filter(({ key }) => key === section);
 }
 
 /** Returns the keys of the parts that the requested section needs, or null if the whole tab is requested. */
-export function partsOfSection(
+export function getSectionPartKeys(
   tab: TabDefinition,
-  command: TabCommand,
+  command: TabRequest,
   node: NodeRecord,
   cluster: ClusterState,
 ): ReadonlySet<string> | null {
@@ -59,13 +59,13 @@ interface PartFailure extends Failure {
   readonly part: string;
 }
 
-const isRead = ({ state }: NodeTabReadings): boolean => {
+const isNodeRead = ({ state }: NodeTabReadings): boolean => {
   const readings = Object.values(state.readings);
   return readings.length === 0 || readings.some(({ loaded }) => getLastValue(loaded) !== null);
 };
 
 /** These errors mean that the talosctl in use is too old, not the node. */
-const isOfTalosctl = /unknown (command|flag|shorthand)/;
+const outdatedTalosctlPattern = /unknown (command|flag|shorthand)/;
 
 /** Parts that the node's Talos version does not support count as failures only if there is no other result. */
 function listPartFailures(node: NodeTabReadings): readonly PartFailure[] {
@@ -76,30 +76,30 @@ function listPartFailures(node: NodeTabReadings): readonly PartFailure[] {
       ? [{ part: words.join(' '), asked: partCommandText(key), ...error, hint: getFailureAdvice(error, node.node) }]
       : [];
   });
-  const known = all.filter(({ kind, message }) => kind !== 'unimplemented' || isOfTalosctl.test(message));
-  return known.length > 0 || isRead(node) ? known : all;
+  const known = all.filter(({ kind, message }) => kind !== 'unimplemented' || outdatedTalosctlPattern.test(message));
+  return known.length > 0 || isNodeRead(node) ? known : all;
 }
 
 function getExitCode(nodes: readonly NodeTabReadings[]): number {
-  const code = readExitCode(nodes.map((node) => ({ isRead: isRead(node) })));
+  const code = exitCodeForReadNodes(nodes.map((node) => ({ isRead: isNodeRead(node) })));
   return code === 0 && nodes.some((node) => listPartFailures(node).length > 0) ? 1 : code;
 }
 
 /** Returns true for a section that is plain text rather than a table, such as a configuration or a resource. */
-const isText = ({ columns }: SheetSection): boolean => columns.length === 1 && columns[0]?.title === '';
+const isPlainTextSection = ({ columns }: SheetSection): boolean => columns.length === 1 && columns[0]?.title === '';
 
-const indented = ({ cells, depth = 0 }: SheetRow): readonly string[] =>
+const indentTreeRow = ({ cells, depth = 0 }: SheetRow): readonly string[] =>
   cells.map((cell, at) => (at === 0 ? `${'  '.repeat(depth)}${cell}` : cell));
 
-interface OfNode {
+interface NodeSection {
   readonly name: string;
   readonly section: SheetSection;
 }
 
-function mergedSectionLines(sections: readonly OfNode[]): readonly string[] {
+function mergedSectionLines(sections: readonly NodeSection[]): readonly string[] {
   const [first] = sections;
   if (!first) return [];
-  if (isText(first.section)) {
+  if (isPlainTextSection(first.section)) {
     if (sections.every(({ section }) => section.rows.length === 0)) return emptySectionLines(sections);
     // The output is valid YAML, with one document per node.
     return sections.flatMap(({ name, section }, at) => [
@@ -112,18 +112,18 @@ function mergedSectionLines(sections: readonly OfNode[]): readonly string[] {
   if (first.section.isOfAll) return formatPlainTable([titles, ...first.section.rows.map(({ cells }) => cells)]);
   const header = ['NODE', ...titles];
   const rows = sections.flatMap(({ name, section }) =>
-    section.rows.map((row) => [name, ...(isTree(section) ? indented(row) : row.cells)]),
+    section.rows.map((row) => [name, ...(isTreeSection(section) ? indentTreeRow(row) : row.cells)]),
   );
   return rows.length === 0 ? emptySectionLines(sections) : formatPlainTable([header, ...rows]);
 }
 
 /** The placeholder text is printed only once if it is the same for every node. */
-function emptySectionLines(sections: readonly OfNode[]): readonly string[] {
+function emptySectionLines(sections: readonly NodeSection[]): readonly string[] {
   const words = [...new Set(sections.map(({ section }) => section.none ?? ''))];
   return words.length === 1 ? words : formatPlainTable(sections.map(({ name, section }) => [name, section.none ?? '']));
 }
 
-const isTree = ({ rows }: SheetSection): boolean => rows.some(({ depth = 0 }) => depth > 0);
+const isTreeSection = ({ rows }: SheetSection): boolean => rows.some(({ depth = 0 }) => depth > 0);
 
 /** Each failure reason is listed once, because a node that is down fails for every part. */
 function nodeFailureMessages(node: NodeTabReadings): readonly string[] {
@@ -131,7 +131,7 @@ function nodeFailureMessages(node: NodeTabReadings): readonly string[] {
   return [...same].map(([message, failures]) => {
     const parts = formatNameList(failures.map(({ asked }) => asked));
     const hint = failures[0]?.hint ?? null;
-    const what = isRead(node) ? `${parts} could not be read` : 'could not be read';
+    const what = isNodeRead(node) ? `${parts} could not be read` : 'could not be read';
     return `${what}: ${message}${hint === null ? '' : `\n→ ${hint}`}`;
   });
 }
@@ -140,20 +140,20 @@ function nodeFailureMessages(node: NodeTabReadings): readonly string[] {
 const maxListedNodeNames = 10;
 
 /** Nodes are grouped by failure reason, because a role without permission affects all of them. */
-function allNotes(nodes: readonly NodeTabReadings[]): readonly string[] {
+function groupedFailureMessages(nodes: readonly NodeTabReadings[]): readonly string[] {
   const notes = nodes.flatMap((node) => nodeFailureMessages(node).map((note) => ({ name: nodeName(node.node), note })));
   return [...Map.groupBy(notes, ({ note }) => note)].map(([note, same]) => {
     const areMost = same.length > maxListedNodeNames && same.length > nodes.length / 2;
-    const who = areMost ? `${same.length} of ${nodes.length} nodes` : same.map(({ name }) => name).join(', ');
-    return `${who}: ${note}`;
+    const subject = areMost ? `${same.length} of ${nodes.length} nodes` : same.map(({ name }) => name).join(', ');
+    return `${subject}: ${note}`;
   });
 }
 
 /** Such a section uses the live view's data, so it can be shown even for a node whose parts were not read. */
-const isOfLiveView = ({ from = [], isOfAll }: SheetSection): boolean => from.length === 0 && !isOfAll;
+const isFromClusterState = ({ from = [], isOfAll }: SheetSection): boolean => from.length === 0 && !isOfAll;
 
 /** "No disks" would be wrong if the disks could not be read. The reason is printed below the tables. */
-function withReason(section: SheetSection, { state }: NodeTabReadings): SheetSection {
+function withFailurePlaceholder(section: SheetSection, { state }: NodeTabReadings): SheetSection {
   const errors = (section.from ?? []).map((key) => getLoadError(state.readings[key]?.loaded ?? loadingState));
   const [main] = errors;
   if (main?.kind === 'unimplemented') return { ...section, none: `– ${main.message}` };
@@ -162,24 +162,24 @@ function withReason(section: SheetSection, { state }: NodeTabReadings): SheetSec
 }
 
 /** Prints one table per section, with a node column, followed by what could not be read. */
-export function tabText(
+export function tabTextOutput(
   nodes: readonly NodeTabReadings[],
-  command: TabCommand,
+  command: TabRequest,
   cluster: ClusterState,
   now: number,
-): Output {
-  const nodeSections = nodes.flatMap((node): readonly OfNode[] => {
+): CommandOutput {
+  const nodeSections = nodes.flatMap((node): readonly NodeSection[] => {
     const sheet = tabsByName[command.tab].sheet(toTabInput(node, cluster, command.choices, now));
     return selectPrintedSections(sheet, command)
-      .filter((section) => isRead(node) || isOfLiveView(section))
-      .map((section) => ({ name: nodeName(node.node), section: withReason(section, node) }));
+      .filter((section) => isNodeRead(node) || isFromClusterState(section))
+      .map((section) => ({ name: nodeName(node.node), section: withFailurePlaceholder(section, node) }));
   });
   const sections = [...Map.groupBy(nodeSections, ({ section }) => section.key).values()];
   const tables = sections.flatMap((same, at) => {
     const title = sections.length === 1 ? null : (same[0]?.section.title ?? null);
     return [...(at === 0 ? [] : ['']), ...(title === null ? [] : [title]), ...mergedSectionLines(same)];
   });
-  const notes = allNotes(nodes);
+  const notes = groupedFailureMessages(nodes);
   const lines = [...tables, ...(notes.length > 0 && tables.length > 0 ? [''] : []), ...notes];
   return { text: `${lines.join('\n')}\n`, exitCode: getExitCode(nodes) };
 }
@@ -199,12 +199,12 @@ function getValuesByPart({ state }: NodeTabReadings): Readonly<Record<string, un
 }
 
 /** The fields are listed in docs/dev/json.md. */
-export function tabJson(
+export function tabJsonOutput(
   nodes: readonly NodeTabReadings[],
-  command: TabCommand,
+  command: TabRequest,
   cluster: ClusterState,
   now: number,
-): Output {
+): CommandOutput {
   const { json } = tabsByName[command.tab];
   const all = nodes.map((node) => ({
     address: node.node.address,
@@ -212,5 +212,5 @@ export function tabJson(
     told: json ? json(toTabInput(node, cluster, command.choices, now)) : getValuesByPart(node),
     errors: listPartFailures(node).map(({ part, kind, message, hint }) => ({ part, kind, message, hint })),
   }));
-  return { text: jsonText({ nodes: all }), exitCode: getExitCode(nodes) };
+  return { text: formatJsonOutput({ nodes: all }), exitCode: getExitCode(nodes) };
 }

@@ -9,29 +9,29 @@ import { getPartKey, type TabsState } from '../../state/tabs/tab-store.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { tabsByName } from '../../views/tabs/tabs.ts';
 import type { PartRequest } from '../../views/tabs/wanted.ts';
-import { withCluster } from '../shared/print.ts';
-import { readNodes } from '../shared/read-cluster.ts';
-import type { TabCommand } from './command.ts';
-import { type NodeTabReadings, partsOfSection, tabJson, tabText } from './output.ts';
+import { runWithCluster } from '../shared/print.ts';
+import { readNamedNodes } from '../shared/read-cluster.ts';
+import type { TabRequest } from './command.ts';
+import { getSectionPartKeys, type NodeTabReadings, tabJsonOutput, tabTextOutput } from './output.ts';
 
-function wantedParts(nodes: readonly NodeRecord[], command: TabCommand, engine: Engine): readonly PartRequest[] {
+function listRequiredParts(nodes: readonly NodeRecord[], command: TabRequest, engine: Engine): readonly PartRequest[] {
   const tab = tabsByName[command.tab];
   const [first = null] = nodes;
   // Nodes with another version or role may need other parts. Parts that a node does not support are not read.
-  const wanted = nodes.flatMap((node) => tab.parts(command.choices, node));
-  const parts = [...new Map(wanted.map((part) => [getPartKey(part), part])).values()];
-  const keys = first && partsOfSection(tab, command, first, engine.store.getState());
+  const required = nodes.flatMap((node) => tab.parts(command.choices, node));
+  const parts = [...new Map(required.map((part) => [getPartKey(part), part])).values()];
+  const keys = first && getSectionPartKeys(tab, command, first, engine.store.getState());
   return keys === null ? parts : parts.filter((part) => keys.has(getPartKey(part)));
 }
 
 async function readTabOnNodes(
   nodes: readonly NodeRecord[],
-  command: TabCommand,
+  command: TabRequest,
   engine: Engine,
   signal: AbortSignal,
 ): Promise<readonly NodeTabReadings[]> {
   const options = { client: engine.client, readFromNodes: engine.feed.readFromNodes, signal, now: () => Date.now() };
-  const parts = wantedParts(nodes, command, engine);
+  const parts = listRequiredParts(nodes, command, engine);
   let readings: ReadonlyMap<string, TabsState> = await readTabs(nodes, parts, options);
   if (tabsByName[command.tab].hasRates) {
     await abortableDelay(minRateSampleGapMs, signal);
@@ -47,23 +47,23 @@ async function readTabOnNodes(
  * Prints a tab of the node screen for the requested nodes, or for all of them.
  * @throws AppError `configuration` if there is no talosconfig
  */
-export async function runTab(program: ProgramOptions, command: TabCommand, shutdown: Shutdown): Promise<void> {
-  await withCluster(program, shutdown, async (setup) => {
+export async function runTab(program: ProgramOptions, command: TabRequest, shutdown: Shutdown): Promise<void> {
+  await runWithCluster(program, shutdown, async (setup) => {
     // Diagnostics need all nodes, because a node's etcd member is assessed against the other members.
     const isWhole = command.tab === 'diagnostics';
-    const { engine, nodes } = await readNodes(setup, command.nodes, shutdown, isWhole);
-    const ending = new AbortController();
-    shutdown.onCleanUp('screen', () => ending.abort());
+    const { engine, nodes } = await readNamedNodes(setup, command.nodes, shutdown, isWhole);
+    const abortController = new AbortController();
+    shutdown.onCleanUp('screen', () => abortController.abort());
     const only = nodes.length === 1 ? (nodes[0]?.address ?? null) : null;
     const hasPods = command.tab === 'containers' && !program.json;
     const [readings] = await Promise.all([
-      readTabOnNodes(nodes, command, engine, ending.signal),
-      hasPods && openPodReports(engine, setup).read(only, ending.signal),
+      readTabOnNodes(nodes, command, engine, abortController.signal),
+      hasPods && openPodReports(engine, setup).read(only, abortController.signal),
       isWhole && engine.apiServers.read(),
     ]);
     const cluster = engine.store.getState();
     const current = readings.map((one) => ({ ...one, node: cluster.nodes.byId[one.node.address] ?? one.node }));
-    const output = program.json ? tabJson : tabText;
+    const output = program.json ? tabJsonOutput : tabTextOutput;
     return output(isWhole ? current : readings, command, cluster, Date.now());
   });
 }

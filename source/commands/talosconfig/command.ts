@@ -1,8 +1,8 @@
 import { talosRoles } from '../../domain/roles.ts';
 import { defineCommand } from '../command.ts';
-import { parseOptionChoice, rejectExtraArguments, usage } from '../usage.ts';
+import { createUsageError, parseOptionChoice, rejectExtraArguments } from '../usage.ts';
 
-export const talosconfig = defineCommand({
+export const talosconfigCliCommand = defineCommand({
   name: 'talosconfig',
   group: 'setup',
   summary: 'renew the talosconfig from the cluster’s secrets',
@@ -22,7 +22,7 @@ export const talosconfig = defineCommand({
   },
   read({ from, roles }, words) {
     rejectExtraArguments('talosconfig', words, '; set the secrets file with --from FILE');
-    if (from === '') throw usage('--from needs a non-empty path');
+    if (from === '') throw createUsageError('--from needs a non-empty path');
     const named = roles?.split(',').flatMap((role) => parseOptionChoice('roles', role.trim(), talosRoles) ?? []);
     return { from: from ?? null, roles: named ? [...new Set(named)] : null };
   },

@@ -1,14 +1,14 @@
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { regainTalosconfig, type TalosconfigRequest } from '../../program/recovery/lost-talosconfig.ts';
+import { recreateTalosconfig, type TalosconfigRequest } from '../../program/recovery/lost-talosconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { jsonText, warn, withCluster } from '../shared/print.ts';
-import { readCluster } from '../shared/read-cluster.ts';
-import { usage } from '../usage.ts';
+import { formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
+import { readClusterOnce } from '../shared/read-cluster.ts';
+import { createUsageError } from '../usage.ts';
 
 /**
  * Runs `talos-tui talosconfig`, which creates new credentials and checks that the cluster accepts them.
@@ -19,32 +19,32 @@ export async function runTalosconfig(
   request: TalosconfigRequest,
   shutdown: Shutdown,
 ): Promise<void> {
-  if (program.demo !== null) throw usage('talosconfig does not work with --demo');
-  const made = await regainTalosconfig(program.flags, request).catch((error: unknown) => {
+  if (program.demo !== null) throw createUsageError('talosconfig does not work with --demo');
+  const renewed = await recreateTalosconfig(program.flags, request).catch((error: unknown) => {
     if (error instanceof AppError) throw error;
     const { why: reason, next } = describeFileError(error);
     throw new AppError('configuration', `the talosconfig could not be written: ${reason}`, next);
   });
-  const flags = { ...program.flags, talosconfig: made.path, context: made.context };
-  await withCluster({ ...program, flags }, shutdown, async (setup) => {
-    const { store } = await readCluster(setup, shutdown);
+  const flags = { ...program.flags, talosconfig: renewed.path, context: renewed.context };
+  await runWithCluster({ ...program, flags }, shutdown, async (setup) => {
+    const { store } = await readClusterOnce(setup, shutdown);
     const { trouble, nodes: all } = store.getState();
     const nodes = selectNodes(all);
     const responding = nodes.filter(({ contact }) => contact.state === 'answering').length;
-    if (responding === 0) warn(`no node responds to it: ${trouble?.message ?? 'check the endpoints'}`);
-    const switchTo = ['talosctl', '--talosconfig', made.path, 'config', 'context', made.context];
+    if (responding === 0) printWarning(`no node responds to it: ${trouble?.message ?? 'check the endpoints'}`);
+    const switchTo = ['talosctl', '--talosconfig', renewed.path, 'config', 'context', renewed.context];
     const lines = [
-      `${made.isNew ? 'Added the context' : 'Renewed the certificate of the context'} ${made.context} in ${made.path}.`,
-      `It grants ${made.roles.join(', ')}, is valid for a year, and was created from ${made.from}.`,
-      ...(made.currentContext === made.context
+      `${renewed.isNew ? 'Added the context' : 'Renewed the certificate of the context'} ${renewed.context} in ${renewed.path}.`,
+      `It grants ${renewed.roles.join(', ')}, is valid for a year, and was created from ${renewed.from}.`,
+      ...(renewed.currentContext === renewed.context
         ? []
         : [`It is not the current context. To switch, run: ${quoteForShell(switchTo)}`]),
-      ...(made.backup === null ? [] : [`The old file is ${made.backup}.`]),
+      ...(renewed.backup === null ? [] : [`The old file is ${renewed.backup}.`]),
       `${responding} of ${nodes.length} nodes respond.`,
     ];
     return {
       text: program.json
-        ? jsonText({ talosconfig: { ...made, nodes: nodes.length, responding } })
+        ? formatJsonOutput({ talosconfig: { ...renewed, nodes: nodes.length, responding } })
         : lines.map((line) => `${sanitizeLine(line)}\n`).join(''),
       exitCode: responding === 0 ? exitCodes.notHealthy : exitCodes.healthy,
     };

@@ -8,7 +8,7 @@ export interface TimelineRequest {
   readonly since: string | null;
 }
 
-export const timeline = defineCommand({
+export const timelineCommand = defineCommand({
   name: 'timeline',
   group: 'cluster',
   words: '[NODE…]',

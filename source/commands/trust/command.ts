@@ -1,7 +1,7 @@
 import { defineCommand } from '../command.ts';
 import { hasTerminal, rejectExtraArguments } from '../usage.ts';
 
-export const trust = defineCommand({
+export const trustCliCommand = defineCommand({
   name: 'trust',
   group: 'setup',
   summary: 'allow ./config.json to run programs and set hosts',
@@ -13,7 +13,7 @@ export const trust = defineCommand({
   run: async ({ flags }, _request, shutdown) => {
     let exitCode = 0;
     if (flags.folder === undefined) await (await import('./run.ts')).runTrust();
-    else exitCode = await (await import('./run.ts')).trustFolder(flags, hasTerminal());
+    else exitCode = await (await import('./run.ts')).trustFolderCommand(flags, hasTerminal());
     shutdown.begin({ kind: 'quit', exitCode, message: null });
   },
 });

@@ -21,7 +21,7 @@ function promptForLine(question: string): Promise<string> {
 }
 
 /** Says how often a folder's command runs, and what it does. */
-export function consequences(command: readonly string[]): { readonly when: string; readonly does: string } {
+export function describeFolderCommand(command: readonly string[]): { readonly when: string; readonly does: string } {
   const has = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));
   if (command[0] === 'sops' && command[1] === '--decrypt' && !has('{node}'))
     return { when: 'once for each file', does: 'It decrypts these files.' };
@@ -33,10 +33,10 @@ export function consequences(command: readonly string[]): { readonly when: strin
  * Runs `talos-tui trust --folder`, which shows the command that prints machine configurations and allows it in that
  * folder. Without a terminal it does not ask, because running it is consent. Returns the exit code.
  */
-export async function trustFolder(flags: SettingsFlags, isTerminal: boolean): Promise<number> {
+export async function trustFolderCommand(flags: SettingsFlags, isTerminal: boolean): Promise<number> {
   const { folder, command, isTrusted, trust } = await findFolderCommand(flags);
   const commandText = quoteForShell(command);
-  const { when, does } = consequences(command);
+  const { when, does } = describeFolderCommand(command);
   process.stdout.write(`In ${sanitizeLine(folder)}, ${when}:\n  ${sanitizeLine(commandText)}\n${does}\n`);
   if (isTrusted) {
     process.stdout.write('It is already allowed.\n');

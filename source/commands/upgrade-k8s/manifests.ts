@@ -1,12 +1,12 @@
 import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-guide.ts';
 import type { ClusterSetup } from '../../program/find.ts';
-import { offerManifests } from '../../program/upgrade-k8s/manifests.ts';
+import { offerManifestsUpdate } from '../../program/upgrade-k8s/manifests.ts';
 import type { PlainSession } from '../run/talk.ts';
-import { updateFolder } from '../run/update-folder.ts';
+import { updateFolderAfterUpgrade } from '../run/update-folder.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { option } from '../shared/question.ts';
+import { createQuestionOption } from '../shared/question.ts';
 
-const inLines = (dialogue: Dialogue): ManifestsPrompter => ({
+const createPlainManifestsGuide = (dialogue: Dialogue): ManifestsPrompter => ({
   say: dialogue.say,
   doing: (words) => dialogue.say([words]),
   async ask({ key, text, command, word, purpose, decline }) {
@@ -14,7 +14,10 @@ const inLines = (dialogue: Dialogue): ManifestsPrompter => ({
       key,
       text: command === null ? text : [...text, command],
       typed: word === null ? null : { word, prompt: `Type ${word} to ${purpose}` },
-      options: word === null ? [option('preview'), option(decline)] : [option(decline)],
+      options:
+        word === null
+          ? [createQuestionOption('preview'), createQuestionOption(decline)]
+          : [createQuestionOption(decline)],
       other: null,
       isByLabel: true,
     });
@@ -23,14 +26,17 @@ const inLines = (dialogue: Dialogue): ManifestsPrompter => ({
 });
 
 /** Offers to update the manifests, and then the user's folder. */
-export async function finishManifests(
-  talk: PlainSession,
+export async function offerManifestUpdate(
+  session: PlainSession,
   setup: ClusterSetup,
   after: 'Kubernetes' | 'Talos' = 'Kubernetes',
 ): Promise<void> {
-  const { engine, opened, dialogue } = talk;
-  talk.conclude();
-  const end = await offerManifests({ engine, setup, upgrade: opened.upgrade, guide: inLines(dialogue) }, after);
+  const { engine, opened, dialogue } = session;
+  session.conclude();
+  const end = await offerManifestsUpdate(
+    { engine, setup, upgrade: opened.upgrade, guide: createPlainManifestsGuide(dialogue) },
+    after,
+  );
   // The update gives the nodes a new kube-proxy image, so the folder may now be out of date.
-  if (end === 'updated') await updateFolder(talk, setup);
+  if (end === 'updated') await updateFolderAfterUpgrade(session, setup);
 }

@@ -1,12 +1,12 @@
 import type { UpgradeOrder } from '../../domain/preflight/plan.ts';
-import type { WantedUpgrade } from '../../program/program-options.ts';
+import type { UpgradeArguments } from '../../program/program-options.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { defineCommand, type SharedValues, type Values } from '../command.ts';
-import { needsCursor, needsTerminal, splitCommaLists, usage } from '../usage.ts';
+import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
+import { createUsageError, requireCursorControl, requireTerminal, splitCommaLists } from '../usage.ts';
 
-const orders: readonly UpgradeOrder[] = ['controlplanes-first', 'workers-first'];
+const upgradeOrders: readonly UpgradeOrder[] = ['controlplanes-first', 'workers-first'];
 
-const options = {
+const upgradeOptions = {
   to: {
     type: 'string',
     value: 'VERSION',
@@ -18,7 +18,7 @@ const options = {
   order: {
     type: 'string',
     value: 'ORDER',
-    choices: orders,
+    choices: upgradeOrders,
     help: 'controlplanes-first (default) or workers-first',
   },
   'dry-run': { type: 'boolean', help: 'only print the plan and its commands' },
@@ -30,24 +30,27 @@ const options = {
 
 function parseOrderOption(text: string | undefined): UpgradeOrder | null {
   if (text === undefined) return null;
-  const known = orders.find((order) => order === text);
+  const known = upgradeOrders.find((order) => order === text);
   if (known) return known;
-  throw usage(`unknown order ${JSON.stringify(sanitizeLine(text))}; use ${orders.join(' or ')}`);
+  throw createUsageError(`unknown order ${JSON.stringify(sanitizeLine(text))}; use ${upgradeOrders.join(' or ')}`);
 }
 
-interface UpgradeRequest extends WantedUpgrade {
+interface UpgradeRequest extends UpgradeArguments {
   readonly dryRun: boolean;
   readonly plain: boolean;
 }
 
-function read(values: Values<typeof options> & SharedValues, words: readonly string[]): UpgradeRequest {
+function parseUpgradeRequest(
+  values: OptionValues<typeof upgradeOptions> & SharedValues,
+  words: readonly string[],
+): UpgradeRequest {
   const { 'dry-run': dryRun = false, plain = false } = values;
   if (words.length > 0) {
     const text = JSON.stringify(sanitizeLine(words.join(' ')));
-    throw usage(`upgrade does not take ${text}; give the version with --to, nodes with --nodes`);
+    throw createUsageError(`upgrade does not take ${text}; give the version with --to, nodes with --nodes`);
   }
-  if (plain && dryRun) throw usage('--plain does not work with --dry-run, which always prints lines');
-  if (values.json && !dryRun) throw usage('--json works only with --dry-run');
+  if (plain && dryRun) throw createUsageError('--plain does not work with --dry-run, which always prints lines');
+  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
   return {
     to: values.to ?? null,
     image: values.image ?? null,
@@ -60,22 +63,22 @@ function read(values: Values<typeof options> & SharedValues, words: readonly str
   };
 }
 
-export const upgrade = defineCommand({
+export const upgradeCliCommand = defineCommand({
   name: 'upgrade',
   group: 'cluster',
   summary: 'check, plan and run a Talos upgrade',
   details:
     'Use --nodes to upgrade only some nodes; the checks still cover the whole cluster.\nSee also: talos-tui docs upgrade',
-  options,
+  options: upgradeOptions,
   refusesOnce: '--dry-run prints the plan',
   checksAllNodes: true,
-  read,
+  read: parseUpgradeRequest,
   draws: ({ dryRun, plain }) => !dryRun && !plain,
   async run(program, request, shutdown) {
-    if (request.dryRun) return (await import('./run.ts')).runUpgrade(program, request, shutdown);
-    needsTerminal('upgrade needs a terminal; --dry-run prints the plan without one');
-    if (request.plain) return (await import('./plain/run.ts')).runPlain(program, request, shutdown);
-    needsCursor('this terminal cannot move its cursor; use upgrade --plain');
+    if (request.dryRun) return (await import('./run.ts')).runUpgradeDryRun(program, request, shutdown);
+    requireTerminal('upgrade needs a terminal; --dry-run prints the plan without one');
+    if (request.plain) return (await import('./plain/run.ts')).runPlainUpgrade(program, request, shutdown);
+    requireCursorControl('this terminal cannot move its cursor; use upgrade --plain');
     return (await import('../view/open.ts')).openLiveView(program, { upgrade: request }, shutdown);
   },
 });

@@ -6,7 +6,7 @@ import {
   formatSchematicChange,
 } from '../../domain/upgrade/image-words.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import { shownCommand } from '../../program/shown-command.ts';
+import { formatPlannedCommand } from '../../program/shown-command.ts';
 import type { TalosctlIdentity } from '../../talosctl/commands.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
@@ -20,39 +20,42 @@ import {
 } from '../../ui/pages/plan-lines.ts';
 import { lineToText, statusGlyphs } from '../../ui/text/lines.ts';
 
-export interface PlanOutcome {
+export interface DryRunOutcome {
   readonly plan: UpgradePlan;
   /** This is false if no node responds, in which case nothing in the plan is reliable. */
   readonly isAnswered: boolean;
 }
 
 /** A check that timed out also blocks the upgrade. */
-export function getDryRunExitCode({ plan, isAnswered }: PlanOutcome): number {
+export function getDryRunExitCode({ plan, isAnswered }: DryRunOutcome): number {
   if (!isAnswered) return exitCodes.nothingRead;
   const isFine = plan.verdict === 'ready' || plan.verdict === 'nothing to do';
   return isFine ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
-const indent = '     ';
+const detailIndent = '     ';
 const labelWidth = 12;
 
-const labelled = (label: string, text: string): string => `${indent}${label.padEnd(labelWidth)}${text}`;
+const formatLabelledLine = (label: string, text: string): string => `${detailIndent}${label.padEnd(labelWidth)}${text}`;
 
 /** Describes the schematic and extensions. An unchanged schematic is omitted, because the image names it. */
-function contentLines(choice: ImageChoice): readonly string[] {
+function schematicDetailLines(choice: ImageChoice): readonly string[] {
   const change = formatSchematicChange(choice);
   return [
-    ...(change === null ? [] : [labelled('schematic', change)]),
-    ...(choice.extensions.length === 0 ? [] : [labelled('extensions', describeExtensionOutcome(choice))]),
+    ...(change === null ? [] : [formatLabelledLine('schematic', change)]),
+    ...(choice.extensions.length === 0 ? [] : [formatLabelledLine('extensions', describeExtensionOutcome(choice))]),
   ];
 }
 
-function imageLines(choice: ImageChoice): readonly string[] {
+function imageDetailLines(choice: ImageChoice): readonly string[] {
   const { image, notes } = choice;
   return [
-    labelled('image', image === null ? describeImageOrigin(choice) : `${image} (${describeImageOrigin(choice)})`),
-    ...(image === null ? [] : contentLines(choice)),
-    ...notes.map((note) => labelled('note', note)),
+    formatLabelledLine(
+      'image',
+      image === null ? describeImageOrigin(choice) : `${image} (${describeImageOrigin(choice)})`,
+    ),
+    ...(image === null ? [] : schematicDetailLines(choice)),
+    ...notes.map((note) => formatLabelledLine('note', note)),
   ];
 }
 
@@ -61,49 +64,49 @@ function formatNodeHeading(node: NodePlan, versions: string): string {
   return [name, roleText(node.role), versions, ...(node.place === null ? [] : [node.place])].join('  ');
 }
 
-function upgradedLines(node: NodePlan, number: string): readonly string[] {
+function upgradedNodeLines(node: NodePlan, number: string): readonly string[] {
   const versions = `${node.from ?? '?'} → ${node.to ?? '?'}`;
   return [
     `  ${number}  ${formatNodeHeading(node, versions)}`,
-    ...(node.image ? imageLines(node.image) : []),
-    ...(node.meanwhile.length > 0 ? [labelled('while down', node.meanwhile.join('; '))] : []),
+    ...(node.image ? imageDetailLines(node.image) : []),
+    ...(node.meanwhile.length > 0 ? [formatLabelledLine('while down', node.meanwhile.join('; '))] : []),
   ];
 }
 
 /** Lists the nodes to upgrade in order with their images, and then the other nodes with the reason. */
-function nodeLines({ nodes }: UpgradePlan): readonly string[] {
-  const going = nodes.filter(({ part }) => part === 'upgrade');
+function nodeSectionLines({ nodes }: UpgradePlan): readonly string[] {
+  const toUpgrade = nodes.filter(({ part }) => part === 'upgrade');
   const others = nodes.filter(({ part }) => part !== 'upgrade');
-  const numberWidth = String(going.length).length;
+  const numberWidth = String(toUpgrade.length).length;
   return [
-    ...(going.length === 0 ? [] : ['Nodes, in this order']),
-    ...going.flatMap((node, index) => upgradedLines(node, String(index + 1).padStart(numberWidth))),
-    ...(others.length === 0 ? [] : going.length === 0 ? ['Nodes'] : ['', 'Not upgraded']),
+    ...(toUpgrade.length === 0 ? [] : ['Nodes, in this order']),
+    ...toUpgrade.flatMap((node, index) => upgradedNodeLines(node, String(index + 1).padStart(numberWidth))),
+    ...(others.length === 0 ? [] : toUpgrade.length === 0 ? ['Nodes'] : ['', 'Not upgraded']),
     ...others.map((node) => `  –  ${formatNodeHeading(node, node.from ?? 'version unknown')}`),
   ];
 }
 
 /** Nothing is wrapped, because the output may be piped and each command must stay on one line. */
-const columns = Number.POSITIVE_INFINITY;
+const unlimitedWidth = Number.POSITIVE_INFINITY;
 
-export interface Heading {
+export interface PlanClusterInfo {
   readonly clusterName: string;
   readonly identity: TalosctlIdentity;
   /** This is true for a practice cluster, whose commands do not work anywhere else. */
   readonly isPractice: boolean;
 }
 
-function pathSection({ path, step }: UpgradePlan): readonly string[] {
+function pathSectionLines({ path, step }: UpgradePlan): readonly string[] {
   if (path.steps.length === 0) return [];
   return [
     `Path: ${upgradePathText(path, step)}`,
-    ...upgradePathLines(path, columns).map((line) => ` ${lineToText(line)}`),
+    ...upgradePathLines(path, unlimitedWidth).map((line) => ` ${lineToText(line)}`),
     '',
   ];
 }
 
 /** A check that has passed takes one line. Other checks also list their findings and remedies. */
-function checkLines({ status, title, summary, findings }: Check, plan: UpgradePlan): readonly string[] {
+function formatCheck({ status, title, summary, findings }: Check, plan: UpgradePlan): readonly string[] {
   const nameOf = ({ address, reason }: Finding): string | null => {
     const name = plan.nodes.find((node) => node.address === address)?.name ?? address;
     return name === null || reason.includes(name) ? null : name;
@@ -111,16 +114,18 @@ function checkLines({ status, title, summary, findings }: Check, plan: UpgradePl
   const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
   return [
     `  ${statusGlyphs[status]} ${title}${isSummaryRepeated ? '' : `: ${summary}`}`,
-    ...findings.flatMap((one) => findingLines(one, nameOf(one), columns).map((line) => `   ${lineToText(line)}`)),
+    ...findings.flatMap((one) =>
+      findingLines(one, nameOf(one), unlimitedWidth).map((line) => `   ${lineToText(line)}`),
+    ),
   ];
 }
 
-function checksSection(plan: UpgradePlan): readonly string[] {
-  return [`Checks: ${checkCountsText(plan)}`, ...plan.checks.flatMap((check) => checkLines(check, plan)), ''];
+function checksSectionLines(plan: UpgradePlan): readonly string[] {
+  return [`Checks: ${checkCountsText(plan)}`, ...plan.checks.flatMap((check) => formatCheck(check, plan)), ''];
 }
 
 /** The lines are valid shell input, with comments that say what the commands are for. */
-function stepLines(
+function stepCommandLines(
   { title, commands }: PlannedStep,
   { nodes }: UpgradePlan,
   identity: TalosctlIdentity,
@@ -133,11 +138,11 @@ function stepLines(
     `# ${title}`,
     ...down.map(({ name, meanwhile }) => `# while ${name} is down: ${meanwhile.join('; ')}`),
     ...(commands.length === 0 ? ['# no command: see the checks'] : []),
-    ...commands.map((command) => shownCommand(command, identity)),
+    ...commands.map((command) => formatPlannedCommand(command, identity)),
   ];
 }
 
-function commandsSection(plan: UpgradePlan, { identity, isPractice }: Heading): readonly string[] {
+function commandsSectionLines(plan: UpgradePlan, { identity, isPractice }: PlanClusterInfo): readonly string[] {
   if (plan.steps.length === 0) return [];
   // If the path starts with a Kubernetes upgrade, these commands themselves remove the blocker.
   const isFirst = plan.path.steps[0]?.kind === 'kubernetes';
@@ -145,12 +150,12 @@ function commandsSection(plan: UpgradePlan, { identity, isPractice }: Heading): 
   return [
     `Commands, in this order${isBlocked ? ', once nothing blocks them' : ''}`,
     ...(isPractice ? ['# these work only on this practice cluster'] : []),
-    ...plan.steps.flatMap((step) => stepLines(step, plan, identity)),
+    ...plan.steps.flatMap((step) => stepCommandLines(step, plan, identity)),
     '',
   ];
 }
 
-function verdictText({ plan, isAnswered }: PlanOutcome): string {
+function verdictText({ plan, isAnswered }: DryRunOutcome): string {
   if (!isAnswered) return '✖ no node responds';
   if (plan.verdict !== 'reading') return longVerdictLabel(plan).text;
   const unread = plan.checks.filter(({ status }) => status === 'reading').map(({ title }) => title);
@@ -158,23 +163,26 @@ function verdictText({ plan, isAnswered }: PlanOutcome): string {
 }
 
 /** Keeps the indentation, but replaces line feeds so that the content cannot fake another line. */
-const oneLine = (line: string): string => sanitizeText(line).replaceAll('\n', ' ');
+const toSingleLine = (line: string): string => sanitizeText(line).replaceAll('\n', ' ');
 
 /** Formats the plan for people. The last line gives the verdict, which matches the exit code. */
-export function planText(outcome: PlanOutcome, heading: Heading): { text: string; exitCode: number } {
+export function upgradePlanTextOutput(
+  outcome: DryRunOutcome,
+  clusterInfo: PlanClusterInfo,
+): { text: string; exitCode: number } {
   const { plan } = outcome;
   const { version, image } = plan.target;
   const goal = [version, image].filter((part) => part !== null).join(' with ') || 'the latest release';
   const what = plan.step && isDowngrade(plan.step) ? 'Downgrade' : 'Upgrade';
   const lines = [
-    `${what} of ${heading.clusterName} to ${goal}: dry run, changes nothing`,
+    `${what} of ${clusterInfo.clusterName} to ${goal}: dry run, changes nothing`,
     '',
-    ...pathSection(plan),
-    ...nodeLines(plan),
+    ...pathSectionLines(plan),
+    ...nodeSectionLines(plan),
     '',
-    ...checksSection(plan),
-    ...commandsSection(plan, heading),
+    ...checksSectionLines(plan),
+    ...commandsSectionLines(plan, clusterInfo),
     verdictText(outcome),
   ];
-  return { text: `${lines.map(oneLine).join('\n')}\n`, exitCode: getDryRunExitCode(outcome) };
+  return { text: `${lines.map(toSingleLine).join('\n')}\n`, exitCode: getDryRunExitCode(outcome) };
 }

@@ -1,33 +1,33 @@
-import { defineCommand, type SharedValues, type Values } from '../command.ts';
-import { hasCursor, hasTerminal, usage } from '../usage.ts';
+import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
+import { canMoveCursor, createUsageError, hasTerminal } from '../usage.ts';
 
-const options = {
+const viewOptions = {
   plain: {
     type: 'boolean',
     help: 'print a summary, then each change as it happens; for screen readers and dumb terminals',
   },
 } as const;
 
-function read({ plain = false, once, json }: Values<typeof options> & SharedValues): {
+function parseViewRequest({ plain = false, once, json }: OptionValues<typeof viewOptions> & SharedValues): {
   readonly plain: boolean;
 } {
-  if (plain && (once || json)) throw usage(`--plain does not work with --${json ? 'json' : 'once'}`);
+  if (plain && (once || json)) throw createUsageError(`--plain does not work with --${json ? 'json' : 'once'}`);
   return { plain };
 }
 
 /** This is the default command. It runs if none is given, and cannot be typed by name. */
-export const view = defineCommand({
+export const liveViewCommand = defineCommand({
   name: 'view',
   group: 'cluster',
   summary: 'open the live view; in a pipe, print the node table',
-  options,
+  options: viewOptions,
   refusesOnce: null,
-  read,
+  read: parseViewRequest,
   draws: ({ plain }) => !plain,
   async run(program, { plain }, shutdown) {
-    if (plain) return (await import('./plain/run.ts')).watchPlainly(program, shutdown);
-    if (program.once || !hasTerminal() || !hasCursor()) {
-      return (await import('../nodes/run.ts')).runOnce(program, shutdown);
+    if (plain) return (await import('./plain/run.ts')).runPlainLiveView(program, shutdown);
+    if (program.once || !hasTerminal() || !canMoveCursor()) {
+      return (await import('../nodes/run.ts')).printNodesOnce(program, shutdown);
     }
     return (await import('./open.ts')).openLiveView(program, null, shutdown);
   },

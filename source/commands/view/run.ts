@@ -1,53 +1,53 @@
 import { setFlagsFromString } from 'node:v8';
 import {
   type ClusterSetup,
-  find,
-  type Missing,
-  missingLines,
+  findMissingPrerequisite,
+  type MissingPrerequisite,
+  missingPrerequisiteLines,
   practiceHint,
-  whatIsMissing,
+  resolveClusterSetup,
 } from '../../program/find.ts';
 import type { TerminalHandover } from '../../program/jump/find-by-jump.ts';
-import type { Demo, FirstPage, ProgramOptions, WantedDeployment } from '../../program/program-options.ts';
+import type { DemoChoice, DeployArguments, FirstPage, ProgramOptions } from '../../program/program-options.ts';
 import { stopEarlyChild } from '../../talosctl/early-child.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { WelcomeChoice } from '../../ui/welcome.tsx';
 import { sendInitialRequests, showClusters } from './show-clusters.ts';
-import { takeTerminal, type ViewTerminal } from './terminal.ts';
+import { takeOverTerminal, type ViewTerminal } from './terminal.ts';
 
 /**
  * Node.js grows the space for new objects by up to 32 MB whenever many of them survive, as at start-up. That memory is
  * never needed again, and is not released.
  */
-const keepMemorySmall = (): void => setFlagsFromString('--semi-space-growth-factor=1');
+const limitHeapGrowth = (): void => setFlagsFromString('--semi-space-growth-factor=1');
 
-interface Lent {
+interface TerminalLendingContext {
   readonly shutdown: Shutdown;
   /** Lends the terminal to ssh, so that it can show its own prompts. */
   readonly lend: TerminalHandover;
 }
 
-async function findAndKeep(
+async function loadSetupWithCleanup(
   program: ProgramOptions,
-  demo: Demo | null,
-  { shutdown, lend }: Lent,
+  demo: DemoChoice | null,
+  { shutdown, lend }: TerminalLendingContext,
 ): Promise<ClusterSetup> {
-  const setup = await find(program, demo, lend);
+  const setup = await resolveClusterSetup(program, demo, lend);
   shutdown.onCleanUp('files', setup.remove);
   return setup;
 }
 
 /** Creates a cluster. Returns its setup, or null if the user quits. */
-async function deploy(
+async function runDeployWizard(
   setup: ClusterSetup,
-  wanted: WantedDeployment,
+  deployment: DeployArguments,
   screen: ViewTerminal & { readonly shutdown: Shutdown },
 ): Promise<ClusterSetup | null> {
   const { openDeployment } = await import('../../program/deploy/deploy.ts');
   const { runDeployScreen, deployExitMessage } = await import('../../ui/ask-deploy.tsx');
-  const source = await openDeployment(setup, wanted);
+  const source = await openDeployment(setup, deployment);
   const { keys, mouse } = setup.settings;
   if ((await runDeployScreen({ ...screen, source, keys, mouse })) === 'quit') {
     const message = deployExitMessage(source);
@@ -60,9 +60,9 @@ async function deploy(
 }
 
 /** Shows what the live view is missing and how to fix it. Returns the user's choice. */
-async function welcome(
+async function showWelcomeScreen(
   setup: ClusterSetup,
-  missing: Missing,
+  missing: MissingPrerequisite,
   screen: { readonly terminal: InkTerminal; readonly shutdown: Shutdown },
 ): Promise<WelcomeChoice> {
   const { showWelcomeScreen } = await import('../../ui/welcome.tsx');
@@ -73,33 +73,36 @@ async function welcome(
   screen.shutdown.begin({
     kind: 'quit',
     exitCode,
-    message: [...missingLines(missing), practiceHint].join('\n'),
+    message: [...missingPrerequisiteLines(missing), practiceHint].join('\n'),
   });
   return choice;
 }
 
 /** Guides the user to a practice cluster or a new deployment. Returns null if the user quits. */
-async function findCluster(
+async function setUpMissingCluster(
   program: ProgramOptions,
   setup: ClusterSetup,
-  { missing, wanted }: { readonly missing: Missing | null; readonly wanted: WantedDeployment | null },
-  screen: Parameters<typeof deploy>[2] & Lent,
+  {
+    missing,
+    wanted: deployment,
+  }: { readonly missing: MissingPrerequisite | null; readonly wanted: DeployArguments | null },
+  screen: Parameters<typeof runDeployWizard>[2] & TerminalLendingContext,
 ): Promise<ClusterSetup | null> {
-  const choice = missing ? await welcome(setup, missing, screen) : 'deploy';
+  const choice = missing ? await showWelcomeScreen(setup, missing, screen) : 'deploy';
   if (choice === 'quit') return null;
-  if (choice === 'practice') return findAndKeep(program, 'homelab', screen);
-  return deploy(setup, wanted ?? { deploy: [] }, screen);
+  if (choice === 'practice') return loadSetupWithCleanup(program, 'homelab', screen);
+  return runDeployWizard(setup, deployment ?? { deploy: [] }, screen);
 }
 
 /** Runs the screen until the user quits. @throws AppError for an error in the configuration */
-export async function runScreen(
+export async function runLiveView(
   program: ProgramOptions,
-  first: FirstPage | null,
+  firstPage: FirstPage | null,
   shutdown: Shutdown,
-  taken: ViewTerminal | null,
+  earlyTerminal: ViewTerminal | null,
 ): Promise<void> {
-  keepMemorySmall();
-  let viewTerminal = taken;
+  limitHeapGrowth();
+  let viewTerminal = earlyTerminal;
   const lend: TerminalHandover = (work) => {
     const lent = async () => {
       viewTerminal?.terminal.leave();
@@ -110,24 +113,24 @@ export async function runScreen(
     };
     return viewTerminal ? viewTerminal.terminal.lend(lent) : lent();
   };
-  let setup = await findAndKeep(program, program.demo, { shutdown, lend });
-  const wanted = first !== null && 'deploy' in first ? first : null;
-  const missing = wanted === null ? whatIsMissing(setup) : null;
-  const hasCluster = !missing && !wanted;
+  let setup = await loadSetupWithCleanup(program, program.demo, { shutdown, lend });
+  const deployment = firstPage !== null && 'deploy' in firstPage ? firstPage : null;
+  const missing = deployment === null ? findMissingPrerequisite(setup) : null;
+  const hasCluster = !missing && !deployment;
   const initialRequests = hasCluster ? await sendInitialRequests(setup) : null;
   // If the early request has not been reused by now, the configuration has changed since the last start.
   stopEarlyChild();
-  viewTerminal ??= takeTerminal(program.framesPerSecond, shutdown);
+  viewTerminal ??= takeOverTerminal(program.framesPerSecond, shutdown);
   viewTerminal.terminal.setTheme(setup.settings.theme);
   if (!hasCluster) {
     const screen = { ...viewTerminal, shutdown, lend };
-    const known = await findCluster(program, setup, { missing, wanted }, screen);
-    if (!known) return;
-    setup = known;
+    const newSetup = await setUpMissingCluster(program, setup, { missing, wanted: deployment }, screen);
+    if (!newSetup) return;
+    setup = newSetup;
   }
-  const picture = hasCluster && first === null ? (taken === null ? 'wanted' : 'drawn') : 'none';
+  const picture = hasCluster && firstPage === null ? (earlyTerminal === null ? 'wanted' : 'drawn') : 'none';
   await showClusters(
-    { setup, asked: initialRequests, first, picture, warnings: [] },
+    { setup, asked: initialRequests, first: firstPage, picture, warnings: [] },
     { program, viewTerminal, shutdown },
   );
 }

@@ -5,9 +5,9 @@ import type { Engine } from '../../program/engine.ts';
 import type { ClusterSetup } from '../../program/find.ts';
 import { prefetchStartupCalls, type StartupPrefetch } from '../../program/first-calls.ts';
 import type { FirstPage, ProgramOptions } from '../../program/program-options.ts';
-import { type RememberedNodes, toKeep } from '../../program/remembered.ts';
-import { type RememberedCluster, readRemembered, writeRemembered } from '../../program/remembered-file.ts';
-import { startNodes } from '../../program/way.ts';
+import { type RememberedNodes, toSavedNodeNames } from '../../program/remembered.ts';
+import { type RememberedCluster, readRememberedCluster, saveRememberedCluster } from '../../program/remembered-file.ts';
+import { getInitialNodes } from '../../program/way.ts';
 import { parseInitialNodeStates } from '../../talosctl/parse/json-stream.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import { enterAltScreenSequence } from '../../terminal/painter/ink-writes.ts';
@@ -15,26 +15,26 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ScreenHandle } from '../../ui/start.tsx';
-import type { NotifyOptions } from '../shared/notify.ts';
-import { drawPicture, maxStateWaitMs } from './head-start.ts';
+import type { StartNotifyingOptions } from '../shared/notify.ts';
+import { drawPlaceholderFrame, maxStateWaitMs } from './head-start.ts';
 import type { ViewTerminal } from './terminal.ts';
 
-interface Notified extends Pick<NotifyOptions, 'run' | 'actions'> {
+interface NotificationContext extends Pick<StartNotifyingOptions, 'run' | 'actions'> {
   readonly setup: ClusterSetup;
   readonly engine: Engine;
   readonly shutdown: Shutdown;
 }
 
 /** Notifies the user while they are away, if notifications are configured. */
-async function notifyUser(
+async function startViewNotifications(
   { keyPressedAt, onceKeyPressed }: InkTerminal,
   { showNote }: ScreenHandle,
-  { setup, engine, shutdown, run, actions }: Notified,
+  { setup, engine, shutdown, run, actions }: NotificationContext,
 ): Promise<void> {
   const { notify: settings } = setup.settings;
   if (settings === null) return;
-  const { presentMs, startNotifying } = await import('../shared/notify.ts');
-  const options: NotifyOptions = {
+  const { userIdleTimeoutMs, startNotifying } = await import('../shared/notify.ts');
+  const options: StartNotifyingOptions = {
     settings,
     cluster: engine.store,
     run,
@@ -43,14 +43,14 @@ async function notifyUser(
     write: (sequence) => process.stdout.write(sequence),
     onFailure(words) {
       // A user who is away would miss the message, so it waits for the next key press.
-      if (Date.now() - keyPressedAt() < presentMs) showNote(words);
+      if (Date.now() - keyPressedAt() < userIdleTimeoutMs) showNote(words);
       else onceKeyPressed(() => showNote(words));
     },
   };
   startNotifying(options, shutdown);
 }
 
-interface Meanwhile {
+interface PlaceholderOptions {
   readonly asked: StartupPrefetch | null;
   readonly remembered: RememberedNodes;
   readonly taken: ViewTerminal;
@@ -62,16 +62,19 @@ interface Meanwhile {
  * Shows the nodes while the screen loads, and adds their status as soon as they report it.
  * @returns a function to call once the screen has loaded
  */
-async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): Promise<() => void> {
-  const { asked: initialRequests, remembered, taken, isDrawn } = meanwhile;
-  const picture = { context: settings.context ?? '', nodes: startNodes(settings).nodes, remembered };
-  if (!isDrawn) drawPicture(taken, { ...picture, states: new Map() });
+async function showLoadingPlaceholder(
+  { settings }: ClusterSetup,
+  placeholder: PlaceholderOptions,
+): Promise<() => void> {
+  const { asked: initialRequests, remembered, taken: viewTerminal, isDrawn } = placeholder;
+  const picture = { context: settings.context ?? '', nodes: getInitialNodes(settings).nodes, remembered };
+  if (!isDrawn) drawPlaceholderFrame(viewTerminal, { ...picture, states: new Map() });
   let isOver = false;
   const drawStates = async (): Promise<void> => {
     // An error can be ignored here, because the engine gets the same error when it makes the call.
     const response = await initialRequests?.machineStatus.catch(() => null);
     const states = parseInitialNodeStates(response?.stdout ?? '');
-    if (states.size > 0 && !isOver) drawPicture(taken, { ...picture, states });
+    if (states.size > 0 && !isOver) drawPlaceholderFrame(viewTerminal, { ...picture, states });
   };
   // The head start has waited already.
   await Promise.race([drawStates(), delay(isDrawn ? 0 : maxStateWaitMs)]);
@@ -84,13 +87,13 @@ async function showMeanwhile({ settings }: ClusterSetup, meanwhile: Meanwhile): 
 export const sendInitialRequests = async ({ transport, settings }: ClusterSetup): Promise<StartupPrefetch | null> =>
   transport.link === null ? prefetchStartupCalls(transport, settings) : null;
 
-interface Surface {
+interface LiveViewContext {
   readonly program: ProgramOptions;
   readonly viewTerminal: ViewTerminal;
   readonly shutdown: Shutdown;
 }
 
-interface Showing {
+interface ClusterToShow {
   readonly setup: ClusterSetup;
   /** The initial requests, or null if they have not been sent yet. */
   readonly asked: StartupPrefetch | null;
@@ -103,10 +106,10 @@ interface Showing {
 }
 
 /** Restores the last session's view, except for what the command line overrides. */
-const viewAtStart = (
+const getInitialViewState = (
   { view }: RememberedCluster,
   { flags }: ProgramOptions,
-  { first, isSwitched }: Showing,
+  { first, isSwitched }: ClusterToShow,
 ): Readonly<Record<string, unknown>> => ({
   ...view,
   ...(flags.nodes?.length && !isSwitched && { filter: '' }),
@@ -114,56 +117,69 @@ const viewAtStart = (
 });
 
 /** Saves the node names and the view for the next start. */
-const keep = (
+const saveViewState = (
   { store }: Engine,
   { stateFolder, settings }: ClusterSetup,
   before: RememberedNodes,
   view: object,
 ): Promise<void> =>
-  writeRemembered(stateFolder, settings, { names: toKeep(store.getState(), Date.now()), before, view });
+  saveRememberedCluster(stateFolder, settings, { names: toSavedNodeNames(store.getState(), Date.now()), before, view });
 
-async function begin(
-  { setup, asked: initialRequests, isSwitched }: Showing,
+async function startViewEngine(
+  { setup, asked: initialRequests, isSwitched }: ClusterToShow,
   remembered: RememberedNodes,
-  { program, shutdown }: Surface,
+  { program, shutdown }: LiveViewContext,
 ): Promise<Engine> {
   const { startEngine } = await import('../../program/engine.ts');
-  const { describeStart, noteStart } = await import('../../program/note-start.ts');
+  const { buildStartCacheEntry, saveStartCacheEntry } = await import('../../program/note-start.ts');
   const transport = initialRequests?.transport ?? setup.transport;
   const engine = startEngine({ ...setup, transport, remembered, keepUpdated: true, showsHealth: true });
   const isNoted = setup.faults === null && !isSwitched;
-  const start = isNoted ? describeStart(getHostEnvironment(), program.flags, setup.settings, setup.transport) : null;
+  const start = isNoted
+    ? buildStartCacheEntry(getHostEnvironment(), program.flags, setup.settings, setup.transport)
+    : null;
   engine.beforeStop(async () => {
-    if (start) await noteStart(start, toKeep(engine.store.getState(), Date.now()));
+    if (start) await saveStartCacheEntry(start, toSavedNodeNames(engine.store.getState(), Date.now()));
   });
   shutdown.onCleanUp('processes', engine.stop);
   return engine;
 }
 
 /** `onContext` is called when the user chooses another cluster. */
-async function showCluster(showing: Showing, surface: Surface, onContext: (context: string) => void): Promise<void> {
-  const { setup, first, picture } = showing;
-  const { viewTerminal, shutdown } = surface;
-  const remembered = readRemembered(setup.stateFolder, setup.settings);
-  const meanwhile = {
-    asked: showing.asked,
+async function showCluster(
+  cluster: ClusterToShow,
+  viewContext: LiveViewContext,
+  onContext: (context: string) => void,
+): Promise<void> {
+  const { setup, first, picture } = cluster;
+  const { viewTerminal, shutdown } = viewContext;
+  const remembered = readRememberedCluster(setup.stateFolder, setup.settings);
+  const placeholder = {
+    asked: cluster.asked,
     remembered: remembered.nodes,
     taken: viewTerminal,
     isDrawn: picture === 'drawn',
   };
-  const isLoaded = picture === 'none' ? () => {} : await showMeanwhile(setup, meanwhile);
-  const initialRequests = showing.asked ?? (await sendInitialRequests(setup));
-  const engine = await begin({ ...showing, asked: initialRequests }, remembered.nodes, surface);
+  const stopPlaceholder = picture === 'none' ? () => {} : await showLoadingPlaceholder(setup, placeholder);
+  const initialRequests = cluster.asked ?? (await sendInitialRequests(setup));
+  const engine = await startViewEngine({ ...cluster, asked: initialRequests }, remembered.nodes, viewContext);
   // Yielding between the imports lets the responses of the nodes be processed.
   await setImmediate();
-  const { openUpgrade, openPageSources, createExporter, startForegroundProgram, keepUpReleases, showReleases } =
-    await import('./sources.ts');
+  const {
+    openUpgradeServices,
+    openPageSources,
+    createExporter,
+    startForegroundProgram,
+    startReleaseRefresh,
+    syncReleasesToStore,
+  } = await import('./sources.ts');
   await setImmediate();
   const { startScreen, formatExitMessage } = await import('./screen.ts');
-  const opened = openUpgrade(engine, setup, first !== null && 'upgrade' in first ? first.upgrade : null);
+  const opened = openUpgradeServices(engine, setup, first !== null && 'upgrade' in first ? first.upgrade : null);
   const { upgrade, warnings } = opened;
-  for (const stop of [showReleases(engine.store, setup), keepUpReleases(setup)]) engine.beforeStop(async () => stop());
-  isLoaded();
+  for (const stop of [syncReleasesToStore(engine.store, setup), startReleaseRefresh(setup)])
+    engine.beforeStop(async () => stop());
+  stopPlaceholder();
   const sources = openPageSources(engine, setup, opened, onContext);
   const screen = startScreen({
     ...viewTerminal,
@@ -188,9 +204,9 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     upgrade,
     sources,
     // An expired certificate needs no warning here, because the header shows it.
-    warnings: [...showing.warnings, ...setup.settings.warnings, ...warnings],
+    warnings: [...cluster.warnings, ...setup.settings.warnings, ...warnings],
     keys: setup.settings.keys,
-    remembered: viewAtStart(remembered, surface.program, showing),
+    remembered: getInitialViewState(remembered, viewContext.program, cluster),
     mouse: setup.settings.mouse,
     onRefresh() {
       setup.transport.link?.retry();
@@ -203,10 +219,10 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
     },
     onCrash: (error) => shutdown.begin({ kind: 'bug', error }),
   });
-  engine.beforeStop(() => keep(engine, setup, remembered.nodes, screen.view()));
+  engine.beforeStop(() => saveViewState(engine, setup, remembered.nodes, screen.view()));
   shutdown.onCleanUp('screen', screen.close);
   const { run } = upgrade;
-  await notifyUser(viewTerminal.terminal, screen, {
+  await startViewNotifications(viewTerminal.terminal, screen, {
     setup,
     engine,
     run,
@@ -216,30 +232,30 @@ async function showCluster(showing: Showing, surface: Surface, onContext: (conte
 }
 
 /** Opens another talosconfig context. On failure, reopens the current one with a warning. @throws AppError */
-async function openOther({ others, settings }: ClusterSetup, context: string): Promise<Showing> {
-  const showing = { asked: null, first: null, picture: 'wanted', isSwitched: true, warnings: [] } as const;
+async function openOtherContext({ others, settings }: ClusterSetup, context: string): Promise<ClusterToShow> {
+  const cluster = { asked: null, first: null, picture: 'wanted', isSwitched: true, warnings: [] } as const;
   try {
-    return { ...showing, setup: await others.open(context) };
+    return { ...cluster, setup: await others.open(context) };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
     const reason = sanitizeLine(`${context} could not be opened: ${error.message}`);
-    return { ...showing, setup: await others.open(settings.context ?? ''), warnings: [reason] };
+    return { ...cluster, setup: await others.open(settings.context ?? ''), warnings: [reason] };
   }
 }
 
 /** Shows one cluster at a time until the user quits. Each is shut down fully before the next is opened. */
-export async function showClusters(first: Showing, surface: Surface): Promise<void> {
-  const { shutdown, viewTerminal } = surface;
-  for (let showing = first; ; ) {
-    const { setup } = showing;
+export async function showClusters(first: ClusterToShow, viewContext: LiveViewContext): Promise<void> {
+  const { shutdown, viewTerminal } = viewContext;
+  for (let cluster = first; ; ) {
+    const { setup } = cluster;
     const chosen = Promise.withResolvers<string>();
     const endPart = shutdown.startScope();
     shutdown.onCleanUp('files', setup.leave);
-    await showCluster(showing, surface, chosen.resolve);
+    await showCluster(cluster, viewContext, chosen.resolve);
     const context = await chosen.promise;
     // This returns to the alternate screen, so that the shell is not shown while the next cluster opens.
     shutdown.onCleanUp('screen', () => viewTerminal.terminal.stdout.write(enterAltScreenSequence));
     await endPart();
-    showing = await openOther(setup, context);
+    cluster = await openOtherContext(setup, context);
   }
 }

@@ -10,7 +10,7 @@ export interface ViewTerminal {
 }
 
 /** Takes over the terminal until the program ends. Programs that prompt the user must run before this. */
-export function takeTerminal(framesPerSecond: number, shutdown: Shutdown): ViewTerminal {
+export function takeOverTerminal(framesPerSecond: number, shutdown: Shutdown): ViewTerminal {
   const stdin = process.stdin as ReadStream;
   const stdout = process.stdout as WriteStream;
   const colours = !process.env.NO_COLOR && !/^vt\d/.test(process.env.TERM ?? '');

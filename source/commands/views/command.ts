@@ -1,15 +1,15 @@
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { AnyCommand, Values } from '../command.ts';
-import type { SnapshotWanted } from '../recovery/snapshot.ts';
-import { parseNodeArguments, usage } from '../usage.ts';
+import type { AnyCommand, OptionValues } from '../command.ts';
+import type { EtcdSnapshotRequest } from '../recovery/snapshot.ts';
+import { createUsageError, parseNodeArguments } from '../usage.ts';
 
-export interface ReportWanted {
+export interface ReportRequest {
   /** These are node names or addresses. An empty list means all nodes. */
   readonly nodes?: readonly string[];
   /** The only section to print. If it is missing, all sections are printed. */
   readonly part?: string;
-  readonly snapshot?: SnapshotWanted;
+  readonly snapshot?: EtcdSnapshotRequest;
   /** The path of the snapshot for `etcd restore`. */
   readonly restore?: string;
   /** The age key file for the snapshot to restore, if the snapshot is encrypted. */
@@ -23,47 +23,47 @@ export interface ReportWanted {
 export type ReportName = 'doctor' | 'etcd' | 'services' | 'drift';
 
 /** Defines a command that prints a `CommandReport`. By default, it takes nodes as arguments. */
-function reportCommand(
+function defineReportCommand(
   report: Partial<AnyCommand> & { readonly name: ReportName; readonly summary: string },
 ): AnyCommand {
   return {
     group: 'cluster',
     words: '[NODE…]',
     options: {},
-    read: (_values, words): ReportWanted => ({ nodes: parseNodeArguments(words) }),
+    read: (_values, words): ReportRequest => ({ nodes: parseNodeArguments(words) }),
     ...report,
-    run: async (program, wanted, shutdown) =>
-      (await import('./run.ts')).runView(report.name, program, wanted as ReportWanted, shutdown),
+    run: async (program, request, shutdown) =>
+      (await import('./run.ts')).runReportCommand(report.name, program, request as ReportRequest, shutdown),
   };
 }
 
 const doctorOptions = { checks: { type: 'boolean', help: 'list what was checked' } } as const;
 
-export const doctor = reportCommand({
+export const doctorCommand = defineReportCommand({
   name: 'doctor',
   summary: 'diagnose problems and suggest fixes',
   options: doctorOptions,
-  read: (values, words): ReportWanted => ({
+  read: (values, words): ReportRequest => ({
     nodes: parseNodeArguments(words),
-    ...((values as Values<typeof doctorOptions>).checks && { listsChecks: true }),
+    ...((values as OptionValues<typeof doctorOptions>).checks && { listsChecks: true }),
   }),
   details:
     'Lists the root cause first, and the failures it causes under it. Changes nothing.\nExit codes: 0 no problems; 1 problems found; 2 no node responds.\nSee also: talos-tui docs troubleshooting',
 });
 
-export const services = reportCommand({
+export const servicesCommand = defineReportCommand({
   name: 'services',
   summary: 'list services and their health',
 });
 
-export const drift = reportCommand({
+export const driftCommand = defineReportCommand({
   name: 'drift',
   summary: 'compare nodes with your configuration files',
   details:
     'Changes nothing.\nExit codes: 0 all nodes are in sync; 1 a node differs; 2 something could not be compared.\nSee also: talos-tui docs machine-config',
 });
 
-const etcdParts = ['members', 'status', 'alarms'] as const;
+const etcdSectionNames = ['members', 'status', 'alarms'] as const;
 
 const snapshotOptions = {
   keep: {
@@ -93,63 +93,66 @@ const etcdOptions = { ...snapshotOptions, ...restoreOptions } as const;
 function parseKeepOption(text: string | undefined): number | null {
   if (text === undefined) return null;
   if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
-  throw usage(`--keep takes a number from 1 to 9999, not ${JSON.stringify(sanitizeLine(text))}`);
+  throw createUsageError(`--keep takes a number from 1 to 9999, not ${JSON.stringify(sanitizeLine(text))}`);
 }
 
 /** The error messages do not quote the text, because it may be a secret key. */
-function checkRecipient(text: string): void {
+function validateAgeRecipient(text: string): void {
   if (/^age-secret-key-/i.test(text)) {
-    throw usage('--age-recipient: this is a secret key; give its public key, which starts with age1');
+    throw createUsageError('--age-recipient: this is a secret key; give its public key, which starts with age1');
   }
   if (text.startsWith('ssh-')) {
-    throw usage('--age-recipient does not support SSH keys', 'create an age key: age-keygen -o KEY-FILE');
+    throw createUsageError('--age-recipient does not support SSH keys', 'create an age key: age-keygen -o KEY-FILE');
   }
-  if (!/^age1\w+$/.test(text)) throw usage('--age-recipient takes a public key, which starts with age1');
+  if (!/^age1\w+$/.test(text)) throw createUsageError('--age-recipient takes a public key, which starts with age1');
 }
 
 /** This check comes first, because any later error would quote the key as a path or an invalid value. */
-function refuseSecretKey(texts: readonly (string | undefined)[]): void {
+function rejectSecretKeyArgument(texts: readonly (string | undefined)[]): void {
   if (!texts.some((text) => hasSecretKey(text ?? ''))) return;
-  throw usage(
+  throw createUsageError(
     'an argument is a secret key; --age-identity takes the path of the key file',
     'remove the key from your shell history',
   );
 }
 
 /** Another subcommand's option would be ignored, so `etcd snapshot --dry-run` would really take a snapshot. */
-function checkOptions(part: string | undefined, values: object): void {
+function rejectMisplacedOptions(part: string | undefined, values: object): void {
   for (const option of Object.keys(values).filter((name) => Object.hasOwn(etcdOptions, name))) {
     const own = Object.hasOwn(restoreOptions, option) ? 'restore' : 'snapshot';
-    if (part !== own) throw usage(`--${option} works only with etcd ${own}`);
+    if (part !== own) throw createUsageError(`--${option} works only with etcd ${own}`);
   }
 }
 
 /** @throws AppError `configuration` for invalid usage */
-export function readEtcd(words: readonly string[], values: Values<typeof etcdOptions> = {}): ReportWanted {
+export function parseEtcdRequest(
+  words: readonly string[],
+  values: OptionValues<typeof etcdOptions> = {},
+): ReportRequest {
   const [part, path, ...more] = words;
   const { keep, 'age-recipient': recipients = [], 'age-identity': ageIdentity } = values;
   const { 'dry-run': isDryRun = false } = values;
-  refuseSecretKey([...words, keep, ageIdentity]);
-  checkOptions(part, values);
+  rejectSecretKeyArgument([...words, keep, ageIdentity]);
+  rejectMisplacedOptions(part, values);
   if (part === 'snapshot') {
-    if (!path) throw usage('etcd snapshot needs a path to write to');
-    if (more.length > 0) throw usage('etcd snapshot takes one path');
-    recipients.forEach(checkRecipient);
+    if (!path) throw createUsageError('etcd snapshot needs a path to write to');
+    if (more.length > 0) throw createUsageError('etcd snapshot takes one path');
+    recipients.forEach(validateAgeRecipient);
     return { snapshot: { path, keep: parseKeepOption(keep), recipients } };
   }
   if (part === 'restore') {
-    if (!path || more.length > 0) throw usage('etcd restore needs one snapshot');
+    if (!path || more.length > 0) throw createUsageError('etcd restore needs one snapshot');
     return { restore: path, ...(isDryRun && { isDryRun }), ...(ageIdentity && { ageIdentity }) };
   }
   if (part === undefined) return {};
-  if (path === undefined && etcdParts.some((one) => one === part)) return { part };
-  throw usage(`etcd does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}`);
+  if (path === undefined && etcdSectionNames.some((one) => one === part)) return { part };
+  throw createUsageError(`etcd does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}`);
 }
 
-export const etcd = reportCommand({
+export const etcdCliCommand = defineReportCommand({
   name: 'etcd',
-  words: `[${etcdParts.join('|')}]`,
-  choices: [...etcdParts, 'snapshot', 'restore'],
+  words: `[${etcdSectionNames.join('|')}]`,
+  choices: [...etcdSectionNames, 'snapshot', 'restore'],
   summary: 'show etcd members, status and alarms',
   subcommands: [
     {
@@ -172,5 +175,5 @@ export const etcd = reportCommand({
     },
   ],
   options: etcdOptions,
-  read: (values, words) => readEtcd(words, values as Values<typeof etcdOptions>),
+  read: (values, words) => parseEtcdRequest(words, values as OptionValues<typeof etcdOptions>),
 });

@@ -6,18 +6,18 @@ import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { dialled } from '../way.ts';
+import { withDialer } from '../way.ts';
 
 /**
  * Sets up the short commands that change something.
  * @param getBusyReason - returns why a run currently blocks actions on the node at this address, or null
- * @param forLog - is used by CLI commands, which have no key that opens a log
+ * @param logHint - is used by CLI commands, which have no key that opens a log
  */
 export function openActions(
   engine: Engine,
   { settings, transport }: Pick<ClusterSetup, 'settings' | 'transport'>,
   getBusyReason: (address: string) => string | null,
-  forLog?: ActionDependencies['logHint'],
+  logHint?: ActionDependencies['logHint'],
 ): ActionsSource {
   const { store, feed, client, survey, surveyStore, audit } = engine;
   const actions = createActionRunner({
@@ -36,31 +36,31 @@ export function openActions(
       ),
     // These modules are imported lazily, because TLS and HTTP are not needed until now.
     listNodes: async (kubeconfig, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).listNodes(kubeconfig, dialled(transport, limits)),
+      (await import('../../kubernetes/change-nodes.ts')).listNodes(kubeconfig, withDialer(transport, limits)),
     deleteNode: async (kubeconfig, name, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).deleteNode(kubeconfig, name, dialled(transport, limits)),
+      (await import('../../kubernetes/change-nodes.ts')).deleteNode(kubeconfig, name, withDialer(transport, limits)),
     setCordon: async (kubeconfig, name, isCordoned, limits) =>
       (await import('../../kubernetes/change-nodes.ts')).cordonNode(
         kubeconfig,
         name,
         isCordoned,
-        dialled(transport, limits),
+        withDialer(transport, limits),
       ),
     readKubernetes: async (kubeconfig, limits) =>
       (await import('../../kubernetes/read-kubernetes.ts')).readKubernetesReport(
         kubeconfig,
-        dialled(transport, limits),
+        withDialer(transport, limits),
       ),
     evictPods: async (kubeconfig, name, limits, before) =>
       (await import('../../kubernetes/change-nodes.ts')).evictPods(
         kubeconfig,
         name,
-        dialled(transport, limits),
+        withDialer(transport, limits),
         before,
       ),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     getBusyReason,
-    logHint: forLog,
+    logHint,
     limits: {
       ...defaultActionTimings,
       command: { ...defaultActionTimings.command, drain: settings.upgrade.drainTimeout * 1000 },

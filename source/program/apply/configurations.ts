@@ -11,11 +11,11 @@ import { type ConfigPreparer, createConfigPreparer } from '../../state/apply/new
 import { updateSurvey } from '../../state/preflight/survey-store.ts';
 import type { RunDriver } from '../../state/run/runner.ts';
 import { runLocalProgram } from '../../talosctl/child.ts';
-import { type FolderOpener, getCertificatePublicKey, runningCluster } from '../drift/drift.ts';
+import { createRunningCluster, type FolderOpener, getCertificatePublicKey } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { configurationFromEdit, editFileFor } from './edit-configuration.ts';
-import { forget } from './edit-session.ts';
+import { getEditFilePath, readEditedConfiguration } from './edit-configuration.ts';
+import { deleteEditFile } from './edit-session.ts';
 
 interface ConfigurationsOptions extends Pick<ClusterSetup, 'stateFolder' | 'program'> {
   readonly releases: ReleaseTable;
@@ -23,7 +23,7 @@ interface ConfigurationsOptions extends Pick<ClusterSetup, 'stateFolder' | 'prog
   readonly findAgainst: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<KubernetesUpgradeSurvey>;
 }
 
-export interface OpenConfigurations {
+export interface PendingConfigurations {
   readonly all: ConfigPreparer;
   /** Generates the configurations for a plan. They stay valid until another plan needs different ones. */
   readonly prepare: (request: PowerRequest) => void;
@@ -32,16 +32,16 @@ export interface OpenConfigurations {
 }
 
 /** Provides the nodes' new configurations, from the user's folder or editor. */
-export function openConfigurations(
+export function openPendingConfigurations(
   engine: Engine,
   folder: FolderOpener,
   { stateFolder, program, releases, findAgainst }: ConfigurationsOptions,
-): OpenConfigurations {
+): PendingConfigurations {
   const { store: cluster, surveyStore, client, feed: channel, beforeStop } = engine;
   const fileFor = (address: string): string => {
     const state = cluster.getState();
     const node = state.nodes.byId[address];
-    return editFileFor(stateFolder, state, node ? nodeName(node) : address);
+    return getEditFilePath(stateFolder, state, node ? nodeName(node) : address);
   };
   const all = createConfigPreparer({
     cluster,
@@ -58,14 +58,14 @@ export function openConfigurations(
         return { talosctl: minor === null ? program : own, version: getLastValue(version) };
       },
     }),
-    readFolder: async (state, signal) => (await folder()).read(runningCluster(state, engine), signal),
-    async editedText(address, kept) {
-      const edited = await configurationFromEdit(fileFor(address), kept);
+    readFolder: async (state, signal) => (await folder()).read(createRunningCluster(state, engine), signal),
+    async editedText(address, currentText) {
+      const edited = await readEditedConfiguration(fileFor(address), currentText);
       if ('text' in edited) return { ...edited, notes: [] };
       return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${actionKeyLabel('edit', 'E')}` };
     },
   });
-  async function makeFor(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
+  async function prepareForTask(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
     updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
     // The findings are read first, because the plan counts as complete once the last configuration exists.
     const findings = task.upgrade ? await findAgainst(task.upgrade, signal) : { upgradeFindings: [], repairs: [] };
@@ -74,8 +74,8 @@ export function openConfigurations(
     await all.make(task, addresses, signal);
   }
   const applied = new Set<string>();
-  let making = new AbortController();
-  beforeStop(async () => making.abort());
+  let controller = new AbortController();
+  beforeStop(async () => controller.abort());
   return {
     all,
     /** An edit that has been applied permanently is no longer needed. */
@@ -89,15 +89,15 @@ export function openConfigurations(
         for (const [index, { address, name }] of plan.nodes.entries()) {
           if (nodes[index]?.state !== 'done' || applied.has(address)) continue;
           applied.add(address);
-          void forget(editFileFor(stateFolder, cluster.getState(), name));
+          void deleteEditFile(getEditFilePath(stateFolder, cluster.getState(), name));
         }
       });
     },
     prepare({ task, addresses }) {
-      making.abort();
-      making = new AbortController();
+      controller.abort();
+      controller = new AbortController();
       for (const address of addresses) applied.delete(address);
-      if (task.kind === 'apply') void makeFor(task, addresses, making.signal);
+      if (task.kind === 'apply') void prepareForTask(task, addresses, controller.signal);
     },
   };
 }

@@ -16,10 +16,10 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ConfigurationEditor, EditorLauncher, EditResult } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { hashEditBase, readEdit, runEditSession } from './edit-session.ts';
+import { hashEditBase, readEditFile, runEditSession } from './edit-session.ts';
 
 /** Holds the configuration that an edit starts from. */
-interface Start {
+interface EditBaseline {
   /** This is the complete text, including secrets. */
   readonly whole: string;
   readonly text: string;
@@ -29,14 +29,14 @@ interface Start {
 
 type ConfigurationErrors = readonly ConfigurationParseError[];
 
-const ended = (sentence: string): EditResult => ({ kind: 'ended', sentence });
+const endedEditResult = (sentence: string): EditResult => ({ kind: 'ended', sentence });
 
-const pendingReasons = {
+const pendingConfigMessages = {
   staged: 'a configuration is staged for the next reboot: reboot the node first',
   trial: 'a configuration is on trial: wait until it reverts, or apply it permanently',
 } as const;
 
-export function editFileFor(
+export function getEditFilePath(
   stateFolder: string,
   { clusterName, context }: Pick<ClusterState, 'clusterName' | 'context'>,
   name: string,
@@ -46,9 +46,11 @@ export function editFileFor(
 }
 
 /** Returns the text that an edit starts from, or the reason why the node's configuration cannot be edited. */
-function startFrom(configurations: NodeConfigurations): Omit<Start, 'platform'> | { readonly problem: string } {
+function createEditBaseline(
+  configurations: NodeConfigurations,
+): Omit<EditBaseline, 'platform'> | { readonly problem: string } {
   const pending = findPendingConfig(configurations);
-  if (pending !== null) return { problem: pendingReasons[pending] };
+  if (pending !== null) return { problem: pendingConfigMessages[pending] };
   const whole = (configurations.disk ?? configurations.active)?.text;
   if (whole === undefined) return { problem: 'the node has no configuration that can be read' };
   const start = toEditableConfiguration(whole);
@@ -59,22 +61,22 @@ function startFrom(configurations: NodeConfigurations): Omit<Start, 'platform'> 
  * Returns the edited configuration with the node's current secrets. It needs no state besides the file.
  * @param currentText - the node's current configuration, as Talos stores it
  */
-export async function configurationFromEdit(
+export async function readEditedConfiguration(
   file: string,
-  keptText: string,
+  currentText: string,
 ): Promise<{ readonly text: string } | { readonly problem: string }> {
-  const shown = sanitizeLine(file);
-  const edit = await readEdit(file);
-  if (edit === null) return { problem: `${shown} does not exist: edit the configuration again` };
-  if ('problem' in edit) return { problem: `${shown}: ${edit.problem}` };
-  const now = toEditableConfiguration(keptText);
+  const displayPath = sanitizeLine(file);
+  const edit = await readEditFile(file);
+  if (edit === null) return { problem: `${displayPath} does not exist: edit the configuration again` };
+  if ('problem' in edit) return { problem: `${displayPath}: ${edit.problem}` };
+  const now = toEditableConfiguration(currentText);
   if ('reason' in now) return { problem: `the node's configuration cannot be read: ${now.reason}` };
   if (edit.base !== hashEditBase(now.text)) {
     return { problem: "the node's configuration has changed since this edit began: edit it again" };
   }
   const result = restoreSecrets(edit.text, now.secrets);
   if ('text' in result) return { text: result.text };
-  return { problem: `${shown}: ${result.reason}` };
+  return { problem: `${displayPath}: ${result.reason}` };
 }
 
 export interface EditorOptions {
@@ -87,12 +89,12 @@ export interface EditorOptions {
 /** Lets the user edit a node's configuration until it is valid. Nothing is changed on the node. */
 export function createConfigurationEditor({ engine, setup, run, now }: EditorOptions): ConfigurationEditor {
   const { store, feed, client, beforeStop } = engine;
-  const ending = new AbortController();
-  const { signal } = ending;
-  beforeStop(async () => ending.abort());
+  const controller = new AbortController();
+  const { signal } = controller;
+  beforeStop(async () => controller.abort());
   let isBusy = false;
 
-  async function readNode(address: string): Promise<Start | { readonly problem: string }> {
+  async function readNode(address: string): Promise<EditBaseline | { readonly problem: string }> {
     const state = store.getState();
     const forbidden = state.readOnly ? 'this context is read-only' : findConfigReadBlocker(state);
     if (forbidden !== null) return { problem: forbidden };
@@ -102,13 +104,13 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
       const failure = reading.errors.get(address) ?? reading.endpointFailure;
       return { problem: failure?.message ?? 'the node does not respond' };
     }
-    const start = startFrom(configurations);
+    const start = createEditBaseline(configurations);
     const version = state.nodes.byId[address]?.facts.version;
     return 'problem' in start ? start : { ...start, platform: (version && getLastValue(version)?.platform) ?? null };
   }
 
   /** Errors that the node's own configuration also has are ignored, because this talosctl may be older than the node. */
-  async function validate(whole: string, { whole: before, platform }: Start): Promise<ConfigurationErrors> {
+  async function validate(whole: string, { whole: before, platform }: EditBaseline): Promise<ConfigurationErrors> {
     const tools = { talosctl: setup.program, run, signal };
     const errors = await validateConfiguration(whole, platform, tools);
     // If talosctl cannot be run, the node will still validate the configuration.
@@ -117,7 +119,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
     return errors.filter(({ reason }) => 'problem' in old || !old.some((one) => one.reason === reason));
   }
 
-  async function check(text: string, start: Start): Promise<ConfigurationErrors> {
+  async function check(text: string, start: EditBaseline): Promise<ConfigurationErrors> {
     const result = restoreSecrets(text, start.secrets);
     if ('reason' in result) return [result];
     const errors = await validate(result.text, start);
@@ -129,21 +131,21 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
 
   async function edit(address: string, name: string, open: EditorLauncher): Promise<EditResult> {
     const start = await readNode(address);
-    if ('problem' in start) return ended(`cannot edit the configuration of ${name}: ${start.problem}`);
-    const file = editFileFor(setup.stateFolder, store.getState(), name);
+    if ('problem' in start) return endedEditResult(`cannot edit the configuration of ${name}: ${start.problem}`);
+    const file = getEditFilePath(setup.stateFolder, store.getState(), name);
     const { homeDirectory } = getHostEnvironment();
     const checkText = (text: string): Promise<ConfigurationErrors> => check(text, start);
     return runEditSession({ file, name, start: start.text, open, now, check: checkText, homeDirectory });
   }
 
   return {
-    async edit(...wanted) {
-      if (isBusy) return ended('a configuration is already being edited');
+    async edit(...args) {
+      if (isBusy) return endedEditResult('a configuration is already being edited');
       isBusy = true;
       try {
-        return await edit(...wanted);
+        return await edit(...args);
       } catch (error) {
-        return ended(`cannot write to ${sanitizeLine(setup.stateFolder)}: ${describeFileError(error).why}`);
+        return endedEditResult(`cannot write to ${sanitizeLine(setup.stateFolder)}: ${describeFileError(error).why}`);
       } finally {
         isBusy = false;
       }

@@ -12,9 +12,9 @@ import type { EditorLauncher, EditResult } from '../../ui/core/data-sources.ts';
 const maxFileSizeMiB = 8;
 
 /** Lines with this prefix are messages to the user, and are not part of the configuration. */
-const mark = '#:';
+const headerLinePrefix = '#:';
 
-interface Edit {
+interface ConfigurationEdit {
   /** Each secret in this text is replaced with a placeholder. */
   readonly text: string;
   /** This is the hash of the text that the edit started from, or null if the user deleted the line that holds it. */
@@ -28,9 +28,9 @@ export const hashEditBase = (editableText: string): string =>
   createHash('sha256').update(editableText).digest('hex').slice(0, 16);
 
 /** This line is saved in unfinished edits, so its format must not change. */
-const origin = /^#: Begun (\S+) with configuration ([0-9a-f]{16})$/m;
+const originLinePattern = /^#: Begun (\S+) with configuration ([0-9a-f]{16})$/m;
 
-interface Heading {
+interface EditHeader {
   readonly name: string;
   readonly mistakes: readonly ConfigurationParseError[];
   /** These are extra lines to show in the header. */
@@ -41,55 +41,56 @@ interface Heading {
 const maxListedErrors = 5;
 
 /** Returns the file's text and the line at which to open the editor. */
-function withHeading(edit: Edit, { name, mistakes, notes }: Heading) {
+function withHeader(edit: ConfigurationEdit, { name, mistakes, notes }: EditHeader) {
   const listed = mistakes.slice(0, maxListedErrors);
-  const begun = new Date(edit.begunAt ?? 0).toISOString();
+  const startTime = new Date(edit.begunAt ?? 0).toISOString();
   const heading = (before: number): readonly string[] => [
     `Machine configuration of ${name}. Edit it, save and quit: nothing is applied yet.`,
     'Quit without a change, or save an empty file, to cancel.',
     '<secret NAME> stands for a secret: keep it, move it, or type a new value instead.',
     ...notes,
-    `Begun ${begun} with configuration ${edit.base}`,
+    `Begun ${startTime} with configuration ${edit.base}`,
     ...(listed.length > 0 ? ['', 'Not valid yet:'] : []),
     ...listed.map(({ reason, line }) => `  ${line === null ? '' : `line ${line + before}: `}${reason}`),
   ];
   const { length } = heading(0);
-  const lines = heading(length).map((line) => `${mark} ${line}`.trimEnd());
+  const lines = heading(length).map((line) => `${headerLinePrefix} ${line}`.trimEnd());
   const first = listed.find(({ line }) => line !== null)?.line ?? 1;
   return { text: `${lines.join('\n')}\n${edit.text}`, line: first + length };
 }
 
 /** Replaces the file, readable only by its owner, and returns the line to open at. File system errors are thrown. */
-async function writeEdit(file: string, edit: Edit, heading: Heading): Promise<number> {
-  const { text, line } = withHeading(edit, heading);
+async function writeEditFile(file: string, edit: ConfigurationEdit, heading: EditHeader): Promise<number> {
+  const { text, line } = withHeader(edit, heading);
   await makePrivateFolder(path.dirname(file));
   await replaceFileAtomically(file, (handle) => handle.writeFile(text));
   return line;
 }
 
 /** Reads what the editor saved, in any encoding that it may use. Returns null if there is no file. */
-export async function readEdit(file: string): Promise<Edit | { readonly problem: string } | null> {
+export async function readEditFile(file: string): Promise<ConfigurationEdit | { readonly problem: string } | null> {
   const content = await readTextFile(file, maxFileSizeMiB);
   if (content === null || 'problem' in content) return content && { problem: `${content.problem}. ${content.hint}` };
   // Header lines are recognised anywhere, because the user may have typed something above them.
   const lines = normalizeLineEndings(content.text).split('\n');
-  const [, begun, base] = origin.exec(lines.filter((line) => line.startsWith(mark)).join('\n')) ?? [];
+  const [, startTime, base] =
+    originLinePattern.exec(lines.filter((line) => line.startsWith(headerLinePrefix)).join('\n')) ?? [];
   return {
-    text: lines.filter((line) => !line.startsWith(mark)).join('\n'),
+    text: lines.filter((line) => !line.startsWith(headerLinePrefix)).join('\n'),
     base: base ?? null,
-    begunAt: begun === undefined ? null : Date.parse(begun),
+    begunAt: startTime === undefined ? null : Date.parse(startTime),
   };
 }
 
 /** Renames the file with a timestamp to make way for a new one, and returns its path. File system errors are thrown. */
-async function setAside(file: string, now: number): Promise<string> {
-  const aside = file.replace(/\.yaml$/, `.${formatFileTimestamp(now)}.yaml`);
-  await rename(file, aside);
-  return aside;
+async function archiveEditFile(file: string, now: number): Promise<string> {
+  const archivePath = file.replace(/\.yaml$/, `.${formatFileTimestamp(now)}.yaml`);
+  await rename(file, archivePath);
+  return archivePath;
 }
 
 /** Also removes the backup copy that some editors leave behind. */
-export async function forget(file: string): Promise<void> {
+export async function deleteEditFile(file: string): Promise<void> {
   for (const one of [file, `${file}~`]) await rm(one, { force: true });
 }
 
@@ -110,17 +111,17 @@ interface EditSession {
 }
 
 /** Holds what the editor shows next. */
-interface Turn {
-  readonly edit: Edit;
+interface EditorRound {
+  readonly edit: ConfigurationEdit;
   readonly mistakes: ConfigurationErrors;
   readonly notes: readonly string[];
 }
 
 /** An unfinished edit is resumed, unless the configuration has changed since. In that case it is archived. */
-async function firstTurn({ file, start, now, homeDirectory }: EditSession): Promise<Turn> {
+async function prepareFirstRound({ file, start, now, homeDirectory }: EditSession): Promise<EditorRound> {
   const base = hashEditBase(start);
   const fresh = { text: start, base, begunAt: now() };
-  const before = await readEdit(file);
+  const before = await readEditFile(file);
   if (before === null) return { edit: fresh, mistakes: [], notes: [] };
   if ('text' in before && before.base === base) {
     return {
@@ -129,15 +130,15 @@ async function firstTurn({ file, start, now, homeDirectory }: EditSession): Prom
       notes: ['This is your unfinished edit. Save an empty file to discard it.'],
     };
   }
-  const aside = formatDisplayPath(await setAside(file, now()), homeDirectory);
-  const notes = ['The configuration has changed since your last edit, which is kept in', `  ${aside}`];
+  const archivePath = formatDisplayPath(await archiveEditFile(file, now()), homeDirectory);
+  const notes = ['The configuration has changed since your last edit, which is kept in', `  ${archivePath}`];
   return { edit: fresh, mistakes: [], notes };
 }
 
 const isUnchanged = (text: string, { start }: EditSession): boolean => text.trimEnd() === start.trimEnd();
 
 /** Says why an edit ended without a new configuration. `not valid` means that the user left its errors unfixed. */
-type EditEnd = { readonly kind: 'not valid' } | { readonly kind: 'other'; readonly message: string };
+type EditStopReason = { readonly kind: 'not valid' } | { readonly kind: 'other'; readonly message: string };
 
 /** Names the error that was left in the file, e.g. "canceled: line 9: needs true or false". */
 function describeInvalidEdit(mistakes: ConfigurationErrors, line: number): string {
@@ -147,60 +148,73 @@ function describeInvalidEdit(mistakes: ConfigurationErrors, line: number): strin
 }
 
 /** Returns why the user finished without a new configuration, or null if there may be one. */
-function findStopReason(text: string, problem: string | null, turn: Turn, session: EditSession): EditEnd | null {
-  const other = (message: string): EditEnd => ({ kind: 'other', message });
+function findStopReason(
+  text: string,
+  problem: string | null,
+  round: EditorRound,
+  session: EditSession,
+): EditStopReason | null {
+  const other = (message: string): EditStopReason => ({ kind: 'other', message });
   if (problem !== null) return other(problem);
   if (text.trim() === '') return other('canceled: the file was empty');
   if (isUnchanged(text, session)) return other(`no changes to the configuration of ${session.name}`);
-  return turn.mistakes.length > 0 && text === turn.edit.text ? { kind: 'not valid' } : null;
+  return round.mistakes.length > 0 && text === round.edit.text ? { kind: 'not valid' } : null;
 }
 
 /** Saving an empty file discards the edit, unless there were errors to correct. */
-function getTextToSave(text: string, { edit, mistakes }: Turn, { start }: EditSession): string {
+function getTextToSave(text: string, { edit, mistakes }: EditorRound, { start }: EditSession): string {
   if (text.trim() !== '') return text;
   return mistakes.length > 0 ? edit.text : start;
 }
 
-async function stop(stopReason: EditEnd, { edit, mistakes }: Turn, session: EditSession): Promise<EditResult> {
+async function stopEditing(
+  stopReason: EditStopReason,
+  { edit, mistakes }: EditorRound,
+  session: EditSession,
+): Promise<EditResult> {
   const { file, name, homeDirectory } = session;
   const describe = (line: number): string =>
     stopReason.kind === 'other' ? stopReason.message : describeInvalidEdit(mistakes, line);
   if (isUnchanged(edit.text, session)) {
-    await forget(file);
+    await deleteEditFile(file);
     return { kind: 'ended', sentence: describe(1) };
   }
-  const line = await writeEdit(file, edit, { name, mistakes, notes: [] });
+  const line = await writeEditFile(file, edit, { name, mistakes, notes: [] });
   return { kind: 'ended', sentence: describe(line), savedPath: formatDisplayPath(file, homeDirectory) };
 }
 
 /** Opens the editor once. */
-async function takeTurn(turn: Turn, session: EditSession): Promise<Turn | EditResult> {
+async function runEditorRound(round: EditorRound, session: EditSession): Promise<EditorRound | EditResult> {
   const { file, name, open, check, now, homeDirectory } = session;
-  const line = await writeEdit(file, turn.edit, { name, ...turn });
+  const line = await writeEditFile(file, round.edit, { name, ...round });
   const problem = await open(file, line);
-  const saved = await readEdit(file);
+  const saved = await readEditFile(file);
   if (saved !== null && 'problem' in saved) {
-    const aside = formatDisplayPath(await setAside(file, now()), homeDirectory);
-    const reason = `what you saved is kept in ${aside}: ${saved.problem}`;
-    return { ...turn, mistakes: [{ reason, line: null }] };
+    const archivePath = formatDisplayPath(await archiveEditFile(file, now()), homeDirectory);
+    const reason = `what you saved is kept in ${archivePath}: ${saved.problem}`;
+    return { ...round, mistakes: [{ reason, line: null }] };
   }
   const text = saved?.text ?? '';
-  const stopReason = findStopReason(text, problem, turn, session);
+  const stopReason = findStopReason(text, problem, round, session);
   if (stopReason !== null) {
-    return stop(stopReason, { ...turn, edit: { ...turn.edit, text: getTextToSave(text, turn, session) } }, session);
+    return stopEditing(
+      stopReason,
+      { ...round, edit: { ...round.edit, text: getTextToSave(text, round, session) } },
+      session,
+    );
   }
-  const next = { edit: { ...turn.edit, text }, mistakes: await check(text), notes: [] };
+  const next = { edit: { ...round.edit, text }, mistakes: await check(text), notes: [] };
   if (next.mistakes.length > 0) return next;
-  await writeEdit(file, next.edit, { name, ...next });
+  await writeEditFile(file, next.edit, { name, ...next });
   return { kind: 'changed', file };
 }
 
 /** Reopens the editor until the configuration is valid or the user gives up. File system errors are thrown. */
 export async function runEditSession(session: EditSession): Promise<EditResult> {
-  let turn = await firstTurn(session);
+  let round = await prepareFirstRound(session);
   for (;;) {
-    const next = await takeTurn(turn, session);
+    const next = await runEditorRound(round, session);
     if ('kind' in next) return next;
-    turn = next;
+    round = next;
   }
 }

@@ -5,18 +5,18 @@ import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/talosco
 import { createCertificateRenewer } from '../../state/certificate/renewal.ts';
 import { describeFileError, formatDisplayPath, formatFileTimestamp } from '../../text/file-words.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';
-import { isOnJumpHost } from '../contexts/other-contexts.ts';
+import { isTalosconfigOnJumpHost } from '../contexts/other-contexts.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
 /** Returns why the talosconfig cannot be replaced from this computer, or null if it can. */
 function findRenewalBlocker({ settings }: Pick<ClusterSetup, 'settings'>): string | null {
-  if (isOnJumpHost(settings)) return 'the talosconfig is on the jump host';
+  if (isTalosconfigOnJumpHost(settings)) return 'the talosconfig is on the jump host';
   return settings.certificateNotAfter === null ? 'this talosconfig has no client certificate' : null;
 }
 
 /** Provides the client certificate of the talosconfig in use, and its renewal. */
-export function openCertificate(
+export function openCertificateSource(
   { store: cluster, feed: channel, client, beforeStop }: Engine,
   setup: ClusterSetup,
 ): CertificateSource {
@@ -29,8 +29,8 @@ export function openCertificate(
     client,
     talosconfig: talosconfig.path,
     // This is imported lazily, because it is only needed once a year.
-    replaceIn: async (text, made) =>
-      (await import('../../config/edit-talosconfig.ts')).withNewCertificate(text, context, made),
+    replaceIn: async (text, certificate) =>
+      (await import('../../config/edit-talosconfig.ts')).withNewCertificate(text, context, certificate),
     writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
     describeFileError,
     backupSuffix: () => `.bak-${formatFileTimestamp(Date.now())}`,
@@ -43,8 +43,8 @@ export function openCertificate(
     blocker: () => findRenewalBlocker(setup),
     recoveryCommand() {
       const folder = practiceConfiguration ?? settings.configDirectory;
-      const given = ['--talosconfig', talosconfig.path, '--context', context];
-      return quoteForShell(['talos-tui', 'talosconfig', ...given, ...(folder ? ['--folder', folder] : [])]);
+      const flags = ['--talosconfig', talosconfig.path, '--context', context];
+      return quoteForShell(['talos-tui', 'talosconfig', ...flags, ...(folder ? ['--folder', folder] : [])]);
     },
     command() {
       const { endpoint, endpoints, roles } = cluster.getState();

@@ -8,9 +8,9 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ContextsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup, OtherContexts } from '../find.ts';
-import { withAddresses } from '../machine-names.ts';
-import { startNodes } from '../way.ts';
-import { isOnJumpHost } from './other-contexts.ts';
+import { resolveNodeAddresses } from '../machine-names.ts';
+import { getInitialNodes } from '../way.ts';
+import { isTalosconfigOnJumpHost } from './other-contexts.ts';
 
 type ContextAccess = Awaited<ReturnType<OtherContexts['look']>>;
 
@@ -24,10 +24,10 @@ function findCheckBlocker({ settings }: ContextAccess): string | null {
 
 async function probeContext(access: ContextAccess, signal: AbortSignal): Promise<ContextCheck> {
   const { transport } = access;
-  const { settings } = await withAddresses({ ...access, remembered: {} });
+  const { settings } = await resolveNodeAddresses({ ...access, remembered: {} });
   const runner = transport.open(settings.talosctlPath);
   try {
-    const nodes = startNodes(settings).nodes.map(toCanonicalHost);
+    const nodes = getInitialNodes(settings).nodes.map(toCanonicalHost);
     return await checkContext(createTalosClient(runner), { endpoints: settings.endpoints, nodes }, signal);
   } finally {
     await runner.stop();
@@ -35,7 +35,7 @@ async function probeContext(access: ContextAccess, signal: AbortSignal): Promise
 }
 
 /** Creates an entry for a context of which only the name is known. */
-const unread = (name: string): ContextEntry => ({
+const createUnreadEntry = (name: string): ContextEntry => ({
   name,
   isCurrent: false,
   endpoints: [],
@@ -55,7 +55,7 @@ const pickContextFacts = ({ endpoints, nodes, certificateNotAfter, production, r
   readOnly,
 });
 
-async function findContext(entry: ContextEntry, others: OtherContexts): Promise<ResolvedContext> {
+async function resolveContext(entry: ContextEntry, others: OtherContexts): Promise<ResolvedContext> {
   try {
     const access = await others.look(entry.name);
     const reason = findCheckBlocker(access);
@@ -70,7 +70,7 @@ async function findContext(entry: ContextEntry, others: OtherContexts): Promise<
 }
 
 /** Lists the talosconfig's clusters. `onChosen` opens another one in place of the current one. */
-export function openContexts(
+export function openContextsSource(
   { beforeStop }: Pick<Engine, 'beforeStop'>,
   { others, settleAgain }: Pick<ClusterSetup, 'others' | 'settleAgain'>,
   onChosen: (context: string) => void,
@@ -80,16 +80,18 @@ export function openContexts(
       const settings = await settleAgain();
       const { talosconfig, context } = settings;
       // A talosconfig on the jump host can only be read there, so checking each context would open a connection.
-      const isThere = isOnJumpHost(settings);
+      const isRemote = isTalosconfigOnJumpHost(settings);
       const reason = 'its talosconfig is on the jump host; open it to see';
       return (talosconfig?.contextNames ?? []).map((name) => {
-        if (name === context) return { ...unread(name), isCurrent: true, ...pickContextFacts(settings) };
-        return isThere ? { ...unread(name), check: { kind: 'unknown', why: reason } } : unread(name);
+        if (name === context) return { ...createUnreadEntry(name), isCurrent: true, ...pickContextFacts(settings) };
+        return isRemote
+          ? { ...createUnreadEntry(name), check: { kind: 'unknown', why: reason } }
+          : createUnreadEntry(name);
       });
     },
     // The current cluster is skipped, because the live view knows more about it.
     find: async (entry) =>
-      entry.isCurrent || entry.check.kind === 'unknown' ? { entry, ask: null } : findContext(entry, others),
+      entry.isCurrent || entry.check.kind === 'unknown' ? { entry, ask: null } : resolveContext(entry, others),
   });
   beforeStop(async () => list.stop());
   return { ...list, open: onChosen };

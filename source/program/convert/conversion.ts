@@ -14,16 +14,16 @@ import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import type { ConversionSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import type { OpenConversion } from './convert.ts';
+import type { PreparedConversion } from './convert.ts';
 
 /** Verifies the new configuration of each machine whose files were converted here, once it has rebooted with it. */
-function openProofs(engine: Engine, stateFolder: string, store: DriftReader['store']) {
+function createProofTracker(engine: Engine, stateFolder: string, store: DriftReader['store']) {
   /** Maps each machine that awaits verification to its last boot that could not serve as proof. */
-  const open = new Map<string, string | null>();
+  const pendingBoots = new Map<string, string | null>();
   let isBusy = false;
 
   function isDue(node: NodeRecord): boolean {
-    const boot = open.get(nodeName(node));
+    const boot = pendingBoots.get(nodeName(node));
     const comparison = store.getState().nodes[node.address];
     const hasNewForm = comparison?.kind === 'compared' && !comparison.oldForm;
     const isReady = getLastValue(node.facts.machineStatus)?.ready === true;
@@ -31,23 +31,23 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
   }
 
   async function check(): Promise<void> {
-    if (isBusy || open.size === 0) return;
+    if (isBusy || pendingBoots.size === 0) return;
     const node = selectNodes(engine.store.getState().nodes).find(isDue);
     if (!node) return;
     isBusy = true;
-    const { verifyNode } = await import('./verify-conversion.ts');
+    const { verifyNodeConversion } = await import('./verify-conversion.ts');
     // Errors are ignored because nobody is waiting here. `convert --verify` explains why verification is not possible.
-    const verdict = await verifyNode(engine, stateFolder, node).catch((error) => {
+    const verdict = await verifyNodeConversion(engine, stateFolder, node).catch((error) => {
       if (error instanceof AppError) return null;
       throw error;
     });
     isBusy = false;
     if (verdict?.isProof) {
-      open.delete(nodeName(node));
+      pendingBoots.delete(nodeName(node));
       const text = verdict.lines.slice(0, 4).map((line) => sanitizeLine(line).trim());
       const proof = { text: text.join('; '), isSame: verdict.exitCode === 0 };
       store.setState({ proofs: [...(store.getState().proofs ?? []), proof] });
-    } else open.set(nodeName(node), getBootMarker(node));
+    } else pendingBoots.set(nodeName(node), getBootMarker(node));
     return check();
   }
 
@@ -56,14 +56,14 @@ function openProofs(engine: Engine, stateFolder: string, store: DriftReader['sto
     expect(names: readonly string[]) {
       const nodes = selectNodes(engine.store.getState().nodes);
       for (const node of nodes.filter((one) => names.includes(nodeName(one)))) {
-        open.set(nodeName(node), getBootMarker(node));
+        pendingBoots.set(nodeName(node), getBootMarker(node));
       }
     },
   };
 }
 
 /** Lets the comparison page convert the folder to the documents of Talos 1.14. */
-export function openConversions(
+export function openConversionSource(
   engine: Engine,
   setup: ClusterSetup,
   { store, read }: Pick<DriftReader, 'store' | 'read'>,
@@ -71,18 +71,18 @@ export function openConversions(
   let isOpen = false;
   /** This is the folder state that was checked last. Each read of the folder creates a new object. */
   let lastFolder: DriftState['folder'] | null = null;
-  const proofs = openProofs(engine, setup.stateFolder, store);
-  let waiting: { readonly plan: OpenConversion; readonly copied: readonly string[] } | null = null;
+  const proofs = createProofTracker(engine, setup.stateFolder, store);
+  let waiting: { readonly plan: PreparedConversion; readonly copied: readonly string[] } | null = null;
 
   const hasNewTalos = (): boolean =>
     selectNodes(engine.store.getState().nodes).some(
       ({ facts }) => isAtLeastMinor('1.14', getLastValue(facts.version)?.talosVersion ?? null) === true,
     );
 
-  async function plan(isQuick: boolean): Promise<OpenConversion> {
+  async function plan(isQuick: boolean): Promise<PreparedConversion> {
     const { folder } = store.getState();
-    const { openConversion } = await import('./convert.ts');
-    return openConversion(setup, engine, { isQuick, ...('path' in folder && { folder: folder.path }) });
+    const { prepareConversion } = await import('./convert.ts');
+    return prepareConversion(setup, engine, { isQuick, ...('path' in folder && { folder: folder.path }) });
   }
 
   async function check(): Promise<void> {
@@ -101,10 +101,10 @@ export function openConversions(
     store.setState({ oldForm: shown && { files: listChangedFiles(shown).length, byHand } });
   }
 
-  const endings = [store.subscribe(() => void check()), engine.store.subscribe(() => void proofs.look())];
+  const unsubscribers = [store.subscribe(() => void check()), engine.store.subscribe(() => void proofs.look())];
   engine.beforeStop(async () => {
     isOpen = false;
-    for (const end of endings) end();
+    for (const unsubscribe of unsubscribers) unsubscribe();
   });
 
   return {

@@ -13,18 +13,18 @@ import { selectNodes } from '../../state/selectors.ts';
 import { runLocalProgram } from '../../talosctl/child.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { folderOptions, getCertificatePublicKey, runningCluster } from '../drift/drift.ts';
+import { buildFolderOptions, createRunningCluster, getCertificatePublicKey } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { keepDerived } from './derived.ts';
+import { saveDerivedState } from './derived.ts';
 
-const nobody = { problem: 'no machine was contacted' };
+const noClusterResponse = { problem: 'no machine was contacted' };
 
 /** Finds the user's folder without running any of its programs. Throws an AppError if there is none. */
 async function findFolderPath(setup: ClusterSetup, signal: AbortSignal): Promise<string> {
   const trust = { isTrusted: async () => false, add: async () => {} };
-  const folder = openConfigFolder({ ...folderOptions(setup, false), trust });
-  const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => nobody }, signal);
+  const folder = openConfigFolder({ ...buildFolderOptions(setup, false), trust });
+  const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => noClusterResponse }, signal);
   if (reading.kind !== 'none') {
     if (statSync(reading.path, { throwIfNoEntry: false })?.isDirectory()) return reading.path;
     throw new AppError('configuration', `There is no folder ${sanitizeLine(reading.path)}.`);
@@ -33,10 +33,11 @@ async function findFolderPath(setup: ClusterSetup, signal: AbortSignal): Promise
   throw new AppError('configuration', 'No folder with machine configurations was found.', hint);
 }
 
-type Machines = Pick<SourceFolderOptions, 'nodes' | 'ask' | 'readFromNodes'> & Pick<ConversionReport, 'unread'>;
+type ConversionMachines = Pick<SourceFolderOptions, 'nodes' | 'ask' | 'readFromNodes'> &
+  Pick<ConversionReport, 'unread'>;
 
 /** Reads how the nodes boot. Nodes that do not respond are omitted. */
-async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord[], signal: AbortSignal) {
+async function readSecurityStates({ feed, client }: Engine, nodes: readonly NodeRecord[], signal: AbortSignal) {
   const addresses = nodes.filter(({ contact }) => contact.state === 'answering').map(({ address }) => address);
   if (addresses.length === 0) return null;
   return (
@@ -44,13 +45,13 @@ async function readSecurity({ feed, client }: Engine, nodes: readonly NodeRecord
   ).values;
 }
 
-async function readConversionMachines(engine: Engine, signal: AbortSignal): Promise<Machines> {
+async function readConversionMachines(engine: Engine, signal: AbortSignal): Promise<ConversionMachines> {
   const state = engine.store.getState();
   const records = selectNodes(state.nodes);
   const getVersion = ({ facts }: NodeRecord): string | null => getLastValue(facts.version)?.talosVersion ?? null;
-  const security = await readSecurity(engine, records, signal);
+  const security = await readSecurityStates(engine, records, signal);
   return {
-    ...runningCluster(state, engine),
+    ...createRunningCluster(state, engine),
     nodes: records.map((node) => {
       const own = security?.get(node.address);
       // Talos omits the field if it is false.
@@ -67,7 +68,7 @@ async function readConversionMachines(engine: Engine, signal: AbortSignal): Prom
 }
 
 /** This always uses a local talosctl, because one on a jump host cannot read the folder's files. */
-function toolsFor({ settings, program }: ClusterSetup, signal: AbortSignal): Omit<ConvertTools, 'isQuick'> {
+function createConvertTools({ settings, program }: ClusterSetup, signal: AbortSignal): Omit<ConvertTools, 'isQuick'> {
   const own = settings.jumpHost?.mode === 'remote' ? {} : settings.talosctlPerMinor;
   const version = { status: 'loading' } as const;
   const programs = [
@@ -85,7 +86,7 @@ function toolsFor({ settings, program }: ClusterSetup, signal: AbortSignal): Omi
   };
 }
 
-export interface OpenConversion {
+export interface PreparedConversion {
   readonly shown: ConversionReport;
   /** Returns the files to be changed whose current content is not in the last commit. */
   uncommitted(): Promise<readonly string[]>;
@@ -98,15 +99,15 @@ export interface OpenConversion {
 }
 
 /** The baselines are for the comparison after the reboot. `convert --verify` records any that cannot be saved now. */
-async function keepBefore(engine: Engine, { stateFolder }: ClusterSetup, { machines }: Conversion): Promise<void> {
+async function saveBaselines(engine: Engine, { stateFolder }: ClusterSetup, { machines }: Conversion): Promise<void> {
   const nodes = selectNodes(engine.store.getState().nodes);
   const changed = nodes.filter((node) =>
     machines.some(({ name, refused }) => name === nodeName(node) && refused === null),
   );
-  await keepDerived(engine, stateFolder, changed).catch(() => {});
+  await saveDerivedState(engine, stateFolder, changed).catch(() => {});
 }
 
-interface Wanted {
+interface ConversionOptions {
   /** These are the subsystems that the user named, or null for all. */
   readonly only?: readonly string[] | null;
   /** If this is omitted, the folder is searched for. */
@@ -120,34 +121,34 @@ interface Wanted {
  * @param machines - the engine of the running cluster, or the version to assume for all machines without reading them
  * @throws AppError if there is no folder or it has nothing to convert
  */
-export async function openConversion(
+export async function prepareConversion(
   setup: ClusterSetup,
   machines: Engine | { readonly version: string },
-  { only = null, folder: known, isQuick = false }: Wanted = {},
-): Promise<OpenConversion> {
+  { only = null, folder: known, isQuick = false }: ConversionOptions = {},
+): Promise<PreparedConversion> {
   const { signal } = new AbortController();
-  const tools = toolsFor(setup, signal);
+  const tools = createConvertTools(setup, signal);
   const folder = known ?? (await findFolderPath(setup, signal));
-  const users: Machines =
+  const machineInfo: ConversionMachines =
     'version' in machines
-      ? { nodes: machines, ask: async () => nobody, unread: [] }
+      ? { nodes: machines, ask: async () => noClusterResponse, unread: [] }
       : await readConversionMachines(machines, signal);
-  const { nodes } = users;
+  const { nodes } = machineInfo;
   const version = 'version' in nodes ? nodes.version : (nodes[0]?.version ?? null);
   const source = await readSourceFolder(folder, {
-    ...users,
-    answers: await folderOptions(setup, false).answers?.read(folder),
+    ...machineInfo,
+    answers: await buildFolderOptions(setup, false).answers?.read(folder),
     tools: { talosctl: tools.talosctlFor(version), run: tools.run, signal },
   });
   const conversion = await convertFolder(source, only, { ...tools, isQuick });
   const changes = listChangedFiles(conversion).flatMap(({ change }) => change ?? []);
   const others = changes.length > 0 && !isQuick ? await findOldTalosctlPins(folder, '1.14') : [];
   return {
-    shown: { ...conversion, folder, others, unread: users.unread },
+    shown: { ...conversion, folder, others, unread: machineInfo.unread },
     uncommitted: () => findUncommittedFiles(changes, runLocalProgram, signal),
     async write(copied) {
       const copies = await writeConvertedFiles(changes, copied);
-      if ('store' in machines) await keepBefore(machines, setup, conversion);
+      if ('store' in machines) await saveBaselines(machines, setup, conversion);
       return copies;
     },
   };

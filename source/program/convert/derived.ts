@@ -12,7 +12,7 @@ import type { Reading } from '../../talosctl/reading.ts';
 import type { Engine } from '../engine.ts';
 
 /** A baseline records the state that a machine derived from its configuration before a conversion. */
-const recordSchema = z.object({
+const baselineSchema = z.object({
   // Version 1 named the paths differently, so comparing with it would show everything as changed.
   version: z.literal(2),
   /** The time is in ms since the epoch. */
@@ -23,7 +23,7 @@ const recordSchema = z.object({
   configuration: z.string(),
   derived: z.record(z.string(), z.string()),
 });
-export type DerivedRecord = z.infer<typeof recordSchema>;
+export type ConversionBaseline = z.infer<typeof baselineSchema>;
 
 const getBaselinePath = (stateFolder: string, node: NodeRecord): string | null => {
   const id = getLastValue(node.facts.identity);
@@ -31,10 +31,10 @@ const getBaselinePath = (stateFolder: string, node: NodeRecord): string | null =
 };
 
 /** Returns null if there is no readable baseline. */
-export async function readBaseline(stateFolder: string, node: NodeRecord): Promise<DerivedRecord | null> {
+export async function readBaseline(stateFolder: string, node: NodeRecord): Promise<ConversionBaseline | null> {
   const file = getBaselinePath(stateFolder, node);
   try {
-    return file === null ? null : recordSchema.parse(JSON.parse(await readFile(file, 'utf8')));
+    return file === null ? null : baselineSchema.parse(JSON.parse(await readFile(file, 'utf8')));
   } catch {
     return null;
   }
@@ -45,15 +45,15 @@ type NodeReader = Pick<Engine, 'feed' | 'client'>;
 const getNodeFailure = <T>({ errors, endpointFailure }: Reading<T>, address: string) =>
   errors.get(address) ?? endpointFailure;
 
-export interface DerivedReading extends Pick<DerivedRecord, 'configuration' | 'derived'> {
+export interface DerivedStateReading extends Pick<ConversionBaseline, 'configuration' | 'derived'> {
   /** This is when the configuration became active, in ms since the epoch. */
   readonly updatedAt: number | null;
 }
 
-type Now = DerivedReading | { readonly problem: string };
+type DerivedStateResult = DerivedStateReading | { readonly problem: string };
 
 /** A secret's hash differs from node to node, but stays the same if a node comes back with another address. */
-const digestFor =
+const createSecretHasher =
   ({ address, facts }: NodeRecord) =>
   (secret: string): string =>
     createHash('sha256')
@@ -62,17 +62,20 @@ const digestFor =
       .slice(0, 16);
 
 /** Reads the state that each node currently derives from its configuration, keyed by address. */
-export async function readDerived(
+export async function readDerivedState(
   { feed, client }: NodeReader,
   nodes: readonly NodeRecord[],
-): Promise<ReadonlyMap<string, Now>> {
+): Promise<ReadonlyMap<string, DerivedStateResult>> {
   const { signal } = new AbortController();
-  const results = new Map<string, Now>();
-  const digests = new Map(nodes.map((node) => [node.address, digestFor(node)]));
-  let good = nodes.map(({ address }) => address);
+  const results = new Map<string, DerivedStateResult>();
+  const digests = new Map(nodes.map((node) => [node.address, createSecretHasher(node)]));
+  let remaining = nodes.map(({ address }) => address);
   /** A node that fails one request is left out of the following ones. */
-  function keep<T>(reading: Reading<T>, change: (address: string, value: T) => Now | null): void {
-    good = good.filter((address) => {
+  function applyReading<T>(
+    reading: Reading<T>,
+    change: (address: string, value: T) => DerivedStateResult | null,
+  ): void {
+    remaining = remaining.filter((address) => {
       const value = reading.values.get(address);
       // Older Talos versions do not know all resource types.
       const isUnknown = getNodeFailure(reading, address)?.kind === 'unimplemented';
@@ -82,21 +85,22 @@ export async function readDerived(
     });
   }
 
-  keep(await feed.readFromNodes(good, client.readConfigurations, { signal }), (_, there) => {
-    const kept = getPersistedDocuments(there);
-    if (!kept) return null;
-    const configuration = computeConfigDigest(kept);
+  applyReading(await feed.readFromNodes(remaining, client.readConfigurations, { signal }), (_, configurations) => {
+    const persisted = getPersistedDocuments(configurations);
+    if (!persisted) return null;
+    const configuration = computeConfigDigest(persisted);
     // The state derived from a trial configuration says nothing about the persistent one.
-    const isPending = there.active?.documents && computeConfigDigest(there.active.documents) !== configuration;
+    const isPending =
+      configurations.active?.documents && computeConfigDigest(configurations.active.documents) !== configuration;
     return isPending
       ? { problem: 'a configuration is staged or on trial: first reboot it, or let the trial end' }
-      : { configuration, derived: {}, updatedAt: there.active?.updatedAt ?? null };
+      : { configuration, derived: {}, updatedAt: configurations.active?.updatedAt ?? null };
   });
   for (const type of Object.keys(comparedResourceLabels)) {
-    if (good.length === 0) break;
-    const wanted = { part: 'derived', words: [type] } as const;
-    keep(
-      await feed.readFromNodes(good, (some, via) => client.readPart(wanted, some, via), { signal }),
+    if (remaining.length === 0) break;
+    const request = { part: 'derived', words: [type] } as const;
+    applyReading(
+      await feed.readFromNodes(remaining, (addresses, via) => client.readPart(request, addresses, via), { signal }),
       (address, value) => {
         const [before, digest] = [results.get(address), digests.get(address)];
         if (!before || !('derived' in before) || !digest) return null;
@@ -113,23 +117,23 @@ export async function readDerived(
  * because it may predate a part of the conversion.
  * @returns the reason for each failure, by address
  */
-export async function keepDerived(
+export async function saveDerivedState(
   engine: NodeReader,
   stateFolder: string,
   nodes: readonly NodeRecord[],
 ): Promise<ReadonlyMap<string, string>> {
   const records = await Promise.all(nodes.map((node) => readBaseline(stateFolder, node)));
-  const open = nodes.filter((node, at) => records[at]?.boot !== (getBootMarker(node) ?? ''));
-  const now = await readDerived(engine, open);
+  const unrecorded = nodes.filter((node, at) => records[at]?.boot !== (getBootMarker(node) ?? ''));
+  const now = await readDerivedState(engine, unrecorded);
   const failed = new Map<string, string>();
-  for (const node of open) {
+  for (const node of unrecorded) {
     const [file, boot, own] = [getBaselinePath(stateFolder, node), getBootMarker(node), now.get(node.address)];
     if (file === null || boot === null || !own || 'problem' in own) {
       failed.set(node.address, own && 'problem' in own ? own.problem : 'not responding');
       continue;
     }
     const { configuration, derived } = own;
-    const record: DerivedRecord = { version: 2, at: Date.now(), boot, configuration, derived };
+    const record: ConversionBaseline = { version: 2, at: Date.now(), boot, configuration, derived };
     await makePrivateFolder(path.dirname(file));
     await replaceFileAtomically(file, (handle) => handle.writeFile(JSON.stringify(record)));
   }

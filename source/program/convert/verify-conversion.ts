@@ -5,9 +5,15 @@ import { pluralize } from '../../domain/words.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-words.ts';
 import type { Engine } from '../engine.ts';
-import { type DerivedReading, type DerivedRecord, keepDerived, readBaseline, readDerived } from './derived.ts';
+import {
+  type ConversionBaseline,
+  type DerivedStateReading,
+  readBaseline,
+  readDerivedState,
+  saveDerivedState,
+} from './derived.ts';
 
-interface Verdict {
+interface VerificationResult {
   readonly lines: readonly string[];
   readonly exitCode: number;
   /** If true, the node has booted with its new configuration, so the lines say whether it has the same effect. */
@@ -15,23 +21,31 @@ interface Verdict {
 }
 
 /** A boot loads the configuration from disk within this time. A newer configuration was applied after the boot. */
-const bootTakes = 120_000;
+const maxBootConfigDelayMs = 120_000;
 
 /** Saves the node's current state. Returns the reason for a failure, or undefined on success. */
-async function keepNow(engine: Engine, stateFolder: string, node: NodeRecord): Promise<string | undefined> {
+async function recordBaseline(engine: Engine, stateFolder: string, node: NodeRecord): Promise<string | undefined> {
   try {
-    return (await keepDerived(engine, stateFolder, [node])).get(node.address);
+    return (await saveDerivedState(engine, stateFolder, [node])).get(node.address);
   } catch (error) {
     if (error instanceof AppError) throw error;
     return `cannot be recorded in ${stateFolder}: ${describeFileError(error).why}`;
   }
 }
 
-const notProven = (...lines: readonly string[]): Verdict => ({ lines, exitCode: exitCodes.notHealthy });
+const unverifiedResult = (...lines: readonly string[]): VerificationResult => ({
+  lines,
+  exitCode: exitCodes.notHealthy,
+});
 
-function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: string): Verdict {
+function compareWithBaseline(
+  name: string,
+  before: ConversionBaseline,
+  now: DerivedStateReading,
+  boot: string,
+): VerificationResult {
   const since = new Date(before.at).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
-  const isNewer = (now.updatedAt ?? 0) > Date.parse(boot) + bootTakes;
+  const isNewer = (now.updatedAt ?? 0) > Date.parse(boot) + maxBootConfigDelayMs;
   const next =
     now.configuration === before.configuration
       ? `still has its configuration of ${since}: ${talosTuiLine('apply', name)}`
@@ -44,34 +58,44 @@ function judge(name: string, before: DerivedRecord, now: DerivedReading, boot: s
     const message = 'rebooted with its new configuration, and behaves as before';
     return isProof
       ? { lines: [`${name}: ${message}`], exitCode: exitCodes.healthy, isProof }
-      : notProven(`${name}: ${next}`);
+      : unverifiedResult(`${name}: ${next}`);
   }
   const lines = [
     `${name}: ${pluralize(changes.length, 'value')} not as on ${since}`,
     ...changes.map((one) => `  ${one.place}: ${one.before ?? 'nothing'} → ${one.after ?? 'nothing'}`),
     ...(isProof ? [] : [`  ${next}`]),
   ];
-  return { ...notProven(...lines), isProof };
+  return { ...unverifiedResult(...lines), isProof };
 }
 
 /** Compares the state that Talos derives from a node's configuration with the state before the conversion. */
-export async function verifyNode(engine: Engine, stateFolder: string, node: NodeRecord): Promise<Verdict> {
+export async function verifyNodeConversion(
+  engine: Engine,
+  stateFolder: string,
+  node: NodeRecord,
+): Promise<VerificationResult> {
   const name = nodeName(node);
   const before = await readBaseline(stateFolder, node);
-  const unread = (reason: string): Verdict => ({ lines: [`${name}: ${reason}`], exitCode: exitCodes.nothingRead });
+  const unreadResult = (reason: string): VerificationResult => ({
+    lines: [`${name}: ${reason}`],
+    exitCode: exitCodes.nothingRead,
+  });
   if (!before) {
-    const reason = await keepNow(engine, stateFolder, node);
-    if (reason !== undefined) return unread(reason);
-    return notProven(`${name}: recorded as it is now`, '  apply the new configuration, reboot it, and run this again');
+    const reason = await recordBaseline(engine, stateFolder, node);
+    if (reason !== undefined) return unreadResult(reason);
+    return unverifiedResult(
+      `${name}: recorded as it is now`,
+      '  apply the new configuration, reboot it, and run this again',
+    );
   }
-  const now = (await readDerived(engine, [node])).get(node.address) ?? { problem: 'not responding' };
-  if ('problem' in now) return unread(now.problem);
+  const now = (await readDerivedState(engine, [node])).get(node.address) ?? { problem: 'not responding' };
+  if ('problem' in now) return unreadResult(now.problem);
   const boot = getBootMarker(node);
-  return boot === null ? unread('unknown whether it has rebooted') : judge(name, before, now, boot);
+  return boot === null ? unreadResult('unknown whether it has rebooted') : compareWithBaseline(name, before, now, boot);
 }
 
 /** Prints each node's result, and returns the worst exit code. */
-export async function verifyNodes(
+export async function verifyAllConversions(
   engine: Engine,
   stateFolder: string,
   nodes: readonly NodeRecord[],
@@ -79,7 +103,7 @@ export async function verifyNodes(
 ): Promise<number> {
   let worst = exitCodes.healthy as number;
   for (const node of nodes) {
-    const { lines, exitCode } = await verifyNode(engine, stateFolder, node);
+    const { lines, exitCode } = await verifyNodeConversion(engine, stateFolder, node);
     await print(lines);
     worst = Math.max(worst, exitCode);
   }

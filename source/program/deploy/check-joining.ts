@@ -11,7 +11,7 @@ type JoiningMachine = Pick<DeployedMachineRecord, 'hostname' | 'role'>;
  * @param kubernetes - the version that the cluster runs
  * @throws AppError `configuration` if the machine would run a different minor version
  */
-function checkJoining({ hostname, role }: JoiningMachine, configuration: string, kubernetes: string): void {
+function checkKubernetesVersion({ hostname, role }: JoiningMachine, configuration: string, kubernetes: string): void {
   const read = parseConfigDocuments(configuration);
   const blocker = 'documents' in read ? findJoinVersionBlocker(read.documents, role, kubernetes) : read.reason;
   if (blocker === null) return;
@@ -23,9 +23,9 @@ function checkJoining({ hostname, role }: JoiningMachine, configuration: string,
 }
 
 /** Wraps `use` so that it only gets a configuration file that fits the cluster. `cluster` is null for a new cluster. */
-export const whenFitting =
+export const withVersionCheck =
   <T>(machine: JoiningMachine, cluster: { readonly kubernetes: string } | null, use: (file: string) => Promise<T>) =>
   async (file: string): Promise<T> => {
-    if (cluster) checkJoining(machine, await readFile(file, 'utf8'), cluster.kubernetes);
+    if (cluster) checkKubernetesVersion(machine, await readFile(file, 'utf8'), cluster.kubernetes);
     return use(file);
   };

@@ -3,7 +3,7 @@ import { readTextFile } from '../../config/read-file.ts';
 import { getContextCa } from '../../config/talosconfig.ts';
 import { findSecrets, findSecretsUpwards } from '../../folder/find-secrets.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { isOnJumpHost } from '../contexts/other-contexts.ts';
+import { isTalosconfigOnJumpHost } from '../contexts/other-contexts.ts';
 import type { ClusterSetup } from '../find.ts';
 
 /** A restore needs these secrets in addition to a snapshot. */
@@ -24,14 +24,14 @@ export async function findClusterSecrets({
     : findSecrets(folder));
   if (secrets === null) return null;
   const { talosconfig } = settings;
-  const file = talosconfig && !isOnJumpHost(settings) ? await readTextFile(talosconfig.path) : null;
+  const file = talosconfig && !isTalosconfigOnJumpHost(settings) ? await readTextFile(talosconfig.path) : null;
   const authority = file && 'text' in file && talosconfig ? getContextCa(file.text, talosconfig.contextName) : null;
   const isKnown = authority !== null && secrets.authority !== null;
   return { path: secrets.path, isOfCluster: isKnown ? authority === secrets.authority : null };
 }
 
 /** Returns the reminder about secrets that is shown after a snapshot is saved. */
-export function secretsSentence(secrets: ClusterSecretsInfo | null): string {
+export function describeRestoreSecrets(secrets: ClusterSecretsInfo | null): string {
   const need = 'A restore also needs the secrets of the cluster';
   if (secrets === null) {
     return `${need}, and none were found: keep secrets.yaml, or a control plane’s configuration, in a safe place.`;

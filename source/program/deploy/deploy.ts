@@ -24,19 +24,19 @@ import type { TalosctlRunner } from '../../talosctl/runner.ts';
 import { AppError } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-words.ts';
 import type { DeploySource } from '../../ui/core/screen.ts';
-import { folderOptions } from '../drift/drift.ts';
-import { type ClusterSetup, missingProgram } from '../find.ts';
-import type { WantedDeployment } from '../program-options.ts';
-import { downloader } from '../releases/download.ts';
-import { openReleases } from '../releases/releases.ts';
-import { whenFitting } from './check-joining.ts';
-import { readFingerprintHere, withApiPort } from './fingerprint.ts';
+import { buildFolderOptions } from '../drift/drift.ts';
+import { type ClusterSetup, checkTalosctlInstalled } from '../find.ts';
+import type { DeployArguments } from '../program-options.ts';
+import { createDownloader } from '../releases/download.ts';
+import { getReleaseCatalogue } from '../releases/releases.ts';
+import { withVersionCheck } from './check-joining.ts';
+import { readFingerprintLocally, withApiPort } from './fingerprint.ts';
 import { prepareFolder, prepareTalosconfig } from './prepare-folder.ts';
 
-const factoryLimitMs = 15_000;
+const factoryTimeoutMs = 15_000;
 
 /** Machines without a configuration are reached directly, because no other node can forward requests to them. */
-interface Reach {
+interface MaintenanceAccess {
   /** This is the local talosctl. Its connections go through the jump host if there is one. */
   readonly program: TalosctlExecutable;
   fingerprint(address: string, signal: AbortSignal): Promise<string | null>;
@@ -44,11 +44,16 @@ interface Reach {
 }
 
 /** @throws AppError if the jump host refuses the connection */
-async function reachMachines({ program, practiceFingerprint, openLink, transport }: ClusterSetup): Promise<Reach> {
+async function openMaintenanceAccess({
+  program,
+  practiceFingerprint,
+  openLink,
+  transport,
+}: ClusterSetup): Promise<MaintenanceAccess> {
   if (practiceFingerprint) {
     return { program, fingerprint: async (address) => practiceFingerprint(address), close() {} };
   }
-  if (openLink === null) return { program, fingerprint: readFingerprintHere, close() {} };
+  if (openLink === null) return { program, fingerprint: readFingerprintLocally, close() {} };
   const { sshTarget, close } = await openLink();
   const proxy = await openConnectProxy((to) => dialViaJumpHost(sshTarget, to));
   return {
@@ -64,14 +69,14 @@ async function reachMachines({ program, practiceFingerprint, openLink, transport
 }
 
 /** Turns a file system error into an AppError that explains it. Errors caused by bugs are rethrown unchanged. */
-export async function explainingFiles<T>(folder: string, work: () => Promise<T>): Promise<T> {
+export async function withFolderErrors<T>(folder: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
     if (error instanceof AppError) throw error;
     const { why: reason, next } = describeFileError(error);
-    const place = (error as NodeJS.ErrnoException).path ?? folder;
-    throw new AppError('other', `${place}: ${reason}`, `${next} \`--folder DIR\` sets another folder.`, error);
+    const failedPath = (error as NodeJS.ErrnoException).path ?? folder;
+    throw new AppError('other', `${failedPath}: ${reason}`, `${next} \`--folder DIR\` sets another folder.`, error);
   }
 }
 
@@ -80,13 +85,13 @@ async function resolveDeployFolder({ settings, practiceConfiguration }: ClusterS
   const named = practiceConfiguration ?? settings.configDirectory;
   if (named !== null) return named;
   const { workingDirectory } = getHostEnvironment();
-  const usual = await findDefaultFolder(workingDirectory);
-  const isFolder = usual !== workingDirectory || existsSync(path.join(usual, 'secrets.yaml'));
-  return isFolder ? usual : path.join(workingDirectory, 'talos');
+  const defaultFolder = await findDefaultFolder(workingDirectory);
+  const isFolder = defaultFolder !== workingDirectory || existsSync(path.join(defaultFolder, 'secrets.yaml'));
+  return isFolder ? defaultFolder : path.join(workingDirectory, 'talos');
 }
 
 /** Reads from configured machines, using the deployment's talosconfig or else the current one. */
-function memberSource(
+function createMemberSource(
   setup: ClusterSetup,
   program: TalosctlExecutable,
   note: Parameters<typeof createAuditedRunner>[1],
@@ -123,7 +128,7 @@ export const isNewFolder = (names: readonly string[]): boolean =>
  * Opens the folder if it has configurations that no deployment created. Throws an AppError or a file system error.
  * @param joining - the cluster that provides the secrets if the folder lacks them
  */
-async function preparedIn(
+async function findPreparedFolder(
   setup: ClusterSetup,
   folder: string,
   joining: Promise<DiscoveredCluster | null>,
@@ -131,12 +136,12 @@ async function preparedIn(
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const isOwn = names.includes('cluster.yaml') && (names.includes('secrets.yaml') || (await joining) !== null);
   if (isOwn || isNewFolder(names)) return null;
-  const opened = openConfigFolder({ ...folderOptions(setup, true), named: folder });
+  const opened = openConfigFolder({ ...buildFolderOptions(setup, true), named: folder });
   return openPreparedFolder(opened, new AbortController().signal);
 }
 
 /** Returns the talosconfig's cluster if machines can be added to it. */
-async function joinable(
+async function findJoinableCluster(
   { settings }: ClusterSetup,
   program: TalosctlExecutable,
   folder: string,
@@ -157,7 +162,7 @@ function checkCanDeploy(setup: ClusterSetup): void {
   if (setup.settings.readOnly) {
     throw new AppError('configuration', 'readOnly is set: nothing can be deployed', 'Remove it from config.json.');
   }
-  const missing = missingProgram(setup.program.file);
+  const missing = checkTalosctlInstalled(setup.program.file);
   if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
 }
 
@@ -167,12 +172,12 @@ function checkCanDeploy(setup: ClusterSetup): void {
  */
 export async function openDeployment(
   setup: ClusterSetup,
-  { deploy: addresses, replacesControlPlane = false }: WantedDeployment,
+  { deploy: addresses, replacesControlPlane = false }: DeployArguments,
 ): Promise<DeploySource> {
   checkCanDeploy(setup);
   const { settings, stateFolder } = setup;
-  const reach = await reachMachines(setup);
-  const { program } = reach;
+  const access = await openMaintenanceAccess(setup);
+  const { program } = access;
   const isPractice = setup.faults !== null;
   const folder = await resolveDeployFolder(setup);
   const records = openDeployRecordFile(stateFolder, folder);
@@ -182,13 +187,13 @@ export async function openDeployment(
   const createTools = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runLocalProgram, signal });
   // This is not awaited, because requests to a cluster that is gone take a while to fail and the screen would be empty.
   let running: DiscoveredCluster | null | undefined;
-  const joining = joinable(setup, program, folder).catch(() => null);
+  const joining = findJoinableCluster(setup, program, folder).catch(() => null);
   void joining.then((cluster) => {
     running = cluster && { ...cluster, replacesControlPlane };
   });
-  const prepared = await explainingFiles(folder, () => preparedIn(setup, folder, joining));
+  const prepared = await withFolderErrors(folder, () => findPreparedFolder(setup, folder, joining));
   const cluster = (): string => deployment.store.getState().record?.name ?? '';
-  const members = memberSource(setup, program, (call) => audit.note({ cluster: cluster(), ...call }));
+  const members = createMemberSource(setup, program, (call) => audit.note({ cluster: cluster(), ...call }));
 
   /** This says whether the machines join the running cluster. It is undefined until the user has chosen. */
   let joins: boolean | undefined;
@@ -196,18 +201,18 @@ export async function openDeployment(
     now: Date.now,
     maintenance: createMaintenanceClient(program, runLocalProgram),
     members: () => members.get(deployment.store.getState().record),
-    fingerprint: reach.fingerprint,
+    fingerprint: access.fingerprint,
     planFiles: async (choices, machines) =>
       prepared
         ? []
-        : explainingFiles(folder, () =>
+        : withFolderErrors(folder, () =>
             planDeployFiles(folder, choices, machines, { factory, running: running ?? null }),
           ),
     async prepare(choices, machines, files, signal) {
       joins = choices.cluster.joins;
       // A practice cluster installs nothing that would have to be downloaded.
       if (!prepared && !isPractice) {
-        const download = downloader(process.env, factoryLimitMs);
+        const download = createDownloader(process.env, factoryTimeoutMs);
         await registerImageSchematics(
           { url: factoryUrl, download },
           choices.cluster.talos,
@@ -223,11 +228,13 @@ export async function openDeployment(
         files,
         tools: createTools(signal),
       };
-      return explainingFiles(folder, () => (prepared ? prepareTalosconfig(options, prepared) : prepareFolder(options)));
+      return withFolderErrors(folder, () =>
+        prepared ? prepareTalosconfig(options, prepared) : prepareFolder(options),
+      );
     },
     async withConfiguration(machine, use, signal) {
       const joined = (joins ?? unfinished?.isAddition) ? await joining : null;
-      const checked = whenFitting(machine, joined, use);
+      const checked = withVersionCheck(machine, joined, use);
       return prepared
         ? prepared.withConfiguration(machine, createTools(signal), checked)
         : withRenderedConfig(folder, machine, createTools(signal), checked, joined?.configuration);
@@ -238,7 +245,7 @@ export async function openDeployment(
   // Without the lock, two concurrent deployments would bootstrap two machines.
   const lock = lockCluster(stateFolder, folder, Date.now());
   if (lock.kind === 'taken') {
-    reach.close();
+    access.close();
     throw new AppError('other', lock.words, 'Continue there, or quit it first.');
   }
   const unfinished = records.unfinished();
@@ -255,11 +262,11 @@ export async function openDeployment(
     prepared: prepared?.machines ?? [],
     patches: readNodePatches(folder),
     isPractice,
-    releases: openReleases(setup).table,
+    releases: getReleaseCatalogue(setup).table,
     stop() {
       deployment.stop();
       members.stop();
-      reach.close();
+      access.close();
       lock.release();
     },
   };

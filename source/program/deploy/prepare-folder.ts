@@ -21,9 +21,9 @@ import { formatFileTimestamp } from '../../text/file-words.ts';
 import type { ClusterSetup } from '../find.ts';
 
 /** Adds the cluster's context to the talosconfig, and backs up the file if a context is replaced. */
-async function addContext({ talosconfig, name, machines }: DeployRecord, made: string): Promise<void> {
+async function addTalosconfigContext({ talosconfig, name, machines }: DeployRecord, generated: string): Promise<void> {
   const target = await readKubeconfigTarget(talosconfig);
-  const text = mergeTalosconfig(target.text, made, {
+  const text = mergeTalosconfig(target.text, generated, {
     name,
     endpoints: machines.filter(({ role }) => role === 'controlplane').map(({ address }) => address),
     nodes: machines.map(({ address }) => address),
@@ -33,7 +33,10 @@ async function addContext({ talosconfig, name, machines }: DeployRecord, made: s
 }
 
 /** Control planes come first, because workers need one in order to join. */
-function recordedMachines(choices: DeployChoices, machines: readonly BareMachine[]): readonly DeployedMachineRecord[] {
+function buildMachineRecords(
+  choices: DeployChoices,
+  machines: readonly BareMachine[],
+): readonly DeployedMachineRecord[] {
   const workers = choices.machines.filter(({ role }) => role === 'worker');
   return [...listChosenControlPlanes(choices), ...workers].map(({ address, hostname, role, disk: id }) => {
     const disks = machines.find((one) => one.address === address)?.disks ?? [];
@@ -47,7 +50,7 @@ function recordedMachines(choices: DeployChoices, machines: readonly BareMachine
   });
 }
 
-export interface PrepareOptions {
+export interface PrepareFolderOptions {
   readonly setup: ClusterSetup;
   readonly folder: string;
   readonly running: DiscoveredCluster | null;
@@ -66,7 +69,7 @@ async function protectSecrets(folder: string, tools: RenderTools): Promise<void>
 }
 
 /** Returns true if secrets for a new cluster were generated. Throws an AppError on failure. */
-async function makeSecrets({ folder, running, choices, tools }: PrepareOptions): Promise<boolean> {
+async function ensureSecretsFile({ folder, running, choices, tools }: PrepareFolderOptions): Promise<boolean> {
   if (existsSync(path.join(folder, 'secrets.yaml'))) return false;
   const { joins, contract } = choices.cluster;
   const text = await generateSecrets(contract, joins && running ? running.configuration : null, tools);
@@ -75,7 +78,7 @@ async function makeSecrets({ folder, running, choices, tools }: PrepareOptions):
   return !joins;
 }
 
-interface Prepared extends Pick<DeployRecord, 'hasNewSecrets' | 'isPrepared'> {
+interface NewRecordFields extends Pick<DeployRecord, 'hasNewSecrets' | 'isPrepared'> {
   /** This is the name of a new cluster, or null if the machines join the talosconfig's cluster. */
   readonly name: string | null;
   /** These machines in the folder may be control planes. */
@@ -83,9 +86,9 @@ interface Prepared extends Pick<DeployRecord, 'hasNewSecrets' | 'isPrepared'> {
 }
 
 /** Creates the record of a deployment that has not sent anything to a machine yet. */
-function newRecord(
-  { setup, folder, choices, machines }: PrepareOptions,
-  { name, inFolder, ...known }: Prepared,
+function createDeployRecord(
+  { setup, folder, choices, machines }: PrepareFolderOptions,
+  { name, inFolder, ...known }: NewRecordFields,
 ): DeployRecord {
   const isChosen = (one: string): boolean => choices.machines.some(({ hostname }) => hostname === one);
   return {
@@ -95,7 +98,7 @@ function newRecord(
     talosconfig: setup.ownTalosconfig,
     ...known,
     isAddition: choices.cluster.joins,
-    machines: recordedMachines(choices, machines),
+    machines: buildMachineRecords(choices, machines),
     others: inFolder.filter((one) => !isChosen(one)),
     bootstrap: null,
     isFinished: false,
@@ -103,24 +106,27 @@ function newRecord(
 }
 
 /** A folder that already has all configurations only needs a talosconfig. Throws an AppError on failure. */
-export async function prepareTalosconfig(options: PrepareOptions, prepared: PreparedFolder): Promise<DeployRecord> {
+export async function prepareTalosconfig(
+  options: PrepareFolderOptions,
+  prepared: PreparedFolder,
+): Promise<DeployRecord> {
   const { choices, tools } = options;
   const { joins } = choices.cluster;
-  const made = joins ? null : await prepared.talosconfig(tools);
-  const controlPlanesThere = prepared.machines.filter(({ role }) => role === 'controlplane');
-  const record = newRecord(options, {
-    name: made?.name ?? null,
+  const generated = joins ? null : await prepared.talosconfig(tools);
+  const folderControlPlanes = prepared.machines.filter(({ role }) => role === 'controlplane');
+  const record = createDeployRecord(options, {
+    name: generated?.name ?? null,
     // Someone may already have created a cluster with these secrets.
     hasNewSecrets: false,
     isPrepared: true,
-    inFolder: controlPlanesThere.map(({ name }) => name),
+    inFolder: folderControlPlanes.map(({ name }) => name),
   });
-  if (made) await addContext(record, made.text);
+  if (generated) await addTalosconfigContext(record, generated.text);
   return record;
 }
 
 /** Writes the folder, its secrets, and a new cluster's talosconfig. Throws an AppError or a file system error. */
-export async function prepareFolder(options: PrepareOptions): Promise<DeployRecord> {
+export async function prepareFolder(options: PrepareFolderOptions): Promise<DeployRecord> {
   const { folder, choices, files, tools } = options;
   const { joins, name } = choices.cluster;
   // Secrets are written before patches. After an interruption, patches alone would look like another cluster's.
@@ -128,18 +134,18 @@ export async function prepareFolder(options: PrepareOptions): Promise<DeployReco
     folder,
     files.filter(({ file }) => file === '.gitignore'),
   );
-  const hasNewSecrets = await makeSecrets(options);
+  const hasNewSecrets = await ensureSecretsFile(options);
   await writePlannedFiles(
     folder,
     files.filter(({ file }) => file !== '.gitignore'),
   );
-  const record = newRecord(options, {
+  const record = createDeployRecord(options, {
     name: joins ? null : name,
     hasNewSecrets,
     isPrepared: false,
     // The patches do not say which of these machines are control planes.
     inFolder: readNodePatches(folder).map((patch) => patch.name),
   });
-  if (!joins) await addContext(record, await renderTalosconfig(folder, tools));
+  if (!joins) await addTalosconfigContext(record, await renderTalosconfig(folder, tools));
   return record;
 }

@@ -13,17 +13,17 @@ import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { readHistory } from '../history.ts';
-import { readMuted, readMutedIds, writeMutedIds } from '../muted.ts';
+import { readChangeHistory } from '../history.ts';
+import { readAllMuted, readMutedIds, writeMutedIds } from '../muted.ts';
 import { loadClusterIdIntoSurvey } from '../run/unfinished-run.ts';
 import { openTimeline } from '../timeline/timeline.ts';
-import { dialled } from '../way.ts';
+import { withDialer } from '../way.ts';
 
 /** This timeout covers the kubeconfig and the events together. */
-const kubernetesMs = 10_000;
+const kubernetesTimeoutMs = 10_000;
 
 /** A machine that is running responds much sooner than this. */
-const directMs = 5000;
+const directProbeTimeoutMs = 5000;
 
 /** Sets up the doctor's reads that go beyond the live view. The doctor stops with the engine at the latest. */
 export function openDoctor(
@@ -38,18 +38,20 @@ export function openDoctor(
   /** This also reads the storage systems, using the same kubeconfig. */
   async function readWarnings(signal: AbortSignal, isSmall: boolean): Promise<readonly PodWarning[]> {
     // Just after startup, it is not yet known which node can provide the kubeconfig.
-    await waitUntilFullyRead(cluster, kubernetesMs, (state) => selectControlPlanesToTry(state) !== null);
+    await waitUntilFullyRead(cluster, kubernetesTimeoutMs, (state) => selectControlPlanesToTry(state) !== null);
     const kubeconfig = await engine.readKubeconfig(signal);
     if ('problem' in kubeconfig) {
       const error = new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
       if (!signal.aborted) storage.fail(error.toFailure());
       throw error;
     }
-    const systems = storage.read(kubeconfig.value, kubernetesMs);
+    const systems = storage.read(kubeconfig.value, kubernetesTimeoutMs);
     const { listPodWarnings } = await import('../../kubernetes/list-warnings.ts');
-    return listPodWarnings(kubeconfig.value, dialled(transport, { signal, timeoutMs: kubernetesMs }), isSmall).finally(
-      () => systems,
-    );
+    return listPodWarnings(
+      kubeconfig.value,
+      withDialer(transport, { signal, timeoutMs: kubernetesTimeoutMs }),
+      isSmall,
+    ).finally(() => systems);
   }
 
   async function readRollback(): Promise<KubernetesRollback | null> {
@@ -67,7 +69,7 @@ export function openDoctor(
     if (settings.talosconfig?.isOmni) return 'silent';
     const { values } = await client.readFact('version', [address], {
       endpoint: address,
-      timeoutMs: directMs,
+      timeoutMs: directProbeTimeoutMs,
       signal,
     });
     return values.has(address) ? 'configured' : 'silent';
@@ -79,7 +81,7 @@ export function openDoctor(
     readFromNodes: feed.readFromNodes,
     look: transport.link === null ? maintenance.look : probeDirectly,
     readWarnings,
-    readChanges: () => readHistory(setup, cluster.getState()),
+    readChanges: () => readChangeHistory(setup, cluster.getState()),
     readWayBack: readRollback,
     readUnexpectedBoots: timeline.readUnexpectedBoots,
     checkApiServers: engine.apiServers.read,
@@ -87,7 +89,7 @@ export function openDoctor(
       if (error instanceof AppError) return error.toFailure();
       throw error;
     },
-    muted: readMuted(setup, cluster.getState()),
+    muted: readAllMuted(setup, cluster.getState()),
     now: Date.now,
   });
   beforeStop(async () => doctor.stop());
@@ -95,7 +97,7 @@ export function openDoctor(
 }
 
 /** Mutes one more finding, or unmutes all if `id` is null. File system errors are thrown. */
-export async function changeMuted(
+export async function updateMutedFindings(
   doctor: DoctorController,
   { store }: Engine,
   setup: ClusterSetup,
@@ -104,7 +106,7 @@ export async function changeMuted(
   const cluster = store.getState();
   // Another talos-tui may have muted something since this one started.
   await writeMutedIds(setup, cluster, id === null ? [] : [...new Set([...readMutedIds(setup, cluster), id])]);
-  const muted = readMuted(setup, cluster);
+  const muted = readAllMuted(setup, cluster);
   updateStore(store, (state) => ({ ...state, muted }));
   doctor.store.setState({ muted });
 }

@@ -6,7 +6,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 
 /** Lets the user confirm which nodes get which patch. It saves what was shown, even if the folder has changed since. */
-export function patchQuestion(
+export function createPatchAssigner(
   reader: Pick<DriftReader, 'store' | 'read'>,
   open: () => Promise<Pick<ConfigFolder, 'assign'>>,
 ): DriftSource['patches'] {

@@ -20,15 +20,15 @@ import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftSource, FolderPatch } from '../../ui/core/data-sources.ts';
-import { patchQuestion } from './assign-patches.ts';
+import { createPatchAssigner } from './assign-patches.ts';
 
-interface Machine {
+interface ComparedMachine {
   readonly address: string;
   readonly comparison: NodeComparison & { readonly kind: 'compared' };
 }
 
 /** Describes a line whose version is outdated after an upgrade, and the machines that show this. */
-interface Line {
+interface OutdatedLine {
   readonly place: FolderLocation;
   readonly difference: ConfigDifference;
   readonly from: string;
@@ -38,15 +38,18 @@ interface Line {
 
 const getLocationKey = ({ file, line }: FolderLocation): string => `${file}:${line}`;
 
-function linesBehind(machines: readonly Machine[], written: FolderSourceLocator): readonly Line[] {
-  const lines = new Map<string, Line>();
+function findOutdatedLines(
+  machines: readonly ComparedMachine[],
+  locator: FolderSourceLocator,
+): readonly OutdatedLine[] {
+  const lines = new Map<string, OutdatedLine>();
   for (const { address, comparison } of machines) {
     for (const difference of comparison.drift.differences) {
       const versions = getFolderVersionUpdate(difference);
-      const place = versions && written.place(address, comparison.file, difference);
-      if (!place) continue;
-      const key = `${getLocationKey(place)} ${versions.to}`;
-      const line = lines.get(key) ?? { place, difference, ...versions, machines: new Set<string>() };
+      const location = versions && locator.place(address, comparison.file, difference);
+      if (!location) continue;
+      const key = `${getLocationKey(location)} ${versions.to}`;
+      const line = lines.get(key) ?? { place: location, difference, ...versions, machines: new Set<string>() };
       line.machines.add(address);
       lines.set(key, line);
     }
@@ -55,28 +58,33 @@ function linesBehind(machines: readonly Machine[], written: FolderSourceLocator)
 }
 
 /** Returns true if another machine gets its version from the same line but runs a different version. */
-function isShared(line: Line, folder: string, machines: readonly Machine[], written: FolderSourceLocator): boolean {
+function isSharedWithOthers(
+  line: OutdatedLine,
+  folder: string,
+  machines: readonly ComparedMachine[],
+  locator: FolderSourceLocator,
+): boolean {
   return machines.some(({ address, comparison: { file } }) => {
     if (line.machines.has(address)) return false;
     // A complete configuration does not apply to machines that use another file.
-    const isWhole = machines.some((one) => path.join(folder, one.comparison.file) === line.place.file);
-    if (isWhole && path.join(folder, file) !== line.place.file) return false;
-    const place = written.place(address, file, line.difference);
-    return place !== null && getLocationKey(place) === getLocationKey(line.place);
+    const isCompleteConfig = machines.some((one) => path.join(folder, one.comparison.file) === line.place.file);
+    if (isCompleteConfig && path.join(folder, file) !== line.place.file) return false;
+    const location = locator.place(address, file, line.difference);
+    return location !== null && getLocationKey(location) === getLocationKey(line.place);
   });
 }
 
 /** Returns the lines to change after an upgrade, or why there are none. A shared line waits for all its machines. */
-export async function findVersions(
+export async function planVersionEdits(
   { folder, nodes }: DriftState,
-  written: FolderSourceLocator | null,
+  locator: FolderSourceLocator | null,
 ): Promise<PendingVersionEdits | string> {
-  if (folder.kind !== 'read' || written === null) return 'the folder does not show where its versions are';
+  if (folder.kind !== 'read' || locator === null) return 'the folder does not show where its versions are';
   const machines = Object.entries(nodes).flatMap(([address, comparison]) =>
     comparison.kind === 'compared' ? [{ address, comparison }] : [],
   );
-  const lines = linesBehind(machines, written);
-  const waiting = lines.filter((line) => isShared(line, folder.path, machines, written));
+  const lines = findOutdatedLines(machines, locator);
+  const waiting = lines.filter((line) => isSharedWithOthers(line, folder.path, machines, locator));
   const ready = lines.filter((line) => !waiting.includes(line));
   const { findVersionEdits } = await import('../../folder/version-edits.ts');
   const result = await findVersionEdits(folder.path, ready);
@@ -87,7 +95,7 @@ export async function findVersions(
 }
 
 /** Provides the actions of the page that compares the nodes with the folder. */
-export function driftSource(reader: DriftReader, open: () => Promise<ConfigFolder>): DriftSource {
+export function createDriftSource(reader: DriftReader, open: () => Promise<ConfigFolder>): DriftSource {
   const { store } = reader;
 
   async function forFolder(
@@ -121,15 +129,15 @@ export function driftSource(reader: DriftReader, open: () => Promise<ConfigFolde
     }
   }
 
-  async function writeDown(): Promise<string> {
+  async function saveClusterSettings(): Promise<string> {
     try {
       const file = await (await open()).saveClusterSettings();
       if (file === null) return 'nothing to write: the folder has all values';
       void reader.read();
       return sanitizeLine(`written to ${file}`);
     } catch (error) {
-      const isThere = (error as NodeJS.ErrnoException).code === 'EEXIST';
-      return `not written: ${isThere ? 'the folder already has a cluster.yaml' : explainError(error)}`;
+      const alreadyExists = (error as NodeJS.ErrnoException).code === 'EEXIST';
+      return `not written: ${alreadyExists ? 'the folder already has a cluster.yaml' : explainError(error)}`;
     }
   }
 
@@ -169,18 +177,18 @@ export function driftSource(reader: DriftReader, open: () => Promise<ConfigFolde
       const { folder: view, nodes } = store.getState();
       const comparison = nodes[address];
       if (comparison?.kind !== 'compared' || view.kind !== 'read') return null;
-      const place = findDifferenceLocation(comparison, difference);
-      return place && { file: `${view.path}/${place.file}`, line: place.line };
+      const location = findDifferenceLocation(comparison, difference);
+      return location && { file: `${view.path}/${location.file}`, line: location.line };
     },
     async findVersions() {
-      const result = await findVersions(store.getState(), (await open()).written());
+      const result = await planVersionEdits(store.getState(), (await open()).written());
       if (typeof result === 'string') return result;
       store.setState({ edits: result });
       return null;
     },
     writeVersions,
-    saveClusterSettings: writeDown,
-    patches: patchQuestion(reader, open),
+    saveClusterSettings,
+    patches: createPatchAssigner(reader, open),
     trust,
   };
 }

@@ -17,12 +17,12 @@ import { runLocalProgram } from '../../talosctl/child.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import { type ClusterSetup, getSearchedPathsIfMissing } from '../find.ts';
-import { driftSource } from './drift-source.ts';
+import { createDriftSource } from './drift-source.ts';
 
 /** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */
-export function folderOptions(
+export function buildFolderOptions(
   { settings, practiceConfiguration, program }: ClusterSetup,
-  isWanted: boolean,
+  isInteractive: boolean,
 ): FolderOptions {
   const places = getHostEnvironment();
   return {
@@ -37,7 +37,7 @@ export function folderOptions(
     ...(practiceConfiguration === null && { answers: createPatchAnswerStore(places, settings.configFile) }),
     talosctl: program,
     run: runLocalProgram,
-    isWanted,
+    isWanted: isInteractive,
     isInstalled: (file) => getSearchedPathsIfMissing(file, process.env.PATH) === null,
   };
 }
@@ -50,14 +50,17 @@ export function getCertificatePublicKey(pem: string): string | null {
   }
 }
 
-const tries = 3;
+const maxNodesToTry = 3;
 
 /** Gives the folder reader access to the cluster, for the values that the folder does not define itself. */
-export function runningCluster(state: ClusterState, { feed, client }: Pick<Engine, 'feed' | 'client'>): RunningCluster {
+export function createRunningCluster(
+  state: ClusterState,
+  { feed, client }: Pick<Engine, 'feed' | 'client'>,
+): RunningCluster {
   const nodes = selectNodes(state.nodes);
   const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
-  const [first, others] = [true, false].map((wanted) =>
-    nodes.filter((node) => isAnswering(node) && (getNodeRole(node) === 'controlplane') === wanted),
+  const [first, others] = [true, false].map((isControlPlane) =>
+    nodes.filter((node) => isAnswering(node) && (getNodeRole(node) === 'controlplane') === isControlPlane),
   );
 
   async function readNode(
@@ -95,7 +98,7 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
       const forbidden = findConfigReadBlocker(state);
       if (forbidden !== null) return { problem: forbidden };
       let last: NodeConfigReport | { readonly problem: string } = { problem: 'no node responds' };
-      for (const node of [...(first ?? []), ...(others ?? [])].slice(0, tries)) {
+      for (const node of [...(first ?? []), ...(others ?? [])].slice(0, maxNodesToTry)) {
         last = await readNode(node, signal);
         if ('documents' in last) return last;
       }
@@ -105,11 +108,11 @@ export function runningCluster(state: ClusterState, { feed, client }: Pick<Engin
 }
 
 /** Returns the patches whose nodes the user has yet to confirm, or null. None of the folder's programs is run. */
-export async function unconfirmedPatches(engine: Engine, setup: ClusterSetup) {
+export async function findUnconfirmedPatches(engine: Engine, setup: ClusterSetup) {
   const { openConfigFolder } = await import('../../folder/open-folder.ts');
   const trust = { isTrusted: async () => false, add: async () => {} };
-  const folder = openConfigFolder({ ...folderOptions(setup, false), trust });
-  const cluster = runningCluster(engine.store.getState(), engine);
+  const folder = openConfigFolder({ ...buildFolderOptions(setup, false), trust });
+  const cluster = createRunningCluster(engine.store.getState(), engine);
   const reading = await folder.read(cluster, new AbortController().signal);
   if (reading.kind !== 'read' || reading.assignments?.isConfirmed !== false) return null;
   return {
@@ -123,12 +126,12 @@ export async function unconfirmedPatches(engine: Engine, setup: ClusterSetup) {
 export type FolderOpener = () => Promise<ConfigFolder>;
 
 /** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */
-export function folderOpener(setup: ClusterSetup, isWanted: boolean): FolderOpener {
+export function createFolderOpener(setup: ClusterSetup, isInteractive: boolean): FolderOpener {
   let opened: Promise<ConfigFolder> | null = null;
   // The module is imported lazily, because the first frame does not need it.
   return () => {
     opened ??= import('../../folder/open-folder.ts').then(({ openConfigFolder }) =>
-      openConfigFolder(folderOptions(setup, isWanted)),
+      openConfigFolder(buildFolderOptions(setup, isInteractive)),
     );
     return opened;
   };
@@ -146,10 +149,10 @@ export function openDrift(
     channel,
     publicKeyOf: getCertificatePublicKey,
     folder: {
-      read: async (state, signal) => (await open()).read(runningCluster(state, engine), signal),
+      read: async (state, signal) => (await open()).read(createRunningCluster(state, engine), signal),
       watch: watchFolder,
     },
   });
   engine.beforeStop(async () => reader.stop());
-  return { reader, source: driftSource(reader, open) };
+  return { reader, source: createDriftSource(reader, open) };
 }

@@ -16,8 +16,8 @@ import type { ClusterSetup } from '../find.ts';
 
 const factoryTimeoutMs = 15_000;
 
-const download: Downloader = async (...request) =>
-  (await import('../releases/download.ts')).downloader(process.env, factoryTimeoutMs)(...request);
+const downloadFromFactory: Downloader = async (...request) =>
+  (await import('../releases/download.ts')).createDownloader(process.env, factoryTimeoutMs)(...request);
 
 /** Returns the configured Image Factory. A practice cluster has its own, which makes no network requests. */
 export const getImageFactory = ({
@@ -25,14 +25,14 @@ export const getImageFactory = ({
   practiceFactory,
 }: Pick<ClusterSetup, 'settings' | 'practiceFactory'>): ImageFactoryClient => ({
   url: settings.upgrade.imageFactory,
-  download: practiceFactory ?? download,
+  download: practiceFactory ?? downloadFromFactory,
 });
 
 /**
  * Returns the edit for a name that the user typed, or an error message.
  * @param known - the extensions to choose from; if null, the factory's list is unknown and any valid name is accepted
  */
-export function typedEdit(typed: SchematicEdit, known: readonly string[] | null): SchematicEdit | string {
+export function resolveTypedEdit(typed: SchematicEdit, known: readonly string[] | null): SchematicEdit | string {
   const quoted = JSON.stringify(sanitizeLine(typed.name));
   if (typed.kind === 'argument') {
     return !typed.isAdded || isUnquotedKernelArg(typed.name)
@@ -46,21 +46,21 @@ export function typedEdit(typed: SchematicEdit, known: readonly string[] | null)
   const name = known.find((one) => one === full) ?? known.find((one) => normalizeExtensionName(one) === short);
   if (name !== undefined) return { ...typed, name };
   const names = known.map(normalizeExtensionName);
-  const meant = findSimilarName(short, names) ?? names.find((one) => one.includes(short));
-  return `unknown extension ${quoted}${meant ? `; did you mean ${meant}?` : ''}`;
+  const suggestion = findSimilarName(short, names) ?? names.find((one) => one.includes(short));
+  return `unknown extension ${quoted}${suggestion ? `; did you mean ${suggestion}?` : ''}`;
 }
 
 /** Creates the data source for the extensions page. */
-export function openExtensions(factory: ImageFactoryClient): ExtensionsSource {
+export function openExtensionsSource(factory: ImageFactoryClient): ExtensionsSource {
   const store = createExtensionsDraftStore();
   let latest = 0;
 
   /** Returns null if the request failed, or if the user has since left or requested something else. */
   async function trackRequest<T extends object>(request: Promise<T | { readonly problem: string }>): Promise<T | null> {
-    const own = ++latest;
+    const requestId = ++latest;
     store.setState({ isAsking: true, problem: null });
     const result = await request;
-    if (own !== latest) return null;
+    if (requestId !== latest) return null;
     store.setState({ isAsking: false, problem: 'problem' in result ? result.problem : null });
     return 'problem' in result ? null : result;
   }
@@ -72,7 +72,7 @@ export function openExtensions(factory: ImageFactoryClient): ExtensionsSource {
       const official = await trackRequest(fetchOfficialExtensions(factory, findNewestTalosVersion(nodes)));
       if (official) store.setState({ official });
     },
-    typed: (edit) => typedEdit(edit, store.getState().official?.map(({ name }) => name) ?? null),
+    typed: (edit) => resolveTypedEdit(edit, store.getState().official?.map(({ name }) => name) ?? null),
     mark: (edits) => store.setState({ edits, problem: null }),
     async propose(nodes) {
       const proposal = await trackRequest(proposeSchematics(factory, nodes, store.getState().edits));

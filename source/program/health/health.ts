@@ -2,7 +2,7 @@ import { createHealthRunner, type HealthRunner } from '../../state/health/health
 import type { Engine } from '../engine.ts';
 
 /** Runs `talosctl health` on demand. It stops with the engine at the latest. */
-export function openHealth({
+export function openHealthCheck({
   store: cluster,
   feed,
   beforeStop,

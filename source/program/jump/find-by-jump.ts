@@ -11,9 +11,9 @@ export type TerminalHandover = <T>(work: () => Promise<T>) => Promise<T>;
 // The jump host modules are imported lazily, because most clusters need no jump host.
 
 /** Opens the first connection. @throws AppError if a retry cannot succeed without the user */
-async function connect(jumpHost: JumpHostSettings, handOver: TerminalHandover): Promise<SshLink> {
-  const { prepareLink } = await import('./jump-way.ts');
-  const link = prepareLink(jumpHost);
+async function connectToJumpHost(jumpHost: JumpHostSettings, handOver: TerminalHandover): Promise<SshLink> {
+  const { prepareSshLink } = await import('./jump-way.ts');
+  const link = prepareSshLink(jumpHost);
   const state = await handOver(() => link.open(true));
   if (state.kind !== 'lost' || state.retryInSeconds !== null) return link;
   await link.close();
@@ -22,7 +22,7 @@ async function connect(jumpHost: JumpHostSettings, handOver: TerminalHandover): 
 }
 
 /** @throws AppError if the file on the jump host is unreadable or empty */
-async function readTalosconfigThere({ sshTarget }: SshLink, file: string) {
+async function readRemoteTalosconfig({ sshTarget }: SshLink, file: string) {
   const { buildReadFileCommand } = await import('../../jump/scripts.ts');
   const { runRemoteCommand } = await import('../../jump/session.ts');
   const { exitCode, stdout, stderr } = await runRemoteCommand(sshTarget, buildReadFileCommand(file));
@@ -62,46 +62,51 @@ export interface JumpSetup {
  * Resolves the settings and, if there is a jump host, its transport, which may still be connecting.
  * @throws AppError
  */
-export async function findByJump(
+export async function resolveJumpSetup(
   input: ResolveSettingsInput,
   handOver: TerminalHandover,
   isInstalled: (program: string) => boolean,
 ): Promise<JumpSetup> {
   let link: SshLink | null = null;
-  const readThere = async (jumpHost: JumpHostSettings) => {
-    link ??= await connect(jumpHost, handOver);
-    return readTalosconfigThere(link, jumpHost.talosconfig ?? '');
+  const readRemote = async (jumpHost: JumpHostSettings) => {
+    link ??= await connectToJumpHost(jumpHost, handOver);
+    return readRemoteTalosconfig(link, jumpHost.talosconfig ?? '');
   };
-  const settle = (flags: SettingsFlags) => resolveSettings({ ...input, flags, readRemote: readThere });
+  const settle = (flags: SettingsFlags) => resolveSettings({ ...input, flags, readRemote });
   const configured = await settle(input.flags);
-  const { jumpHost: wanted, talosconfig } = configured;
-  const asWanted = withTalosctl(configured, input.flags);
-  if (!wanted) return { settings: asWanted, transport: null, settle, openLink: null };
+  const { jumpHost: requested, talosconfig } = configured;
+  const asRequested = withRemoteTalosctl(configured, input.flags);
+  if (!requested) return { settings: asRequested, transport: null, settle, openLink: null };
   if (!talosconfig) {
-    return { settings: asWanted, transport: null, settle, openLink: async () => link ?? connect(wanted, handOver) };
+    return {
+      settings: asRequested,
+      transport: null,
+      settle,
+      openLink: async () => link ?? connectToJumpHost(requested, handOver),
+    };
   }
-  const open = link ?? (await connect(wanted, handOver));
-  const there = wanted.mode === 'remote' ? await checkRemoteTalosctl(open, asWanted.talosctlPath) : null;
+  const open = link ?? (await connectToJumpHost(requested, handOver));
+  const remoteStatus = requested.mode === 'remote' ? await checkRemoteTalosctl(open, asRequested.talosctlPath) : null;
   // If both machines lack talosctl, the error is about the jump host.
-  const fallsBack =
-    wanted.mayForward === true &&
-    (there === 'no shell' || (there === 'missing' && isInstalled(configured.talosctlPath)));
-  const inMode = async (flags: SettingsFlags): Promise<Settings> =>
-    withTalosctl(await settle(fallsBack ? { ...flags, jumpMode: 'forward' } : flags), flags);
-  const settings = fallsBack ? await inMode(input.flags) : asWanted;
-  const jumpHost = settings.jumpHost ?? wanted;
+  const shouldForward =
+    requested.mayForward === true &&
+    (remoteStatus === 'no shell' || (remoteStatus === 'missing' && isInstalled(configured.talosctlPath)));
+  const resolveInMode = async (flags: SettingsFlags): Promise<Settings> =>
+    withRemoteTalosctl(await settle(shouldForward ? { ...flags, jumpMode: 'forward' } : flags), flags);
+  const settings = shouldForward ? await resolveInMode(input.flags) : asRequested;
+  const jumpHost = settings.jumpHost ?? requested;
   const { readTalosconfigText } = await import('../../jump/session.ts');
   const { createJumpTransport } = await import('./jump-way.ts');
-  const { firstUseNotes } = await import('./first-use.ts');
+  const { takeFirstUseNotices } = await import('./first-use.ts');
   const { remoteTalosctlMissingFailure } = await import('../../jump/through-the-link.ts');
   const isSent = jumpHost.mode === 'remote' && jumpHost.talosconfig === null;
   const send = (path: string): void => open.sendTalosconfig(readTalosconfigText(path));
   if (isSent) send(talosconfig.path);
   const isUp = open.getState().kind === 'up';
-  const notes = isSent || fallsBack ? await firstUseNotes(getStateFolder(input), jumpHost, isUp) : [];
+  const notes = isSent || shouldForward ? await takeFirstUseNotices(getStateFolder(input), jumpHost, isUp) : [];
   // This is a warning because not every command prints why its nodes could not be read.
   const missing =
-    there === 'missing' && !fallsBack
+    remoteStatus === 'missing' && !shouldForward
       ? [`${remoteTalosctlMissingFailure.message}: ${remoteTalosctlMissingFailure.hint}`]
       : [];
   return {
@@ -109,7 +114,7 @@ export async function findByJump(
     openLink: async () => open,
     transport: await createJumpTransport(settings, jumpHost, open),
     async settle(flags) {
-      const renewed = await inMode(flags);
+      const renewed = await resolveInMode(flags);
       if (isSent && renewed.talosconfig) send(renewed.talosconfig.path);
       return renewed;
     },
@@ -117,7 +122,7 @@ export async function findByJump(
 }
 
 /** In remote mode, `talosctlPath` must name the talosctl on the jump host. */
-function withTalosctl(settings: Settings, { talosctl }: SettingsFlags): Settings {
+function withRemoteTalosctl(settings: Settings, { talosctl }: SettingsFlags): Settings {
   const { jumpHost } = settings;
   if (jumpHost?.mode !== 'remote') return settings;
   return { ...settings, talosctlPath: talosctl ?? jumpHost.talosctlPath };

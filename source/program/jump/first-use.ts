@@ -5,7 +5,7 @@ import type { JumpHostSettings } from '../../config/settings.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** These describe side effects that the user should know of. The screen has one line, so the fact comes first. */
-const notes = {
+const noticesByMode = {
   remote: (host: string) =>
     `your talosconfig is copied to a private directory in ${host}:/tmp until you disconnect; --jump-mode forward keeps it on this machine`,
   forward: (host: string) =>
@@ -16,7 +16,7 @@ const notes = {
  * Returns a notice the first time a mode is used with a jump host. An empty file records the use.
  * @param isConnected - if false, the use is not recorded, because a command exits before it prints the notice
  */
-export async function firstUseNotes(
+export async function takeFirstUseNotices(
   stateFolder: string,
   { destination, port, mode }: JumpHostSettings,
   isConnected: boolean,
@@ -33,5 +33,5 @@ export async function firstUseNotes(
   } catch {
     // If the use cannot be recorded, the notice is shown again next time.
   }
-  return [notes[mode](sanitizeLine(destination))];
+  return [noticesByMode[mode](sanitizeLine(destination))];
 }

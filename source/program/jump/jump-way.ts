@@ -32,19 +32,19 @@ const maxSocketFolderLength = 60;
  * An SSH server allows 10 sessions per connection (MaxSessions): one guards our remote folder, these are pooled, and
  * two serve a step or a file. One more is open while all calls and streams are busy (through-the-link.ts).
  */
-const sessionsKept = 7;
+const maxPooledSessions = 7;
 
 /** Returns the parent of the folder that will hold the SSH control socket. */
-function socketsFolder(): string {
+function findSocketFolder(): string {
   const runtime = process.env.XDG_RUNTIME_DIR;
   const folders = [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), tmpdir()];
   return folders.find((one) => one.length <= maxSocketFolderLength) ?? '/tmp';
 }
 
 /** Creates the connection to the jump host without opening it. */
-export function prepareLink({ destination, port, mode, mayForward }: JumpHostSettings): SshLink {
+export function prepareSshLink({ destination, port, mode, mayForward }: JumpHostSettings): SshLink {
   const host = { destination, port };
-  const folder = makeControlFolder(socketsFolder(), host);
+  const folder = makeControlFolder(findSocketFolder(), host);
   removeFolderOnExit(folder);
   const sshTarget = { host, controlPath: getControlSocketPath(folder), overrides: findOverrides(host) };
   const link = createSshLink(sshTarget, mode === 'remote' && !mayForward);
@@ -63,53 +63,53 @@ export function prepareLink({ destination, port, mode, mayForward }: JumpHostSet
 }
 
 /** The supervisor runs this script in place of talosctl. An unbuilt checkout uses its source file. */
-function carrier(): string {
+function getStepRelayPath(): string {
   const name = import.meta.url.endsWith('.ts') ? '../../jump/carry-step.ts' : './carry-step.js';
   return fileURLToPath(new URL(name, import.meta.url));
 }
 
-const carriedBy = (carried: JumpStepRequest) => ({
+const buildRelayCommand = (carried: JumpStepRequest) => ({
   file: process.execPath,
-  arguments: [carrier(), JSON.stringify(carried)],
+  arguments: [getStepRelayPath(), JSON.stringify(carried)],
   environment: {},
   isElsewhere: carried.mode === 'remote',
   ...(carried.hasInput && { hasInput: true }),
 });
 
-const nameOfStep = (): string => randomBytes(8).toString('hex');
+const createStepId = (): string => randomBytes(8).toString('hex');
 
 /** Runs talosctl on the jump host. Unless `isConfigRemote`, the talosconfig is copied there until we exit. */
-function createRemoteTransport(settings: Settings, link: SshLink, liesThere: boolean): Transport {
+function createRemoteTransport(settings: Settings, link: SshLink, isConfigRemote: boolean): Transport {
   const { sshTarget } = link;
   const jump = { mode: 'remote', ssh: buildSshArguments(sshTarget) } as const;
   const own = { ...getTalosIdentity(settings), jump };
   const sent = { talosconfig: `${link.folder}/talosconfig`, jump: { ...jump, sentFrom: own.talosconfig } };
-  const identity = liesThere ? own : { ...own, ...sent };
-  const shared = createWorkerPool(() => spawnRemoteCommand(sshTarget, workerCommand), sessionsKept);
-  const apart = createWorkerPool(() => spawnRemoteCommand({ ...sshTarget, controlPath: 'none' }, workerCommand), 0);
+  const identity = isConfigRemote ? own : { ...own, ...sent };
+  const shared = createWorkerPool(() => spawnRemoteCommand(sshTarget, workerCommand), maxPooledSessions);
+  const dedicated = createWorkerPool(() => spawnRemoteCommand({ ...sshTarget, controlPath: 'none' }, workerCommand), 0);
   return {
     file: 'ssh',
     identity,
     open(file) {
-      const over = (workers: RemoteWorkerPool) =>
+      const createRunnerFor = (workers: RemoteWorkerPool) =>
         createRemoteRunner(workers, ({ command, endpoint, nodes }) => [
           file,
           ...buildTalosctlArguments(command, { endpoint, nodes }, identity),
         ]);
-      return withFileTransfer(withReconnectRetry(over(shared), link, over(apart)), link);
+      return withFileTransfer(withReconnectRetry(createRunnerFor(shared), link, createRunnerFor(dedicated)), link);
     },
     step(program, command, target) {
-      const step = nameOfStep();
-      const known = liesThere ? own : { ...own, talosconfig: getStepTalosconfigPath(step) };
+      const step = createStepId();
+      const stepIdentity = isConfigRemote ? own : { ...own, talosconfig: getStepTalosconfigPath(step) };
       const { hasInput = false } = getStepInputOption(command);
       const words = command.map((word) => (word === privateFileArgument ? getStepInputPath(step) : word));
-      return carriedBy({
+      return buildRelayCommand({
         mode: 'remote',
         sshTarget,
         step,
         program,
-        arguments: buildTalosctlArguments(words, target, known),
-        talosconfig: liesThere ? null : own.talosconfig,
+        arguments: buildTalosctlArguments(words, target, stepIdentity),
+        talosconfig: isConfigRemote ? null : own.talosconfig,
         hasInput,
       });
     },
@@ -118,7 +118,7 @@ function createRemoteTransport(settings: Settings, link: SshLink, liesThere: boo
       ...link,
       close() {
         shared.close();
-        apart.close();
+        dedicated.close();
         return link.close();
       },
     },
@@ -151,7 +151,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
       return withReconnectRetry(createProcessRunner(program, identity), link, null);
     },
     step: (program, command, target) =>
-      carriedBy({
+      buildRelayCommand({
         mode: 'forward',
         sshTarget,
         program,

@@ -10,7 +10,7 @@ import type { KubeconfigFormValues, KubeconfigSource } from '../../ui/core/data-
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
-export function kubeconfigFiles({ store, survey, beforeStop }: Engine): KubeconfigExporter {
+export function openKubeconfigFiles({ store, survey, beforeStop }: Engine): KubeconfigExporter {
   const files = createKubeconfigExporter({
     cluster: store,
     survey,
@@ -26,17 +26,17 @@ export function kubeconfigFiles({ store, survey, beforeStop }: Engine): Kubeconf
 }
 
 /** kubectl writes new entries to its first existing file, or else the last (client-go, `GetDefaultFilename`). */
-export function userKubeconfig(places: HostEnvironment): string {
+export function findUserKubeconfig(places: HostEnvironment): string {
   const all = listKubeconfigPaths(places);
   return all.find((file) => existsSync(file)) ?? all.at(-1) ?? '';
 }
 
-export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterSetup): KubeconfigSource {
-  const files = kubeconfigFiles(engine);
+export function openKubeconfigSource(engine: Engine, { faults, stateFolder }: ClusterSetup): KubeconfigSource {
+  const files = openKubeconfigFiles(engine);
   const places = getHostEnvironment();
   const { workingDirectory, homeDirectory } = places;
-  const toRequest = ({ typed, ...wishes }: KubeconfigFormValues) => ({
-    ...wishes,
+  const toRequest = ({ typed, ...options }: KubeconfigFormValues) => ({
+    ...options,
     path: expandPath(typed.trim(), workingDirectory, homeDirectory),
   });
   return {
@@ -47,13 +47,13 @@ export function openKubeconfig(engine: Engine, { faults, stateFolder }: ClusterS
       const name = toFileNamePart(getLastValue(clusterName) ?? context);
       // A practice cluster's kubeconfig is useless once the cluster has ended.
       const isPractice = faults !== null;
-      const merge = isPractice ? path.join(stateFolder, 'kube', 'config') : userKubeconfig(places);
+      const merge = isPractice ? path.join(stateFolder, 'kube', 'config') : findUserKubeconfig(places);
       const folder = isPractice ? stateFolder : workingDirectory;
       const own = path.join(folder, `kubeconfig-${name}`);
       return { merge: formatDisplayPath(merge, homeDirectory), own: formatDisplayPath(own, homeDirectory) };
     },
-    open: (wanted) => void files.open().then(() => files.look(toRequest(wanted))),
-    look: (wanted) => void files.look(toRequest(wanted)),
+    open: (request) => void files.open().then(() => files.look(toRequest(request))),
+    look: (request) => void files.look(toRequest(request)),
     write: files.write,
     close: files.close,
   };

@@ -6,7 +6,7 @@ import { type ClusterMeters, emptyGauges } from '../../domain/meters/meters.ts';
 import { maxSeriesMinutes, outageMark, type PercentSeries } from '../../domain/meters/series.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { MeterStorage } from '../../state/meters/meter-recorder.ts';
-import { keepForNextStart } from '../remembered-file.ts';
+import { saveForNextStart } from '../remembered-file.ts';
 
 const maxSavedNodes = 1000;
 const maxFileBytes = 2_000_000;
@@ -23,9 +23,9 @@ const fileSchema = z.object({
   nodes: z.array(z.tuple([z.string(), seriesSchema, seriesSchema])).max(maxSavedNodes),
 });
 
-const encoded = (series: PercentSeries): string => Buffer.from(series).toString('base64');
+const encodeSeries = (series: PercentSeries): string => Buffer.from(series).toString('base64');
 
-async function load(file: string): Promise<ClusterMeters | null> {
+async function loadMeters(file: string): Promise<ClusterMeters | null> {
   try {
     const stats = await stat(file);
     if (!stats.isFile() || stats.size > maxFileBytes) return null;
@@ -38,19 +38,19 @@ async function load(file: string): Promise<ClusterMeters | null> {
   }
 }
 
-async function save(file: string, { minute, watched, byAddress }: ClusterMeters): Promise<void> {
+async function saveMeters(file: string, { minute, watched, byAddress }: ClusterMeters): Promise<void> {
   const nodes = Object.entries(byAddress)
     .slice(0, maxSavedNodes)
-    .map(([address, { cpu, memory }]) => [address, encoded(cpu), encoded(memory)]);
-  if (nodes.length > 0) await keepForNextStart(file, { version: 1, minute, watched: encoded(watched), nodes });
+    .map(([address, { cpu, memory }]) => [address, encodeSeries(cpu), encodeSeries(memory)]);
+  if (nodes.length > 0) await saveForNextStart(file, { version: 1, minute, watched: encodeSeries(watched), nodes });
 }
 
 /** Each cluster has one file, whatever its context is called. */
-export function meterFile(
+export function createMeterStorage(
   stateFolder: string,
   { clusterKey, context, endpoints }: Pick<ClusterState, 'clusterKey' | 'context' | 'endpoints'>,
 ): MeterStorage {
   const cluster = createHash('sha256').update(clusterKey ?? JSON.stringify([context, ...endpoints]));
   const file = path.join(stateFolder, 'graphs', `${cluster.digest('hex').slice(0, 16)}.json`);
-  return { load: () => load(file), save: (meters) => save(file, meters) };
+  return { load: () => loadMeters(file), save: (meters) => saveMeters(file, meters) };
 }

@@ -7,19 +7,19 @@ import { startMeterRecorder } from '../../state/meters/meter-recorder.ts';
 import type { MetersSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { meterFile } from './meter-file.ts';
+import { createMeterStorage } from './meter-file.ts';
 
 /** The history is loaded only after the first screen has been drawn. */
-const afterFirstScreenMs = 100;
+const historyLoadDelayMs = 100;
 
 /** Feeds the graphs and gauges of the first screen until the engine stops. */
 export function openMeters(
   { store, client, feed, beforeStop }: Pick<Engine, 'store' | 'client' | 'feed' | 'beforeStop'>,
   setup: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
 ): MetersSource {
-  const file = meterFile(setup.stateFolder, store.getState());
+  const file = createMeterStorage(setup.stateFolder, store.getState());
   async function load(): Promise<ClusterMeters | null> {
-    await delay(afterFirstScreenMs);
+    await delay(historyLoadDelayMs);
     return file.load();
   }
   const recorder = startMeterRecorder(store, { ...file, load }, setup.settings.poll.resources);
@@ -39,9 +39,9 @@ export function openMeters(
     return recorder.stop();
   });
   return {
-    want(wanted) {
-      reader.want(wanted);
-      sampler.show(wanted.graphs ?? (wanted.card === null ? [] : [wanted.card]));
+    want(request) {
+      reader.want(request);
+      sampler.show(request.graphs ?? (request.card === null ? [] : [request.card]));
     },
     wake: attention.wake,
     setFocus: attention.setFocus,

@@ -9,40 +9,40 @@ import { neighbourMarks } from '../../simulator/practice.ts';
 import { getTimelineFolder } from '../../state/timeline/note-files.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterSetup } from '../find.ts';
-import type { Demo, ProgramOptions } from '../program-options.ts';
+import type { DemoChoice, ProgramOptions } from '../program-options.ts';
 import { createLocalTransport } from '../way.ts';
-import { createFaultControls, openWorld, type PracticeWorld } from './practice.ts';
+import { createFaultControls, openPracticeWorld, type PracticeWorld } from './practice.ts';
 import { recordPracticeNight } from './practice-night.ts';
 
 /** Practice machines reboot within half a minute, so the wait after a reboot is shorter too. */
-const practiceSteadyTime = 5;
+const practiceSteadySeconds = 5;
 
-function inPlaces(demo: Demo, { workingDirectory, homeDirectory }: HostEnvironment): Demo {
+function expandSnapshotPath(demo: DemoChoice, { workingDirectory, homeDirectory }: HostEnvironment): DemoChoice {
   if (typeof demo === 'string') return demo;
   return { snapshot: expandPath(demo.snapshot, workingDirectory, homeDirectory) };
 }
 
 /** @throws AppError for flags that do not suit this cluster */
-async function settle(
-  wanted: ProgramOptions,
-  places: HostEnvironment,
+async function resolvePracticeSettings(
+  options: ProgramOptions,
+  locations: HostEnvironment,
   world: PracticeWorld,
   context: string,
 ): Promise<Settings> {
   const { practice } = world.of(context);
   const { role, notAfter } = practice.certificate();
   // Flags such as nodes and endpoints are meant for a real cluster, unless a flag also requested this one.
-  const isMeant = wanted.demo !== null && context === world.first;
-  const own = isMeant ? { ...wanted.flags, config: undefined, context: undefined } : {};
+  const shouldUseFlags = options.demo !== null && context === world.first;
+  const applicableFlags = shouldUseFlags ? { ...options.flags, config: undefined, context: undefined } : {};
   // Bare machines have no talosconfig until their cluster is created.
   const talosconfig = existsSync(practice.talosconfigPath) ? practice.talosconfigPath : undefined;
-  const flags = { ...own, readOnly: wanted.flags.readOnly, talosconfig };
-  const settings = await resolveSettings({ ...places, flags, practice: true });
+  const flags = { ...applicableFlags, readOnly: options.flags.readOnly, talosconfig };
+  const settings = await resolveSettings({ ...locations, flags, practice: true });
   const marks = context === world.first ? undefined : neighbourMarks[context];
   return {
     ...settings,
-    ...(await loadPracticeKeyBindings(places, wanted.flags.config)),
-    upgrade: { ...settings.upgrade, steadyTime: practiceSteadyTime },
+    ...(await loadPracticeKeyBindings(locations, options.flags.config)),
+    upgrade: { ...settings.upgrade, steadyTime: practiceSteadySeconds },
     readOnly: settings.readOnly || marks?.readOnly === true,
     production: marks?.production === true,
     roles: [role],
@@ -54,15 +54,19 @@ const createPracticeTransport: typeof createLocalTransport = (settings, program)
   Object.assign(createLocalTransport(settings, program), { isPractice: true as const });
 
 /** Creates a practice cluster, which exists until `remove` is called. @throws AppError for invalid options */
-export async function findPractice(wanted: ProgramOptions, demo: Demo, places: HostEnvironment): Promise<ClusterSetup> {
-  if (demo === 'bare' && wanted.flags.folder) {
+export async function createPracticeSetup(
+  options: ProgramOptions,
+  demo: DemoChoice,
+  locations: HostEnvironment,
+): Promise<ClusterSetup> {
+  if (demo === 'bare' && options.flags.folder) {
     const hint = 'Omit --folder: the files of a practice deployment are deleted on exit.';
     throw new AppError('configuration', 'Practice machines are not deployed from your own folder.', hint);
   }
-  const world = await openWorld(inPlaces(demo, places), wanted.faults);
+  const world = await openPracticeWorld(expandSnapshotPath(demo, locations), options.faults);
   const open = async (context: string): Promise<ClusterSetup> => {
     const { practice, program, openApi, stateFolder, configuration } = world.of(context);
-    const settings = await settle(wanted, places, world, context);
+    const settings = await resolvePracticeSettings(options, locations, world, context);
     if (demo === 'homelab' && context === world.first) {
       const cluster = { clusterKey: settings.talosconfig?.clusterKey ?? null, context };
       recordPracticeNight(getTimelineFolder(stateFolder, cluster), readScenario(practice.directory));
@@ -74,7 +78,7 @@ export async function findPractice(wanted: ProgramOptions, demo: Demo, places: H
       program,
       openLink: null,
       ownTalosconfig: practice.talosconfigPath,
-      settleAgain: () => settle(wanted, places, world, context),
+      settleAgain: () => resolvePracticeSettings(options, locations, world, context),
       beforeKubernetes: openApi,
       faults: createFaultControls(practice),
       stateFolder,
@@ -85,8 +89,11 @@ export async function findPractice(wanted: ProgramOptions, demo: Demo, places: H
       reopen: () => open(context),
       others: {
         async look(other) {
-          const its = await settle(wanted, places, world, other);
-          return { settings: its, transport: createPracticeTransport(its, world.of(other).program) };
+          const otherSettings = await resolvePracticeSettings(options, locations, world, other);
+          return {
+            settings: otherSettings,
+            transport: createPracticeTransport(otherSettings, world.of(other).program),
+          };
         },
         open,
       },
@@ -95,7 +102,7 @@ export async function findPractice(wanted: ProgramOptions, demo: Demo, places: H
     };
   };
   try {
-    const { context } = wanted.flags;
+    const { context } = options.flags;
     return await open(context !== undefined && world.has(context) ? context : world.first);
   } catch (error) {
     world.remove();

@@ -20,32 +20,36 @@ const maxFileMebibytes = 16;
 /** Further errors are only counted. */
 const maxErrorsListed = 10;
 
-const remedy = 'Create it with `talos-tui --json > FILE` while every node responds (talos-tui docs json).';
+const createSnapshotRemedy =
+  'Create it with `talos-tui --json > FILE` while every node responds (talos-tui docs json).';
 
-function matching(pattern: RegExp, rule: string) {
+function createPatternSchema(pattern: RegExp, rule: string) {
   return z.string(rule).regex(pattern, rule);
 }
 
-const hostname = matching(/^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/, 'a host name (letters, digits, . and -)');
-const version = matching(
+const hostnameSchema = createPatternSchema(
+  /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/,
+  'a host name (letters, digits, . and -)',
+);
+const versionSchema = createPatternSchema(
   /^v1\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})(-[0-9A-Za-z.-]{1,40})?$/,
   'a version, e.g. "v1.13.1"',
 );
-const textLineSchema = matching(/^[^\u0000-\u001f\u007f-\u009f]{1,100}$/, 'one line of text');
-const role = z.enum(['controlplane', 'worker'], '"controlplane" or "worker"');
-const memberId = matching(/^[0-9a-f]{16}$/, 'an etcd member id, 16 hexadecimal digits');
-const bytes = z.int('a number of bytes').positive('a number of bytes');
+const textLineSchema = createPatternSchema(/^[^\u0000-\u001f\u007f-\u009f]{1,100}$/, 'one line of text');
+const roleSchema = z.enum(['controlplane', 'worker'], '"controlplane" or "worker"');
+const memberIdSchema = createPatternSchema(/^[0-9a-f]{16}$/, 'an etcd member id, 16 hexadecimal digits');
+const byteCountSchema = z.int('a number of bytes').positive('a number of bytes');
 
 /** A practice cluster uses only these fields of a node. The snapshot may contain others. */
-const node = z.object(
+const nodeSchema = z.object(
   {
-    address: matching(addressPattern, addressRuleText),
-    hostname: hostname.nullable(),
-    role,
-    talosVersion: version,
-    kubernetesVersion: version,
+    address: createPatternSchema(addressPattern, addressRuleText),
+    hostname: hostnameSchema.nullable(),
+    role: roleSchema,
+    talosVersion: versionSchema,
+    kubernetesVersion: versionSchema,
     architecture: z.enum(['amd64', 'arm64'], '"amd64" or "arm64"').nullable(),
-    schematic: matching(/^[0-9a-f]{64}$/, 'a schematic, 64 hexadecimal digits').nullable(),
+    schematic: createPatternSchema(/^[0-9a-f]{64}$/, 'a schematic, 64 hexadecimal digits').nullable(),
     extensions: z
       .array(
         z.object({ name: textLineSchema, version: textLineSchema }, 'an extension, with its name and version'),
@@ -53,24 +57,24 @@ const node = z.object(
       )
       .max(100, 'at most 100 extensions')
       .nullable(),
-    etcd: z.object({ memberId: memberId.nullable() }, 'the etcd status of the node, or null').nullable(),
-    memory: z.object({ totalBytes: bytes.nullable() }, 'an object with totalBytes'),
+    etcd: z.object({ memberId: memberIdSchema.nullable() }, 'the etcd status of the node, or null').nullable(),
+    memory: z.object({ totalBytes: byteCountSchema.nullable() }, 'an object with totalBytes'),
   },
   'a node',
 );
 
-const snapshot = z.object(
+const snapshotSchema = z.object(
   {
     schema: z.literal(1, '1'),
     cluster: z.object(
       {
-        name: matching(contextNamePattern, contextNameRuleText).nullable(),
-        context: matching(contextNamePattern, contextNameRuleText),
+        name: createPatternSchema(contextNamePattern, contextNameRuleText).nullable(),
+        context: createPatternSchema(contextNamePattern, contextNameRuleText),
       },
       'an object',
     ),
     nodes: z
-      .array(node, 'a list of nodes')
+      .array(nodeSchema, 'a list of nodes')
       .min(1, 'a list of at least one node')
       .max(maxSnapshotNodes, `a list of at most ${maxSnapshotNodes} nodes`),
   },
@@ -82,29 +86,29 @@ function formatJsonPath(path: readonly PropertyKey[]): string {
   return text.replace(/^\./, '') || 'the file';
 }
 
-function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
+function getValueAtPath(value: unknown, path: readonly PropertyKey[]): unknown {
   return path.reduce<unknown>((inner, step) => (inner as Record<PropertyKey, unknown> | null)?.[step], value);
 }
 
 function describeSchemaIssues(issues: readonly z.core.$ZodIssue[], value: unknown): readonly string[] {
   const lines = issues.map(({ path, message }) => {
-    const found = valueAt(value, path);
+    const found = getValueAtPath(value, path);
     return `${formatJsonPath(path)}: ${found === undefined ? 'missing' : `found ${formatValueForMessage(found)}`}, must be ${message}`;
   });
   return limitLines(lines, maxErrorsListed);
 }
 
 /** Finds problems across nodes, which validating each value on its own cannot catch. */
-function contradictions(nodes: readonly OwnNode[]): readonly string[] {
-  const twice = (values: readonly (string | null)[], what: string): readonly string[] => {
+function findNodeConflicts(nodes: readonly OwnNode[]): readonly string[] {
+  const describeDuplicates = (values: readonly (string | null)[], what: string): readonly string[] => {
     const known = values.filter((value) => value !== null);
-    const again = known.filter((value, index) => known.indexOf(value) !== index);
-    return [...new Set(again)].map((value) => `two nodes have the ${what} ${formatValueForMessage(value)}`);
+    const duplicates = known.filter((value, index) => known.indexOf(value) !== index);
+    return [...new Set(duplicates)].map((value) => `two nodes have the ${what} ${formatValueForMessage(value)}`);
   };
   const names = nodes.flatMap(({ address, hostname }) => (hostname === address ? [address] : [address, hostname]));
   return [
-    ...twice(names, 'name or address'),
-    ...twice(
+    ...describeDuplicates(names, 'name or address'),
+    ...describeDuplicates(
       nodes.map(({ etcdMemberId }) => etcdMemberId),
       'etcd member id',
     ),
@@ -112,19 +116,19 @@ function contradictions(nodes: readonly OwnNode[]): readonly string[] {
   ];
 }
 
-function refused(file: string, errors: readonly string[]): AppError {
+function createSnapshotError(file: string, errors: readonly string[]): AppError {
   const head = `The snapshot ${sanitizeLine(file)} cannot be used for practice:`;
-  return new AppError('configuration', [head, ...errors.map(sanitizeLine)].join('\n'), remedy);
+  return new AppError('configuration', [head, ...errors.map(sanitizeLine)].join('\n'), createSnapshotRemedy);
 }
 
-function parsed(file: string, text: string): unknown {
+function parseSnapshotJson(file: string, text: string): unknown {
   const found = parseJsonWithComments(text);
   if ('value' in found) return found.value;
   const { line, column, what } = found.problem;
-  throw refused(file, [`it is not valid JSON: line ${line}, column ${column}: ${what}`]);
+  throw createSnapshotError(file, [`it is not valid JSON: line ${line}, column ${column}: ${what}`]);
 }
 
-function ownNode(entry: z.output<typeof node>): OwnNode {
+function toSnapshotNode(entry: z.output<typeof nodeSchema>): OwnNode {
   return {
     address: entry.address,
     hostname: entry.hostname ?? entry.address,
@@ -143,17 +147,17 @@ function ownNode(entry: z.output<typeof node>): OwnNode {
  * Reads and validates a snapshot printed by `--json`, to build a practice cluster from it.
  * @throws AppError `configuration` if the file is unreadable, is not a snapshot, or lacks required fields
  */
-export async function readOwnCluster(file: string): Promise<OwnCluster> {
+export async function readSnapshotCluster(file: string): Promise<OwnCluster> {
   const text = await readConfigurationFile(file, 'snapshot', maxFileMebibytes);
   if (text === null) {
-    throw new AppError('configuration', `The snapshot ${sanitizeLine(file)} does not exist.`, remedy);
+    throw new AppError('configuration', `The snapshot ${sanitizeLine(file)} does not exist.`, createSnapshotRemedy);
   }
-  const value = parsed(file, text);
-  const checked = snapshot.safeParse(value);
-  if (!checked.success) throw refused(file, describeSchemaIssues(checked.error.issues, value));
+  const value = parseSnapshotJson(file, text);
+  const checked = snapshotSchema.safeParse(value);
+  if (!checked.success) throw createSnapshotError(file, describeSchemaIssues(checked.error.issues, value));
   const { cluster } = checked.data;
-  const nodes = checked.data.nodes.map(ownNode);
-  const wrong = contradictions(nodes);
-  if (wrong.length > 0) throw refused(file, wrong);
+  const nodes = checked.data.nodes.map(toSnapshotNode);
+  const conflicts = findNodeConflicts(nodes);
+  if (conflicts.length > 0) throw createSnapshotError(file, conflicts);
   return { name: cluster.name ?? cluster.context, nodes };
 }

@@ -28,22 +28,22 @@ import { removeFolderOnExit } from '../../talosctl/guard.ts';
 import { openProgramServer } from '../../talosctl/serving-program.ts';
 import { AppError } from '../../text/errors.ts';
 import type { PracticeFaults } from '../../ui/core/screen.ts';
-import type { Demo } from '../program-options.ts';
-import { readOwnCluster } from './practice-snapshot.ts';
+import type { DemoChoice } from '../program-options.ts';
+import { readSnapshotCluster } from './practice-snapshot.ts';
 
 /** The simulated talosctl is next to this bundle, or in the source tree of an unbuilt checkout. */
-function standIn(): string {
+function getSimulatorPath(): string {
   const name = import.meta.url.endsWith('.ts') ? '../../simulator/main.ts' : './simulated-talosctl.js';
   return fileURLToPath(new URL(name, import.meta.url));
 }
 
 /** The simulator starts several times a second, so it shares this program's Node.js compile cache. */
-function compileCache(): Readonly<Record<string, string>> {
+function getCompileCacheEnv(): Readonly<Record<string, string>> {
   const folder = getCompileCacheDir();
   return folder === undefined ? {} : { NODE_COMPILE_CACHE: path.dirname(folder) };
 }
 
-const scenarios = {
+const scenarioBuilders = {
   homelab: (now: number): Scenario => withNight(homelab(now)),
   storage: (now: number): Scenario => ({ ...homelab(now), storage: true }),
   fleet: livedInFleet,
@@ -52,7 +52,7 @@ const scenarios = {
   '1.14': upgradedScenario,
 } as const;
 
-interface OpenPractice {
+interface RunningPractice {
   readonly practice: Practice;
   /** This is separate from the state of real clusters, and is deleted with the practice cluster. */
   readonly stateFolder: string;
@@ -63,12 +63,16 @@ interface OpenPractice {
   readonly openApi: () => Promise<void>;
 }
 
-async function buildScenario(demo: Demo): Promise<Scenario> {
-  if (typeof demo === 'string') return withHashedSchematics(scenarios[demo](Date.now()));
-  return ownScenario(await readOwnCluster(demo.snapshot), Date.now());
+async function buildScenario(demo: DemoChoice): Promise<Scenario> {
+  if (typeof demo === 'string') return withHashedSchematics(scenarioBuilders[demo](Date.now()));
+  return ownScenario(await readSnapshotCluster(demo.snapshot), Date.now());
 }
 
-function openScenario(scenario: Scenario, faults: readonly Fault[], others: readonly Scenario[]): OpenPractice {
+function startPracticeCluster(
+  scenario: Scenario,
+  faults: readonly Fault[],
+  others: readonly Scenario[],
+): RunningPractice {
   const practice = createPractice({
     scenario: { ...scenario, life: true },
     faults: [...scenario.faults, ...faults],
@@ -79,8 +83,8 @@ function openScenario(scenario: Scenario, faults: readonly Fault[], others: read
   let isRemoved = false;
   const program: TalosctlExecutable = {
     file: process.execPath,
-    leadingArguments: [standIn()],
-    environment: { ...practice.environment, ...compileCache() },
+    leadingArguments: [getSimulatorPath()],
+    environment: { ...practice.environment, ...getCompileCacheEnv() },
   };
   const { start, stop } = openProgramServer(program);
   const remove = (): void => {
@@ -95,7 +99,7 @@ function openScenario(scenario: Scenario, faults: readonly Fault[], others: read
     configuration: path.join(practice.directory, 'configuration'),
     program: { ...program, start },
     async openApi() {
-      if (!isRemoved) api ??= startApi(practice);
+      if (!isRemoved) api ??= startPracticeApi(practice);
       await api;
     },
   };
@@ -107,7 +111,7 @@ export interface PracticeWorld {
   readonly first: string;
   has(context: string): boolean;
   /** Returns the cluster of a context, creating it on first use. @throws AppError for an unknown context */
-  of(context: string): OpenPractice;
+  of(context: string): RunningPractice;
   /** Removes everything; a second call does nothing. */
   remove(): void;
 }
@@ -116,9 +120,9 @@ export interface PracticeWorld {
 function parseFaultArgument(text: string): Fault {
   const [name = ''] = text.split(':');
   if (faultNames.some((one) => one === name)) return parseFault(text);
-  const meant = findSimilarName(name, faultNames);
+  const suggestion = findSimilarName(name, faultNames);
   const some = `${joinFirst(faultNames, 3)}; run: talos-tui docs practice`;
-  const hint = meant === null ? `known faults: ${some}` : `did you mean ${meant}?`;
+  const hint = suggestion === null ? `known faults: ${some}` : `did you mean ${suggestion}?`;
   throw new AppError('configuration', `unknown fault ${JSON.stringify(name)}`, hint);
 }
 
@@ -126,13 +130,13 @@ function parseFaultArgument(text: string): Fault {
  * Opens the practice cluster with the requested faults, and its neighbouring clusters.
  * @throws AppError `configuration` for an unknown fault or an unusable snapshot
  */
-export async function openWorld(demo: Demo, faults: readonly string[]): Promise<PracticeWorld> {
+export async function openPracticeWorld(demo: DemoChoice, faults: readonly string[]): Promise<PracticeWorld> {
   const own = await buildScenario(demo);
   const { clusterName: first } = own;
   // Machines without a cluster have no talosconfig yet.
   const others = own.bare ? [] : neighbours(Date.now()).filter(({ clusterName }) => clusterName !== first);
   const all = [own, ...others];
-  const opened = new Map([[first, openScenario(own, faults.map(parseFaultArgument), others)]]);
+  const opened = new Map([[first, startPracticeCluster(own, faults.map(parseFaultArgument), others)]]);
   let isRemoved = false;
   return {
     first,
@@ -142,13 +146,13 @@ export async function openWorld(demo: Demo, faults: readonly string[]): Promise<
       if (known) return known;
       const scenario = all.find(({ clusterName }) => clusterName === context);
       if (!scenario || isRemoved) throw new AppError('configuration', 'There is no such practice cluster.');
-      const made = openScenario(
+      const created = startPracticeCluster(
         scenario,
         [],
         all.filter((one) => one !== scenario),
       );
-      opened.set(context, made);
-      return made;
+      opened.set(context, created);
+      return created;
     },
     remove() {
       isRemoved = true;
@@ -158,7 +162,7 @@ export async function openWorld(demo: Demo, faults: readonly string[]): Promise<
 }
 
 /** Returns null if the server cannot listen. The practice cluster then reports its API as unreachable. */
-async function startApi({ directory }: Practice): Promise<KubernetesApi | null> {
+async function startPracticeApi({ directory }: Practice): Promise<KubernetesApi | null> {
   // This is imported lazily, because only a plan needs Node's HTTP server.
   const { startKubernetesApi } = await import('../../simulator/kubernetes-api.ts');
   return startKubernetesApi(directory).catch(() => null);
@@ -166,7 +170,7 @@ async function startApi({ directory }: Practice): Promise<KubernetesApi | null> 
 
 /** Lets the screen list and toggle faults. A fault that affects one node applies to the selected node. */
 export function createFaultControls(practice: Practice): PracticeFaults {
-  const at = (name: Fault['name'], address: string): Fault => ({
+  const toFault = (name: Fault['name'], address: string): Fault => ({
     name,
     node: isOfCluster(name) ? null : address,
   });
@@ -175,14 +179,14 @@ export function createFaultControls(practice: Practice): PracticeFaults {
     list(address) {
       const active = practice.activeFaults();
       return faultNames.map((name) => {
-        const { node } = at(name, address);
-        const holds = active.some((fault) => fault.name === name && (fault.node === null || fault.node === node));
-        return { name, description: faultDescriptions[name], active: holds };
+        const { node } = toFault(name, address);
+        const isActive = active.some((fault) => fault.name === name && (fault.node === null || fault.node === node));
+        return { name, description: faultDescriptions[name], active: isActive };
       });
     },
     toggle(text, address) {
       const { name } = parseFault(text);
-      practice.toggle(at(name, address));
+      practice.toggle(toFault(name, address));
     },
   };
 }

@@ -7,7 +7,7 @@ import type { ClusterStore } from '../../state/store.ts';
 import { getTimelineFolder, type NoteFile, readNoteFiles } from '../../state/timeline/note-files.ts';
 
 /** Reads the audit log and the timeline, from which a plan learns what else is on a node's disk. */
-export function createPastReader(
+export function createNodeHistoryReader(
   stateFolder: string,
   cluster: ClusterStore,
   readChanges: () => readonly PastChange[],

@@ -3,11 +3,11 @@ import { createSurveyReader, type SurveyReader, type SurveyReaderOptions } from 
 import { createSurveyStore, type SurveyStore } from '../../state/preflight/survey-store.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { createControlPlaneReader } from '../../state/upgrade-k8s/control-planes.ts';
-import type { OpenClient } from '../client.ts';
-import { readHistory } from '../history.ts';
-import { readyzThrough } from '../readyz.ts';
-import { dialled, type Transport } from '../way.ts';
-import { createPastReader } from './read-past.ts';
+import type { TalosClientHandle } from '../client.ts';
+import { readChangeHistory } from '../history.ts';
+import { createReadyzChecker } from '../readyz.ts';
+import { type Transport, withDialer } from '../way.ts';
+import { createNodeHistoryReader } from './read-past.ts';
 
 /** Lists the default talosctl and any that are configured for a specific minor version. */
 function listTalosctlPrograms({ talosctlPath, talosctlPerMinor }: Settings): Parameters<typeof createSurveyStore>[0] {
@@ -19,7 +19,7 @@ export interface OpenSurveyOptions {
   readonly settings: Settings;
   readonly stateFolder: string;
   readonly transport: Transport;
-  readonly opened: OpenClient;
+  readonly opened: TalosClientHandle;
   readonly beforeKubernetes: () => Promise<void>;
   readonly cluster: ClusterStore;
   readonly channel: SurveyReaderOptions['channel'];
@@ -50,12 +50,14 @@ export function openSurvey(options: OpenSurveyOptions): {
     readKubernetes: async (kubeconfig, limits) =>
       (await import('../../kubernetes/read-kubernetes.ts')).readKubernetesReport(
         kubeconfig,
-        dialled(transport, limits),
+        withDialer(transport, limits),
       ),
-    readPast: createPastReader(options.stateFolder, cluster, () => readHistory(options, cluster.getState())),
+    readPast: createNodeHistoryReader(options.stateFolder, cluster, () =>
+      readChangeHistory(options, cluster.getState()),
+    ),
     readApiServers: (signal) => planes.readServers(signal),
   });
-  const requestReadyz = readyzThrough(transport);
+  const requestReadyz = createReadyzChecker(transport);
   const planes = createControlPlaneReader({ cluster, client, feed: channel, survey, requestReadyz, now: Date.now });
   return { survey, surveyStore };
 }

@@ -10,45 +10,45 @@ import type { CompletedBackup } from '../../state/recovery/backup.ts';
 import { selectMembers } from '../../state/selectors.ts';
 import type { SnapshotFailure } from '../../state/snapshot-file.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { findClusterSecrets, secretsSentence } from '../deploy/cluster-secrets.ts';
+import { describeRestoreSecrets, findClusterSecrets } from '../deploy/cluster-secrets.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { type BackupWishes, openSnapshots, type Snapshots, snapshotSentences } from './snapshots.ts';
+import { type BackupOptions, describeSavedSnapshot, openSnapshotService, type SnapshotService } from './snapshots.ts';
 
-export interface BackupWanted extends BackupWishes {
+export interface BackupRequest extends BackupOptions {
   /** This may be a file or a directory. */
   readonly path: string;
 }
 
-type TakenFrom = CompletedBackup & { readonly node: string };
-type Warn = (message: string) => void;
+type BackupWithSource = CompletedBackup & { readonly node: string };
+type WarningHandler = (message: string) => void;
 
 /** A scheduled job fails once its certificate expires, and has no screen header to show the warning. */
-function warnOfCertificate({ settings }: ClusterSetup, node: string, warn: Warn): void {
+function warnIfCertificateExpires({ settings }: ClusterSetup, node: string, warn: WarningHandler): void {
   const { certificateNotAfter, roles, talosconfig } = settings;
-  const soon = describeCertificateExpiry(certificateNotAfter, Date.now());
-  if (soon === null) return;
-  warn(`the client ${soon}: ${talosconfig?.path}`);
+  const expiryText = describeCertificateExpiry(certificateNotAfter, Date.now());
+  if (expiryText === null) return;
+  warn(`the client ${expiryText}: ${talosconfig?.path}`);
   warn(`→ renew it with an os:admin talosconfig: ${formatConfigNewCommand(roles?.join(',') || 'os:operator', node)}`);
 }
 
 /** This does not wait for a member whose etcd hangs. The cluster name is needed for the file name. */
-export const canSave = (state: ClusterState): boolean =>
+export const canTakeBackup = (state: ClusterState): boolean =>
   state.etcdMembers.status === 'ok' &&
   state.clusterName.status !== 'loading' &&
   hasUpToDateMember(selectMembers(state));
 
 /** Tries each control plane in turn, warning of failures. `refused` means this machine cannot save at all. */
-export async function takeFrom(
+export async function takeBackupFromAny(
   sources: readonly string[],
-  snapshots: Snapshots,
-  warn: Warn,
+  snapshots: SnapshotService,
+  warn: WarningHandler,
   path: string,
-  wishes?: BackupWishes,
-): Promise<TakenFrom | SnapshotFailure> {
+  options?: BackupOptions,
+): Promise<BackupWithSource | SnapshotFailure> {
   let last: SnapshotFailure | null = null;
   for (const node of sources) {
-    const taken = await snapshots.take(node, path, wishes);
+    const taken = await snapshots.take(node, path, options);
     if ('snapshot' in taken) return { ...taken, node };
     warn(taken.problem);
     if (taken.isRefused) return taken;
@@ -61,20 +61,20 @@ export async function takeFrom(
 }
 
 /** A snapshot is useless without its cluster's secrets. */
-type SavedBackup = TakenFrom & { readonly secrets: Awaited<ReturnType<typeof findClusterSecrets>> };
+type SavedBackup = BackupWithSource & { readonly secrets: Awaited<ReturnType<typeof findClusterSecrets>> };
 
 /** Saves a snapshot from the healthiest control plane. Returns null, after warnings, if none was saved. */
-export async function backUp(
+export async function backUpEtcd(
   engine: Engine,
   setup: ClusterSetup,
-  { path, ...wishes }: BackupWanted,
-  warn: Warn,
+  { path, ...options }: BackupRequest,
+  warn: WarningHandler,
 ): Promise<SavedBackup | null> {
   const { nodes, endpoints } = setup.settings;
   const members = selectMembers(engine.store.getState());
   const sources = rankSnapshotSources(members, nodes.length > 0 ? nodes : endpoints.map(toCanonicalHost));
-  warnOfCertificate(setup, sources[0] ?? 'CONTROL-PLANE', warn);
-  const taken = await takeFrom(sources, openSnapshots(engine, setup), warn, path, wishes);
+  warnIfCertificateExpires(setup, sources[0] ?? 'CONTROL-PLANE', warn);
+  const taken = await takeBackupFromAny(sources, openSnapshotService(engine, setup), warn, path, options);
   if (!('snapshot' in taken)) return null;
   const { node, earlier, unproven, notDeleted } = taken;
   if (members.some(({ address, standing }) => address === node && standing === 'unhealthy')) {
@@ -94,13 +94,13 @@ export async function backUp(
   return { ...taken, secrets: await findClusterSecrets(setup) };
 }
 
-export const backupSentences = (saved: SavedBackup): readonly string[] => [
-  ...snapshotSentences(saved),
-  secretsSentence(saved.secrets),
+export const describeBackup = (saved: SavedBackup): readonly string[] => [
+  ...describeSavedSnapshot(saved),
+  describeRestoreSecrets(saved.secrets),
 ];
 
 /** Describes a saved backup for the screen. */
-export function backupResult(
+export function buildBackupResult(
   { snapshot, info, decrypted, deleted, secrets }: SavedBackup,
   from: string,
 ): RecoveryResult {
@@ -116,7 +116,7 @@ export function backupResult(
     kind: 'complete',
     lines: [
       'The etcd snapshot is saved and verified.',
-      ...(areSecretsUsable(secrets) ? [secretsSentence(secrets)] : []),
+      ...(areSecretsUsable(secrets) ? [describeRestoreSecrets(secrets)] : []),
     ],
     facts: facts.filter(([, text]) => text !== ''),
   };

@@ -21,9 +21,9 @@ import { runLocalProgram } from '../../talosctl/child.ts';
 import { AppError } from '../../text/errors.ts';
 import { formatFileTimestamp } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { missingProgram } from '../find.ts';
+import { checkTalosctlInstalled } from '../find.ts';
 
-export interface RegainedTalosconfig extends Omit<RenewedTalosconfig, 'text'> {
+export interface RecreatedTalosconfig extends Omit<RenewedTalosconfig, 'text'> {
   readonly path: string;
   /** This is the backup of the old file, or null if there was no old file. */
   readonly backup: string | null;
@@ -33,31 +33,31 @@ export interface RegainedTalosconfig extends Omit<RenewedTalosconfig, 'text'> {
 
 /** An explicitly named path is returned even if the file no longer exists. */
 async function findTalosconfigPath(
-  places: HostEnvironment,
+  locations: HostEnvironment,
   { talosconfig: flag }: SettingsFlags,
   config: Config,
 ): Promise<string> {
-  const named = flag ?? getEnvVariable(places, 'TALOSCONFIG') ?? config.talosconfig;
-  if (named) return expandPath(named, places.workingDirectory, places.homeDirectory);
+  const named = flag ?? getEnvVariable(locations, 'TALOSCONFIG') ?? config.talosconfig;
+  if (named) return expandPath(named, locations.workingDirectory, locations.homeDirectory);
   const names = { flag: undefined, config: undefined, configDirectory: config.configDirectory };
-  return (await findTalosconfig(places, names)).file?.path ?? getDefaultTalosconfigPath(places);
+  return (await findTalosconfig(locations, names)).file?.path ?? getDefaultTalosconfigPath(locations);
 }
 
 async function findSecretsFile(
-  places: HostEnvironment,
+  locations: HostEnvironment,
   flags: SettingsFlags,
   config: Config,
   from: string | null,
 ): Promise<SecretsFile> {
-  const { workingDirectory, homeDirectory } = places;
-  const absolute = (typed: string): string => expandPath(typed, workingDirectory, homeDirectory);
+  const { workingDirectory, homeDirectory } = locations;
+  const toAbsolute = (typed: string): string => expandPath(typed, workingDirectory, homeDirectory);
   if (from !== null) {
-    const secrets = await readSecretsFile(absolute(from));
+    const secrets = await readSecretsFile(toAbsolute(from));
     if (secrets) return secrets;
     const hint = 'Use what `talosctl gen secrets` wrote, or the complete configuration of a control plane.';
-    throw new AppError('configuration', `${absolute(from)} has no secrets of a cluster`, hint);
+    throw new AppError('configuration', `${toAbsolute(from)} has no secrets of a cluster`, hint);
   }
-  const folder = flags.folder ? absolute(flags.folder) : config.configDirectory;
+  const folder = flags.folder ? toAbsolute(flags.folder) : config.configDirectory;
   const secrets = await (folder ? findSecrets(folder) : findSecretsUpwards(workingDirectory));
   if (secrets) return secrets;
   throw new AppError(
@@ -67,7 +67,7 @@ async function findSecretsFile(
   );
 }
 
-const readOnly = (reason: string): AppError =>
+const createReadOnlyError = (reason: string): AppError =>
   new AppError('configuration', `no talosconfig was created, because ${reason}`, 'Run it again without that setting.');
 
 /** Holds the arguments of `talos-tui talosconfig`. */
@@ -81,40 +81,40 @@ export interface TalosconfigRequest {
  * Recreates an expired or lost talosconfig from the cluster's secrets, without contacting any machine.
  * @throws AppError or a file system error
  */
-export async function regainTalosconfig(
+export async function recreateTalosconfig(
   flags: SettingsFlags,
   { from, roles }: TalosconfigRequest,
-): Promise<RegainedTalosconfig> {
-  const places = getHostEnvironment();
-  const { config } = await loadConfig(places, flags.config);
+): Promise<RecreatedTalosconfig> {
+  const locations = getHostEnvironment();
+  const { config } = await loadConfig(locations, flags.config);
   if (flags.readOnly ?? config.readOnly)
-    throw readOnly(flags.readOnly ? '--read-only is set' : 'config.json sets readOnly');
-  const { workingDirectory, homeDirectory } = places;
-  const missing = missingProgram(
+    throw createReadOnlyError(flags.readOnly ? '--read-only is set' : 'config.json sets readOnly');
+  const { workingDirectory, homeDirectory } = locations;
+  const missing = checkTalosctlInstalled(
     flags.talosctl ? expandProgramPath(flags.talosctl, workingDirectory, homeDirectory) : config.talosctl.path,
   );
   if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
-  const target = await readKubeconfigTarget(await findTalosconfigPath(places, flags, config));
+  const target = await readKubeconfigTarget(await findTalosconfigPath(locations, flags, config));
   parseTalosconfigDocument(target.text ?? '', target.path);
-  const secrets = await findSecretsFile(places, flags, config, from);
+  const secrets = await findSecretsFile(locations, flags, config, from);
   const authority = await readTalosAuthority(secrets, {
     run: runLocalProgram,
     signal: new AbortController().signal,
   });
-  const wanted = {
+  const request = {
     named: flags.context ?? null,
     roles,
     clusterName: secrets.clusterName,
     endpoints: flags.endpoints ?? config.endpoints ?? secrets.addresses,
   };
-  const { text, ...made } = renewCredentials(target.text ?? '', authority, wanted, Date.now());
-  if (config.contexts[made.context]?.readOnly) {
-    throw readOnly(`config.json sets readOnly for the context ${sanitizeLine(made.context)}`);
+  const { text, ...created } = renewCredentials(target.text ?? '', authority, request, Date.now());
+  if (config.contexts[created.context]?.readOnly) {
+    throw createReadOnlyError(`config.json sets readOnly for the context ${sanitizeLine(created.context)}`);
   }
   const writers = { createFile: createFileAtomically, replaceFile: replaceFileAtomically };
   const backup = await writeKubeconfigTarget(target, text, {
     writers,
     backupSuffix: `.bak-${formatFileTimestamp(Date.now())}`,
   });
-  return { path: target.path, backup, ...made, from: path.resolve(secrets.path) };
+  return { path: target.path, backup, ...created, from: path.resolve(secrets.path) };
 }

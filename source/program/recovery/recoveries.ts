@@ -39,8 +39,8 @@ export function openRecoveries(
         if (signal.aborted) started.push(run().catch(() => {}));
         else cleanUps.push(run);
       };
-      const { doRecovery } = await import('./tasks.ts');
-      return doRecovery(request, { engine: { ...engine, beforeStop }, setup, guide, getBusyReason, signal });
+      const { runRecoveryTask } = await import('./tasks.ts');
+      return runRecoveryTask(request, { engine: { ...engine, beforeStop }, setup, guide, getBusyReason, signal });
     },
   });
 }

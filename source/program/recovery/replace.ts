@@ -11,25 +11,25 @@ import {
 import { rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { findNodeRemains, selectMembers } from '../../state/selectors.ts';
-import { takeFrom } from './back-up.ts';
-import { change } from './change.ts';
-import { openSnapshots, savingBefore, snapshotSentences } from './snapshots.ts';
-import { type RecoveryWork, stoppedWith } from './work.ts';
+import { takeBackupFromAny } from './back-up.ts';
+import { confirmAndApplyChange } from './change.ts';
+import { describeSavedSnapshot, getSafetyBackupArgs, openSnapshotService } from './snapshots.ts';
+import { createStoppedResult, type RecoveryContext } from './work.ts';
 
 /** Saves an etcd snapshot before etcd is changed, and returns whether that succeeded. */
-async function save({ engine, setup, guide }: RecoveryWork): Promise<boolean> {
+async function saveSafetySnapshot({ engine, setup, guide }: RecoveryContext): Promise<boolean> {
   const sources = rankSnapshotSources(selectMembers(engine.store.getState()), []);
-  const snapshots = openSnapshots(engine, setup);
+  const snapshots = openSnapshotService(engine, setup);
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot first');
   const warn = (message: string): void => void guide.notify('warning', message);
-  const taken = await takeFrom(sources, snapshots, warn, ...savingBefore('replace', setup));
-  if ('snapshot' in taken) await guide.notify('done', ...snapshotSentences(taken));
+  const taken = await takeBackupFromAny(sources, snapshots, warn, ...getSafetyBackupArgs('replace', setup));
+  if ('snapshot' in taken) await guide.notify('done', ...describeSavedSnapshot(taken));
   else await guide.notify('blocked', 'no etcd snapshot could be saved');
   return 'snapshot' in taken;
 }
 
-const joinLines = (node: NodeRecord): readonly MessageLine[] => [
+const joinInstructionLines = (node: NodeRecord): readonly MessageLine[] => [
   `Nothing is left of ${nodeName(node)} in etcd and Kubernetes.`,
   'Boot the new machine from the Talos image. This command asks for its address and adds it:',
   { command: talosTuiLine('deploy') },
@@ -44,8 +44,8 @@ const joinLines = (node: NodeRecord): readonly MessageLine[] => [
 const nodePollIntervalMs = 3000;
 
 /** Returns whether the step succeeded. */
-async function take(
-  work: RecoveryWork,
+async function runReplacementStep(
+  work: RecoveryContext,
   node: NodeRecord,
   step: Extract<ReplacementStep, { readonly request: unknown }>,
 ): Promise<boolean> {
@@ -60,15 +60,15 @@ async function take(
       await guide.confirm(nodeName(node), 'confirm that it is dead');
       return true;
     case 'snapshot':
-      return save(work);
+      return saveSafetySnapshot(work);
     case 'remove':
       guide.phase(step.request.kind);
-      return change(work, step.request);
+      return confirmAndApplyChange(work, step.request);
   }
 }
 
 /** Removes what is left of a dead machine, one confirmed step at a time. */
-export async function replaceMachine(work: RecoveryWork, node: NodeRecord): Promise<RecoveryResult> {
+export async function replaceMachine(work: RecoveryContext, node: NodeRecord): Promise<RecoveryResult> {
   const { engine, actions, guide } = work;
   for (let history = emptyReplacementHistory; ; ) {
     await engine.kubernetesNodes.read();
@@ -76,12 +76,12 @@ export async function replaceMachine(work: RecoveryWork, node: NodeRecord): Prom
     const step = nextReplacementStep(findNodeRemains(engine.store.getState(), node, actions.plan), history, now);
     // The etcd member is gone, so any blocker from here on concerns the Node object.
     if (step.kind !== 'join' && history.removed.length > 0) guide.phase('delete node');
-    if (step.kind === 'join') return { kind: 'complete', lines: joinLines(node) };
+    if (step.kind === 'join') return { kind: 'complete', lines: joinInstructionLines(node) };
     if (step.kind === 'blocked') await guide.notify('blocked', step.message);
-    if (step.kind === 'blocked' || !(await take(work, node, step))) {
+    if (step.kind === 'blocked' || !(await runReplacementStep(work, node, step))) {
       // A removal that reported failure may still have taken effect.
       const isUntouched = history.removed.length === 0 && step.kind !== 'remove';
-      return stoppedWith(isUntouched ? 'Nothing was changed.' : work.left);
+      return createStoppedResult(isUntouched ? 'Nothing was changed.' : work.left);
     }
     history = recordReplacementStep(history, step, now);
   }

@@ -28,8 +28,8 @@ import { toFileNamePart } from '../../text/file-words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { readHistory } from '../history.ts';
-import { clusterIn, type OpenedSnapshot } from './snapshots.ts';
+import { readChangeHistory } from '../history.ts';
+import { getSnapshotOwner, type OpenedSnapshot } from './snapshots.ts';
 
 /** Reads the cluster state that `nextRestoreStep` needs. It changes nothing in the cluster. */
 export interface RestoreReader {
@@ -44,11 +44,11 @@ export interface RestoreReader {
 }
 
 /** A control plane without quorum can be overloaded, and Talos scans every file to report disk usage. */
-const limits = { part: 45_000, usage: 60_000 } as const;
+const readTimeoutsMs = { part: 45_000, usage: 60_000 } as const;
 
-const etcdSpec = z.object({ image: z.string().min(1) });
+const etcdSpecSchema = z.object({ image: z.string().min(1) });
 
-async function readPending(
+async function readPendingConfiguration(
   { feed, client }: Pick<Engine, 'feed' | 'client'>,
   { address }: NodeRecord,
   signal: AbortSignal,
@@ -56,7 +56,7 @@ async function readPending(
   const { values, errors } = await feed.readFromNodes(
     [address],
     (nodes, via) => client.readSurvey('configuration', nodes, via),
-    { signal, timeoutMs: limits.part },
+    { signal, timeoutMs: readTimeoutsMs.part },
   );
   const [value, at] = [values.get(address), Date.now()];
   if (value) return { status: 'ok', value, at };
@@ -67,14 +67,14 @@ async function readPending(
   };
 }
 
-async function newestSaved(
+async function findNewestSavedSnapshot(
   store: Engine['store'],
-  savedIn: string,
+  snapshotFolder: string,
   { wipes }: RestoreCommandHistory,
 ): Promise<PreWipeSnapshot | null> {
-  const all = listClusterBackups(await readdir(savedIn).catch(() => []), clusterIn(store));
+  const all = listClusterBackups(await readdir(snapshotFolder).catch(() => []), getSnapshotOwner(store));
   const newest = findNewerBackup(all, null, Math.min(Date.now(), ...wipes.values()));
-  return newest && { file: path.join(savedIn, newest.file), revision: newest.revision, at: newest.at };
+  return newest && { file: path.join(snapshotFolder, newest.file), revision: newest.revision, at: newest.at };
 }
 
 export function openRestoreReader(
@@ -83,9 +83,9 @@ export function openRestoreReader(
   snapshot: OpenedSnapshot,
   signal: AbortSignal,
 ): RestoreReader {
-  const savedIn = path.join(setup.stateFolder, 'snapshots');
+  const snapshotFolder = path.join(setup.stateFolder, 'snapshots');
   /** These details do not change until the machine restarts. */
-  const ofBoot = new Map<string, Pick<ControlPlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
+  const detailsByBoot = new Map<string, Pick<ControlPlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
 
   async function read<K extends PartName>({ address }: NodeRecord, part: K, ...words: readonly string[]) {
     const { values } = await feed.readFromNodes(
@@ -93,30 +93,30 @@ export function openRestoreReader(
       (nodes, via) => client.readPart({ part, words }, nodes, via),
       {
         signal,
-        timeoutMs: part === 'usage' ? limits.usage : limits.part,
+        timeoutMs: part === 'usage' ? readTimeoutsMs.usage : readTimeoutsMs.part,
       },
     );
     return (values.get(address) as PartValue<K> | undefined) ?? null;
   }
 
-  async function readOfBoot(node: NodeRecord) {
+  async function readBootDetails(node: NodeRecord) {
     const service = getEtcdService(node);
     // Volumes and etcd's image appear while the machine boots.
     const key = JSON.stringify([node.address, getBootMarker(node), service?.state]);
-    const known = ofBoot.get(key);
-    if (known) return known;
+    const cached = detailsByBoot.get(key);
+    if (cached) return cached;
     const [types, volumes, specs] = await Promise.all([
       read(node, 'derived', 'machinetype'),
       read(node, 'volumes'),
       read(node, 'derived', 'etcdspecs'),
     ]);
-    const image = etcdSpec.safeParse(specs?.[0]?.spec).data?.image;
+    const image = etcdSpecSchema.safeParse(specs?.[0]?.spec).data?.image;
     const details = {
       isInit: types?.[0] ? types[0].spec === 'init' : null,
       volumes,
       etcdImage: image === undefined ? null : sanitizeLine(image),
     };
-    if (details.isInit === false && volumes) ofBoot.set(key, details);
+    if (details.isInit === false && volumes) detailsByBoot.set(key, details);
     return details;
   }
 
@@ -130,8 +130,8 @@ export function openRestoreReader(
   async function readDetails(node: NodeRecord, isLost: boolean): Promise<readonly [string, ControlPlaneDetails]> {
     const service = getEtcdService(node);
     const [fixed, configuration] = await Promise.all([
-      readOfBoot(node),
-      isLost && !isEtcdEmpty(node) ? readPending({ feed, client }, node, signal) : loadingState,
+      readBootDetails(node),
+      isLost && !isEtcdEmpty(node) ? readPendingConfiguration({ feed, client }, node, signal) : loadingState,
     ]);
     const hasImage = service?.state === 'Preparing' ? await readHasImage(node, fixed.etcdImage) : null;
     const log = service && isServiceCrashing(service) ? await read(node, 'etcdLog') : null;
@@ -151,7 +151,7 @@ export function openRestoreReader(
       await feed.readNow(signal);
       const state = store.getState();
       const nodes = selectNodes(state.nodes);
-      const orders = buildRestoreHistory(readHistory(setup, state), nodes);
+      const orders = buildRestoreHistory(readChangeHistory(setup, state), nodes);
       const etcd = selectEtcd(state);
       const isLost = !isEtcdAlive(nodes, etcd) || getCorruptionScope(nodes) !== 'none';
       const details = new Map(
@@ -164,7 +164,7 @@ export function openRestoreReader(
         details,
         orders,
         snapshot,
-        newestSaved: await newestSaved(store, savedIn, orders),
+        newestSaved: await findNewestSavedSnapshot(store, snapshotFolder, orders),
         now: Date.now(),
       };
     },

@@ -24,17 +24,17 @@ import {
 } from '../../domain/recovery/restore-words.ts';
 import { describeWipeLosses } from '../../domain/recovery/wipe-loss.ts';
 import { abortableDelay } from '../../state/pause.ts';
-import { takeFrom } from './back-up.ts';
-import { change } from './change.ts';
+import { takeBackupFromAny } from './back-up.ts';
+import { confirmAndApplyChange } from './change.ts';
 import type { RestoreReader } from './restore-reader.ts';
-import { type OpenedSnapshot, openSnapshot, openSnapshots, savingBefore } from './snapshots.ts';
-import type { RecoveryWork } from './work.ts';
+import { getSafetyBackupArgs, type OpenedSnapshot, openSnapshot, openSnapshotService } from './snapshots.ts';
+import type { RecoveryContext } from './work.ts';
 
 /* Runs the steps that `nextRestoreStep` chooses. Each returns the updated memory, or null to stop the restore. */
 
-export interface RestoreTools {
+export interface RestoreStepContext {
   readonly observation: RestoreObservation;
-  readonly work: RecoveryWork;
+  readonly work: RecoveryContext;
   readonly reader: RestoreReader;
   readonly memory: RestoreProgress;
   /** This is the snapshot that the user named. */
@@ -43,52 +43,52 @@ export interface RestoreTools {
 }
 
 type StepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
-type Outcome = Promise<RestoreProgress | null>;
+type StepResult = Promise<RestoreProgress | null>;
 
 const pollIntervalMs = 3000;
 
-async function choose(tools: RestoreTools, question: StepOfKind<'choose'>): Outcome {
-  const { work, memory } = tools;
+async function askWhichSnapshot(context: RestoreStepContext, question: StepOfKind<'choose'>): StepResult {
+  const { work, memory } = context;
   if ((await work.guide.chooseData()) === 'mine') return withAnswer(memory, question);
-  return (await openSaved(tools, question.saved.file)) && withAnswer(memory, question, true);
+  return (await openSavedSnapshot(context, question.saved.file)) && withAnswer(memory, question, true);
 }
 
 /** An automatically saved snapshot gets the same checks as the one that the user named. */
-async function openSaved({ work, signal }: RestoreTools, file: string): Promise<OpenedSnapshot | null> {
+async function openSavedSnapshot({ work, signal }: RestoreStepContext, file: string): Promise<OpenedSnapshot | null> {
   const opened = await openSnapshot(work.engine, work.setup, { typed: file, ageIdentity: null }, signal);
   if (!('problem' in opened)) return opened;
   await work.guide.notify('failed', opened.problem);
   return null;
 }
 
-async function askRestoreQuestion(tools: RestoreTools, question: RestoreQuestion): Outcome {
-  const { guide } = tools.work;
-  await guide.notify('info', ...restoreQuestionLines(tools.observation, question));
-  if (question.kind === 'choose') return choose(tools, question);
+async function askRestoreQuestion(context: RestoreStepContext, question: RestoreQuestion): StepResult {
+  const { guide } = context.work;
+  await guide.notify('info', ...restoreQuestionLines(context.observation, question));
+  if (question.kind === 'choose') return askWhichSnapshot(context, question);
   if (question.kind === 'accept') await guide.confirm(...confirmationByRisk[question.risk]);
   else await guide.confirm(nodeName(question.plane), 'continue without it');
-  return withAnswer(tools.memory, question);
+  return withAnswer(context.memory, question);
 }
 
-async function save(tools: RestoreTools, { plane, canAsk }: StepOfKind<'save'>): Outcome {
-  const { work, memory } = tools;
+async function saveEtcdData(context: RestoreStepContext, { plane, canAsk }: StepOfKind<'save'>): StepResult {
+  const { work, memory } = context;
   const name = nodeName(plane);
-  const noted = async (isSaved: boolean, lines: readonly MessageLine[]): Outcome => {
+  const recordResult = async (isSaved: boolean, lines: readonly MessageLine[]): StepResult => {
     await work.guide.notify(isSaved ? 'done' : 'failed', ...lines);
     return { ...memory, saved: new Map(memory.saved).set(plane.address, isSaved) };
   };
-  if (!canAsk) return noted(false, saveFailedLines(plane));
+  if (!canAsk) return recordResult(false, saveFailedLines(plane));
   await work.guide.announce(`saving what etcd has on ${name}`);
-  const taken = await takeFrom(
+  const taken = await takeBackupFromAny(
     [plane.address],
-    openSnapshots(work.engine, work.setup),
+    openSnapshotService(work.engine, work.setup),
     (message) => void work.guide.notify('warning', message),
-    ...savingBefore('wipe', work.setup),
+    ...getSafetyBackupArgs('wipe', work.setup),
   );
-  if ('problem' in taken) return noted(false, saveFailedLines(plane));
+  if ('problem' in taken) return recordResult(false, saveFailedLines(plane));
   if ('snapshot' in taken) {
     const revision = taken.info?.revision ?? 'unknown';
-    return noted(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
+    return recordResult(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
   }
   await work.guide.notify(
     'failed',
@@ -98,14 +98,14 @@ async function save(tools: RestoreTools, { plane, canAsk }: StepOfKind<'save'>):
 }
 
 async function explainFailedWipe(
-  tools: RestoreTools,
+  context: RestoreStepContext,
   { plane }: WipeStep,
   { nodes, orders }: RestoreObservation,
 ): Promise<void> {
-  if ((orders.wipes.get(plane.address) ?? 0) < tools.observation.now) return;
+  if ((orders.wipes.get(plane.address) ?? 0) < context.observation.now) return;
   const name = nodeName(plane);
   const isBack = nodes.some((one) => one.address === plane.address && getFreshEtcdStatus(one) !== null);
-  await tools.work.guide.notify(
+  await context.work.guide.notify(
     'info',
     ...(isBack
       ? [
@@ -116,8 +116,8 @@ async function explainFailedWipe(
   );
 }
 
-async function wipe(tools: RestoreTools, step: WipeStep): Outcome {
-  const { work, observation, memory, reader } = tools;
+async function wipeControlPlane(context: RestoreStepContext, step: WipeStep): StepResult {
+  const { work, observation, memory, reader } = context;
   const { plane, planes, hasLeader } = step;
   const { address } = plane;
   await work.guide.notify(
@@ -129,18 +129,18 @@ async function wipe(tools: RestoreTools, step: WipeStep): Outcome {
   const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
   const isApart = hasDedicatedEtcdVolume(observation, plane) === true;
   const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader } as const;
-  if (await change({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
-  await explainFailedWipe(tools, step, await reader.look());
+  if (await confirmAndApplyChange({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
+  await explainFailedWipe(context, step, await reader.look());
   return null;
 }
 
-async function recover(tools: RestoreTools, { plane, saved }: StepOfKind<'recover'>): Outcome {
-  const { work, observation, memory, reader } = tools;
-  const snapshot = saved ? await openSaved(tools, saved.file) : tools.snapshot;
+async function recoverEtcd(context: RestoreStepContext, { plane, saved }: StepOfKind<'recover'>): StepResult {
+  const { work, observation, memory, reader } = context;
+  const snapshot = saved ? await openSavedSnapshot(context, saved.file) : context.snapshot;
   if (!snapshot) return null;
   const { file, isCopy } = snapshot;
   work.guide.doing(`working on the restore on ${nodeName(plane)}`);
-  if (await change(work, { kind: 'restore etcd', address: plane.address, file, isCopy })) {
+  if (await confirmAndApplyChange(work, { kind: 'restore etcd', address: plane.address, file, isCopy })) {
     return { ...memory, isRestored: true };
   }
   const retry = findRestoreRetryReason(await reader.look(), plane, observation.now);
@@ -148,13 +148,16 @@ async function recover(tools: RestoreTools, { plane, saved }: StepOfKind<'recove
   return retry === null ? null : memory;
 }
 
-export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreStep, RestoreOutcome>): Outcome {
-  const { work, observation, memory, reader, signal } = tools;
+export async function runRestoreStep(
+  context: RestoreStepContext,
+  step: Exclude<RestoreStep, RestoreOutcome>,
+): StepResult {
+  const { work, observation, memory, reader, signal } = context;
   switch (step.kind) {
     case 'give up':
     case 'accept':
     case 'choose': {
-      const answered = await askRestoreQuestion(tools, step);
+      const answered = await askRestoreQuestion(context, step);
       if (answered) reader.answers.write(answered, Date.now());
       return answered;
     }
@@ -163,14 +166,14 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
       await abortableDelay(pollIntervalMs, signal);
       return memory;
     case 'save':
-      return save(tools, step);
+      return saveEtcdData(context, step);
     case 'measure':
       await work.guide.announce(`checking what else a wipe deletes on ${joinNodeNames(step.planes)}`);
       return reader.measure(observation, memory, step.planes);
     case 'wipe':
-      return wipe(tools, step);
+      return wipeControlPlane(context, step);
     case 'recover':
-      return recover(tools, step);
+      return recoverEtcd(context, step);
     case 'advise':
       await work.guide.notify('info', ...joinAdviceLines(observation, step, work.guide.place));
       return {
@@ -181,7 +184,7 @@ export async function doRestoreStep(tools: RestoreTools, step: Exclude<RestoreSt
       await work.guide.notify('info', ...kubeletRestartLines(step));
       work.guide.doing(`working on the kubelet of ${nodeName(step.plane)}`);
       const targets = [{ address: step.plane.address, service: 'kubelet' }];
-      if (await change(work, { kind: 'service', verb: 'restart', targets })) return memory;
+      if (await confirmAndApplyChange(work, { kind: 'service', verb: 'restart', targets })) return memory;
       await work.guide.notify('failed', 'etcd is restored, but some kubelets still need a restart.');
       return null;
     }

@@ -13,19 +13,19 @@ import {
 } from '../../domain/recovery/restore-state.ts';
 import { pluralize } from '../../domain/words.ts';
 import { openRestoreReader } from './restore-reader.ts';
-import { doRestoreStep } from './restore-steps.ts';
-import { type NamedSnapshot, type OpenedSnapshot, openSnapshot, removeEarlierSaves } from './snapshots.ts';
-import { type RecoveryWork, stoppedWith } from './work.ts';
+import { runRestoreStep } from './restore-steps.ts';
+import { type OpenedSnapshot, openSnapshot, removeSupersededBackups, type SnapshotInput } from './snapshots.ts';
+import { createStoppedResult, type RecoveryContext } from './work.ts';
 
 function toResultKind(end: RestoreOutcome): RecoveryResult['kind'] {
   if (end.kind === 'unreachable') return 'unreachable';
-  const isWhole =
+  const isComplete =
     end.kind === 'quorum returned' ? end.missing.length === 0 : ['has quorum', 'finished'].includes(end.kind);
-  return isWhole ? 'complete' : 'incomplete';
+  return isComplete ? 'complete' : 'incomplete';
 }
 
 /** Returns null for a step that can occur in any phase. */
-function phaseOfStep(step: RestoreStep): RecoveryPhase | null {
+function getStepPhase(step: RestoreStep): RecoveryPhase | null {
   switch (step.kind) {
     case 'save':
     case 'wipe':
@@ -44,16 +44,16 @@ function phaseOfStep(step: RestoreStep): RecoveryPhase | null {
 }
 
 function enterPhase(guide: RecoveryUi, step: RestoreStep): void {
-  const phase = phaseOfStep(step);
+  const phase = getStepPhase(step);
   if (phase !== null) guide.phase(phase);
 }
 
-function introduction(
+function introductionLines(
   { nodes }: RestoreObservation,
   { lost }: RestoreProgress,
   { place }: RecoveryUi,
 ): readonly string[] {
-  const given = groupControlPlanes(nodes).silent.filter(({ address }) => lost.includes(address));
+  const abandoned = groupControlPlanes(nodes).silent.filter(({ address }) => lost.includes(address));
   const plan = hasSingleControlPlane(nodes)
     ? 'save what the control plane still has, wipe it, then restore etcd there.'
     : 'save what each control plane still has, wipe them all, then restore etcd on one of them. The others join it.';
@@ -61,21 +61,24 @@ function introduction(
     'etcd is not working: running pods continue, but Kubernetes can change nothing.',
     // The screen has already shown the plan on the previous page.
     ...(place === 'screen' ? [] : [`The plan: ${plan} Nothing is changed before you type a name.`]),
-    ...(given.length === 0 ? [] : [`Continuing without ${joinNodeNames(given)}, as you confirmed before.`]),
+    ...(abandoned.length === 0 ? [] : [`Continuing without ${joinNodeNames(abandoned)}, as you confirmed before.`]),
   ];
 }
 
-const isQuestion = ({ kind }: RestoreStep): boolean => ['give up', 'accept', 'choose'].includes(kind);
+const isQuestionStep = ({ kind }: RestoreStep): boolean => ['give up', 'accept', 'choose'].includes(kind);
 
-async function tidy({ engine, setup, guide }: RecoveryWork, { file }: OpenedSnapshot): Promise<void> {
-  const removed = await removeEarlierSaves(engine, setup, file);
+async function deleteOldRestoreBackups(
+  { engine, setup, guide }: RecoveryContext,
+  { file }: OpenedSnapshot,
+): Promise<void> {
+  const removed = await removeSupersededBackups(engine, setup, file);
   if (removed > 0) await guide.notify('info', `Deleted ${pluralize(removed, 'snapshot')} of earlier restores.`);
 }
 
 /** Decrypts and verifies the snapshot. Returns null if etcd cannot be restored from it. */
-export async function checkSnapshot(
-  { engine, setup, guide }: RecoveryWork,
-  named: NamedSnapshot,
+export async function prepareRestoreSnapshot(
+  { engine, setup, guide }: RecoveryContext,
+  named: SnapshotInput,
   signal: AbortSignal,
 ): Promise<OpenedSnapshot | null> {
   if (setup.settings.jumpHost?.mode === 'remote') {
@@ -94,8 +97,8 @@ export async function checkSnapshot(
 }
 
 /** Runs one confirmed step at a time until etcd is restored. */
-export async function restoreFrom(
-  work: RecoveryWork,
+export async function restoreFromSnapshot(
+  work: RecoveryContext,
   snapshot: OpenedSnapshot,
   signal: AbortSignal,
 ): Promise<RecoveryResult> {
@@ -115,14 +118,14 @@ export async function restoreFrom(
   );
   let step = nextRestoreStep(observation, memory);
   if (!isRestoreOutcome(step) && !isEtcdUsable(observation, memory))
-    await guide.notify('info', ...introduction(observation, memory, guide));
+    await guide.notify('info', ...introductionLines(observation, memory, guide));
   while (!isRestoreOutcome(step)) {
     enterPhase(guide, step);
-    const next = await doRestoreStep({ work, reader, observation, memory, snapshot, signal }, step);
-    if (next === null) return stoppedWith(work.left);
+    const next = await runRestoreStep({ work, reader, observation, memory, snapshot, signal }, step);
+    if (next === null) return createStoppedResult(work.left);
     memory = next;
     // Consecutive questions are asked without a new reading, because input typed between them is dropped.
-    if (!isQuestion(step) || !isQuestion(nextRestoreStep(observation, memory))) {
+    if (!isQuestionStep(step) || !isQuestionStep(nextRestoreStep(observation, memory))) {
       if (step.kind !== 'wait') guide.doing('checking the control planes');
       observation = await observe();
       memory = updateRestoreProgress(memory, observation);
@@ -130,6 +133,6 @@ export async function restoreFrom(
     step = nextRestoreStep(observation, memory);
   }
   if (isEtcdUsable(observation, memory) && step.kind !== 'leaderless') reader.answers.forget();
-  if (step.kind === 'finished') await tidy(work, snapshot);
+  if (step.kind === 'finished') await deleteOldRestoreBackups(work, snapshot);
   return { kind: toResultKind(step), lines: restoreOutcomeLines(observation, step, guide.place) };
 }

@@ -34,7 +34,7 @@ import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
 /** These options are mainly for scheduled jobs. */
-export interface BackupWishes {
+export interface BackupOptions {
   /** This many snapshots of the cluster are retained in the folder. If it is null, all are. */
   readonly keep: number | null;
   /** These age recipients can decrypt the snapshot. If there are none, it is not encrypted. */
@@ -43,22 +43,22 @@ export interface BackupWishes {
 }
 
 /** Returns the path and options for a snapshot before a change. A restore needs all of its own until it ends. */
-export const savingBefore = (
+export const getSafetyBackupArgs = (
   before: PreChangeSnapshotReason,
   { stateFolder }: Pick<ClusterSetup, 'stateFolder'>,
-): readonly [path: string, wishes: BackupWishes] => [
+): readonly [path: string, wishes: BackupOptions] => [
   `${path.join(stateFolder, 'snapshots')}/`,
   { keep: before === 'replace' ? 3 : null, recipients: [], before },
 ];
 
 /** Saves etcd snapshots to files or folders that the user names. */
-export interface Snapshots {
+export interface SnapshotService {
   /** Suggests a path in the folder that also holds the snapshots taken for upgrades. */
   suggestedPath(): string;
   /** Returns the cluster's newest snapshot saved from this user account, or null if none is known. */
   newest(): Promise<NewestBackup | null>;
   /** @param typed - the path as the user typed it; in a folder, the file is named by date and revision */
-  take(address: string, typed: string, wishes?: BackupWishes): Promise<CompletedBackup | SnapshotFailure>;
+  take(address: string, typed: string, options?: BackupOptions): Promise<CompletedBackup | SnapshotFailure>;
 }
 
 /** Returns null if the path is missing or inaccessible. The later write then reports the reason. */
@@ -74,7 +74,7 @@ function isDirectory(file: string): boolean | null {
 function resolveBackupTarget(
   file: string,
   typed: string,
-  { keep }: BackupWishes,
+  { keep }: BackupOptions,
 ): BackupJob['target'] | SnapshotFailure {
   const isFolder = isDirectory(file);
   if (isFolder || (isFolder === null && (keep !== null || typed.endsWith('/')))) return { folder: file };
@@ -82,45 +82,48 @@ function resolveBackupTarget(
 }
 
 /** Returns the identity of the cluster as it appears in snapshot file names. */
-export function clusterIn(store: Engine['store']): SnapshotOwner {
+export function getSnapshotOwner(store: Engine['store']): SnapshotOwner {
   const { clusterName, context, clusterKey } = store.getState();
-  const ofContext = withoutRolePrefix(context);
+  const contextName = withoutRolePrefix(context);
   return {
-    name: toFileNamePart(getLastValue(clusterName) ?? ofContext),
+    name: toFileNamePart(getLastValue(clusterName) ?? contextName),
     key: clusterKey,
-    aliases: [context, ofContext].map(toFileNamePart),
+    aliases: [context, contextName].map(toFileNamePart),
   };
 }
 
 /** If the cluster's name is not readable with this role or has not arrived yet, the existing files' name is reused. */
-async function clusterAt(target: BackupJob['target'], store: Engine['store']): Promise<SnapshotOwner> {
-  const owner = clusterIn(store);
+async function findOwnerForTarget(target: BackupJob['target'], store: Engine['store']): Promise<SnapshotOwner> {
+  const owner = getSnapshotOwner(store);
   if ('file' in target || getLastValue(store.getState().clusterName) !== null) return owner;
   const before = listClusterBackups(await readdir(target.folder).catch(() => []), owner);
   const name = before.findLast(({ isProven }) => isProven)?.cluster;
   return name === undefined ? owner : { ...owner, name, aliases: [owner.name, ...owner.aliases] };
 }
 
-const databaseBytes = ({ nodes }: ClusterState, address: string): number | null => {
+const getDatabaseBytes = ({ nodes }: ClusterState, address: string): number | null => {
   const status = nodes.byId[address]?.facts.etcdStatus;
   return (status && getLastValue(status)?.dbBytes) ?? null;
 };
 
 /** A snapshot that is unfinished when the program exits is cancelled and leaves no file behind. */
-export function openSnapshots({ store, feed, client, beforeStop }: Engine, { stateFolder }: ClusterSetup): Snapshots {
-  const ending = new AbortController();
+export function openSnapshotService(
+  { store, feed, client, beforeStop }: Engine,
+  { stateFolder }: ClusterSetup,
+): SnapshotService {
+  const aborter = new AbortController();
   const runningJobs = new Set<Promise<unknown>>();
   beforeStop(async () => {
-    ending.abort();
+    aborter.abort();
     await Promise.allSettled(runningJobs);
   });
 
   const folder = path.join(stateFolder, 'snapshots');
 
-  const cluster = (): SnapshotOwner => clusterIn(store);
+  const cluster = (): SnapshotOwner => getSnapshotOwner(store);
 
   /** An unwritable home directory is not an error, because the snapshot itself was saved. */
-  function note({ snapshot }: CompletedBackup): void {
+  function recordNewest({ snapshot }: CompletedBackup): void {
     try {
       saveNewestBackupNote({ privateFolder: folder, cluster: cluster() }, { path: snapshot.path, at: Date.now() });
     } catch {}
@@ -129,27 +132,27 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
   return {
     newest: () => findNewestBackup({ privateFolder: folder, cluster: cluster() }, Date.now()),
     suggestedPath: () => path.join(folder, buildOneOffFileName(cluster(), Date.now())),
-    async take(address, typed, wishes = { keep: null, recipients: [] }) {
-      const wanted = typed.trim();
-      if (wanted === '') return { problem: 'type a path', isRefused: true };
+    async take(address, typed, options = { keep: null, recipients: [] }) {
+      const trimmed = typed.trim();
+      if (trimmed === '') return { problem: 'type a path', isRefused: true };
       const { workingDirectory, homeDirectory } = getHostEnvironment();
-      const target = resolveBackupTarget(expandPath(wanted, workingDirectory, homeDirectory), wanted, wishes);
+      const target = resolveBackupTarget(expandPath(trimmed, workingDirectory, homeDirectory), trimmed, options);
       if ('problem' in target) return target;
-      const { signal } = ending;
-      const { recipients, keep, before } = wishes;
+      const { signal } = aborter;
+      const { recipients, keep, before } = options;
       // This is imported lazily, because the library is large and rarely needed.
       const age = recipients.length === 0 ? null : await import('../../state/recovery/encrypt.ts');
-      const wrong = age && recipients.map(age.validateAgeRecipient).find((problem) => problem !== null);
-      if (wrong) return { problem: wrong, isRefused: true };
+      const recipientError = age && recipients.map(age.validateAgeRecipient).find((problem) => problem !== null);
+      if (recipientError) return { problem: recipientError, isRefused: true };
       const job = takeBackup({
         node: address,
         target,
-        cluster: await clusterAt(target, store),
+        cluster: await findOwnerForTarget(target, store),
         keep,
         before,
         encrypt: age && ((from, to) => age.encryptFile(recipients, from, to, signal)),
         privateFolder: folder,
-        expectedBytes: databaseBytes(store.getState(), address),
+        expectedBytes: getDatabaseBytes(store.getState(), address),
         now: Date.now(),
         signal,
         // This uses `readFromNodes`, so that a local failure such as a full disk is not reported as a cluster problem.
@@ -164,7 +167,7 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
       });
       runningJobs.add(job);
       const taken = await job.finally(() => runningJobs.delete(job));
-      if ('snapshot' in taken) note(taken);
+      if ('snapshot' in taken) recordNewest(taken);
       return taken;
     },
   };
@@ -174,13 +177,13 @@ export function openSnapshots({ store, feed, client, beforeStop }: Engine, { sta
  * After a restore, deletes the snapshots that earlier restores saved, and returns how many were deleted.
  * @param restored - the file that the user named, which is never deleted
  */
-export async function removeEarlierSaves(
+export async function removeSupersededBackups(
   { store }: Pick<Engine, 'store'>,
   { stateFolder }: Pick<ClusterSetup, 'stateFolder'>,
   restored: string,
 ): Promise<number> {
   const folder = path.join(stateFolder, 'snapshots');
-  const all = listClusterBackups(await readdir(folder).catch(() => []), clusterIn(store));
+  const all = listClusterBackups(await readdir(folder).catch(() => []), getSnapshotOwner(store));
   const files = listSupersededSaves(all, Date.now()).filter((file) => file !== path.basename(restored));
   const removed = await Promise.allSettled(files.map((file) => rm(path.join(folder, file))));
   return removed.filter(({ status }) => status === 'fulfilled').length;
@@ -198,7 +201,7 @@ export interface OpenedSnapshot extends SnapshotToRestore {
 }
 
 /** `typed` is the path that the user gave: a file, or a directory with snapshots of this cluster. */
-export interface NamedSnapshot {
+export interface SnapshotInput {
   readonly typed: string;
   /** This is the path of the age key file, or null if none was given. */
   readonly ageIdentity: string | null;
@@ -206,13 +209,13 @@ export interface NamedSnapshot {
   readonly keyHint?: string;
 }
 
-const fullPath = (typed: string): string => {
+const toAbsolutePath = (typed: string): string => {
   const { workingDirectory, homeDirectory } = getHostEnvironment();
   return path.resolve(expandPath(typed, workingDirectory, homeDirectory));
 };
 
 /** Deletes copies left by killed processes. Each name holds a PID, so that a running restore keeps its copy. */
-async function removeLeftOver(folder: string): Promise<void> {
+async function removeStaleDecryptedFiles(folder: string): Promise<void> {
   for (const name of (await readdir(folder)).filter((one) => one.endsWith('.decrypted'))) {
     const pid = /\.(\d+)-[0-9a-f]+\.decrypted$/.exec(name)?.[1];
     if (pid === undefined || getProcessIdentity(Number(pid)) === null)
@@ -221,21 +224,21 @@ async function removeLeftOver(folder: string): Promise<void> {
 }
 
 /** Returns the decrypted file, which is deleted when the program exits, or the reason for the failure. */
-async function decrypted(
+async function decryptSnapshot(
   file: string,
   ageIdentity: string,
   folder: string,
   { beforeStop }: Pick<Engine, 'beforeStop'>,
   signal: AbortSignal,
 ): Promise<{ readonly file: string } | { readonly problem: string }> {
-  const own = `${process.pid}-${randomBytes(4).toString('hex')}`;
-  const to = path.join(folder, `${path.basename(file, '.age')}.${own}.decrypted`);
+  const uniqueSuffix = `${process.pid}-${randomBytes(4).toString('hex')}`;
+  const to = path.join(folder, `${path.basename(file, '.age')}.${uniqueSuffix}.decrypted`);
   const remove = (): Promise<void> => rm(to, { force: true });
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  await removeLeftOver(folder);
+  await removeStaleDecryptedFiles(folder);
   beforeStop(remove);
   const { decryptFile } = await import('../../state/recovery/encrypt.ts');
-  const problem = await decryptFile(fullPath(ageIdentity), file, to, signal);
+  const problem = await decryptFile(toAbsolutePath(ageIdentity), file, to, signal);
   return problem === null ? { file: to } : { problem };
 }
 
@@ -259,13 +262,13 @@ export function buildDecryptCommand(
 export async function openSnapshot(
   engine: Pick<Engine, 'store' | 'beforeStop'>,
   { stateFolder }: Pick<ClusterSetup, 'stateFolder'>,
-  { typed, ageIdentity, keyHint = 'add --age-identity KEY-FILE' }: NamedSnapshot,
+  { typed, ageIdentity, keyHint = 'add --age-identity KEY-FILE' }: SnapshotInput,
   signal: AbortSignal,
 ): Promise<OpenedSnapshot | { readonly problem: string }> {
-  const typedPath = fullPath(typed);
+  const typedPath = toAbsolutePath(typed);
   try {
     const chosen = isDirectory(typedPath)
-      ? await chooseSnapshotToRestore(typedPath, clusterIn(engine.store), Date.now())
+      ? await chooseSnapshotToRestore(typedPath, getSnapshotOwner(engine.store), Date.now())
       : null;
     if (chosen && 'problem' in chosen) return chosen;
     const named = chosen ? path.join(typedPath, chosen.file) : typedPath;
@@ -277,7 +280,7 @@ export async function openSnapshot(
     const folder = path.join(stateFolder, 'snapshots');
     const plain =
       isEncrypted && ageIdentity !== null
-        ? await decrypted(named, ageIdentity, folder, engine, signal)
+        ? await decryptSnapshot(named, ageIdentity, folder, engine, signal)
         : { file: named };
     if ('problem' in plain) return plain;
     const { file } = plain;
@@ -295,7 +298,7 @@ export async function openSnapshot(
   }
 }
 
-export function snapshotSentences({ snapshot, info, decrypted, deleted }: CompletedBackup): readonly string[] {
+export function describeSavedSnapshot({ snapshot, info, decrypted, deleted }: CompletedBackup): readonly string[] {
   const { path: file, bytes, sha256 } = snapshot;
   const verified = `Verified: ${(decrypted ?? snapshot).bytes} bytes, and the etcd checksum at its end is correct.`;
   return [

@@ -5,61 +5,68 @@ import type { RecoveryRequest } from '../../domain/recovery/session.ts';
 import { pluralize } from '../../domain/words.ts';
 import { isClusterFullyRead, waitUntilFullyRead } from '../../state/settled.ts';
 import { openActions } from '../actions/actions.ts';
-import { secretsSentence } from '../deploy/cluster-secrets.ts';
+import { describeRestoreSecrets } from '../deploy/cluster-secrets.ts';
 import { type Engine, startEngine } from '../engine.ts';
-import { readDeadlineMs, withAllNodes } from '../whole-cluster.ts';
-import { areSecretsUsable, type BackupWanted, backUp, backupResult, canSave } from './back-up.ts';
+import { clusterReadTimeoutMs, withAllNodes } from '../whole-cluster.ts';
+import { areSecretsUsable, type BackupRequest, backUpEtcd, buildBackupResult, canTakeBackup } from './back-up.ts';
 import { replaceMachine } from './replace.ts';
-import { checkSnapshot, restoreFrom } from './restore.ts';
-import { type RecoveryWork, readForRecovery, stoppedWith } from './work.ts';
+import { prepareRestoreSnapshot, restoreFromSnapshot } from './restore.ts';
+import { createStoppedResult, prepareRecovery, type RecoveryContext } from './work.ts';
 
-interface TaskTools extends Pick<RecoveryWork, 'engine' | 'setup' | 'guide'> {
+interface RecoveryTaskContext extends Pick<RecoveryContext, 'engine' | 'setup' | 'guide'> {
   readonly getBusyReason: (address: string) => string | null;
   readonly signal: AbortSignal;
 }
 
-async function doBackup(wanted: BackupWanted, { engine, setup, guide }: TaskTools): Promise<RecoveryResult> {
-  await waitUntilFullyRead(engine.store, readDeadlineMs, (state) => canSave(state) || isClusterFullyRead(state));
-  if (wanted.keep !== null) {
-    await guide.confirm('delete', `keep only the newest ${pluralize(wanted.keep, 'snapshot')}`);
+async function runBackupTask(
+  request: BackupRequest,
+  { engine, setup, guide }: RecoveryTaskContext,
+): Promise<RecoveryResult> {
+  await waitUntilFullyRead(
+    engine.store,
+    clusterReadTimeoutMs,
+    (state) => canTakeBackup(state) || isClusterFullyRead(state),
+  );
+  if (request.keep !== null) {
+    await guide.confirm('delete', `keep only the newest ${pluralize(request.keep, 'snapshot')}`);
   }
   guide.phase('snapshot');
   await guide.announce('saving an etcd snapshot');
-  const saved = await backUp(engine, setup, wanted, (message) => void guide.notify('warning', message));
-  if (!saved) return stoppedWith('No snapshot was saved.');
-  if (!areSecretsUsable(saved.secrets)) await guide.notify('warning', secretsSentence(saved.secrets));
+  const saved = await backUpEtcd(engine, setup, request, (message) => void guide.notify('warning', message));
+  if (!saved) return createStoppedResult('No snapshot was saved.');
+  if (!areSecretsUsable(saved.secrets)) await guide.notify('warning', describeRestoreSecrets(saved.secrets));
   const source = engine.store.getState().nodes.byId[saved.node];
-  return backupResult(saved, source ? nodeName(source) : saved.node);
+  return buildBackupResult(saved, source ? nodeName(source) : saved.node);
 }
 
 /** A view limited to some nodes would hide control planes, so a second engine then reads the whole cluster. */
-function wholeEngine({ engine, setup }: TaskTools): Engine {
+function getFullClusterEngine({ engine, setup }: RecoveryTaskContext): Engine {
   if (setup.settings.nodesFrom !== 'configuration') return engine;
-  const own = startEngine({ ...withAllNodes(setup), keepUpdated: true });
-  engine.beforeStop(own.stop);
-  return own;
+  const fullEngine = startEngine({ ...withAllNodes(setup), keepUpdated: true });
+  engine.beforeStop(fullEngine.stop);
+  return fullEngine;
 }
 
 /** The recovery page has no key that opens a log. */
-const logHint = (_service: string, node: string): string =>
+const formatLogHint = (_service: string, node: string): string =>
   `for its log, select ${node} in the node list and press ${actionKeyLabel('logs', 'L')}`;
 
 /** Handles a request from the screen with the same steps that the commands use. */
-export async function doRecovery(request: RecoveryRequest, tools: TaskTools): Promise<RecoveryResult> {
-  if (request.task === 'backup') return doBackup(request, tools);
-  const { setup, guide, getBusyReason, signal } = tools;
-  const engine = wholeEngine(tools);
-  const warnings = await readForRecovery(engine, setup, request.task);
-  const actions = openActions(engine, setup, getBusyReason, logHint);
+export async function runRecoveryTask(request: RecoveryRequest, context: RecoveryTaskContext): Promise<RecoveryResult> {
+  if (request.task === 'backup') return runBackupTask(request, context);
+  const { setup, guide, getBusyReason, signal } = context;
+  const engine = getFullClusterEngine(context);
+  const warnings = await prepareRecovery(engine, setup, request.task);
+  const actions = openActions(engine, setup, getBusyReason, formatLogHint);
   const work = { engine, setup, guide, actions, warnings, left: 'Completed steps are not undone.' };
   if (request.task === 'replace') {
     const node = engine.store.getState().nodes.byId[request.address];
     await guide.announce(`checking that ${request.name} is dead`);
-    return node ? replaceMachine(work, node) : stoppedWith(`The cluster no longer lists ${request.name}.`);
+    return node ? replaceMachine(work, node) : createStoppedResult(`The cluster no longer lists ${request.name}.`);
   }
   const named = { typed: request.path, ageIdentity: request.ageIdentity, keyHint: 'name its age key file' };
-  const snapshot = await checkSnapshot(work, named, signal);
-  if (snapshot === null) return stoppedWith('Nothing was changed.');
+  const snapshot = await prepareRestoreSnapshot(work, named, signal);
+  if (snapshot === null) return createStoppedResult('Nothing was changed.');
   guide.doing('checking the control planes');
-  return restoreFrom(work, snapshot, signal);
+  return restoreFromSnapshot(work, snapshot, signal);
 }

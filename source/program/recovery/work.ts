@@ -4,13 +4,13 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { describeUnfinishedRun } from '../../state/run/find-run.ts';
 import { isClusterFullyRead, waitUntilFullyRead } from '../../state/settled.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
-import { type Engine, whenWhole } from '../engine.ts';
+import { type Engine, waitForAllNodesRead } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 import { findClusterId } from '../run/unfinished-run.ts';
-import { readDeadlineMs } from '../whole-cluster.ts';
+import { clusterReadTimeoutMs } from '../whole-cluster.ts';
 
 /** A restore or replacement uses this context both as a command and on the screen. */
-export interface RecoveryWork {
+export interface RecoveryContext {
   readonly engine: Engine;
   readonly setup: ClusterSetup;
   readonly guide: RecoveryUi;
@@ -21,19 +21,20 @@ export interface RecoveryWork {
   readonly left: string;
 }
 
-export const stoppedWith = (...lines: readonly string[]): RecoveryResult => ({ kind: 'stopped', lines });
+export const createStoppedResult = (...lines: readonly string[]): RecoveryResult => ({ kind: 'stopped', lines });
 
 /** A restore waits only for the cluster name, because neither etcd nor Kubernetes responds without quorum. */
-export const isNamed = (state: ClusterState): boolean => isClusterFullyRead(state) || state.clusterName.status === 'ok';
+export const isReadyForRestore = (state: ClusterState): boolean =>
+  isClusterFullyRead(state) || state.clusterName.status === 'ok';
 
 /** Waits until enough of the cluster is known, and returns the warnings to show with every change. */
-export async function readForRecovery(
+export async function prepareRecovery(
   engine: Engine,
   setup: ClusterSetup,
   task: Exclude<RecoveryTask, 'backup'>,
 ): Promise<readonly string[]> {
-  if (task === 'restore') await waitUntilFullyRead(engine.store, readDeadlineMs, isNamed);
-  else await whenWhole(engine, readDeadlineMs);
+  if (task === 'restore') await waitUntilFullyRead(engine.store, clusterReadTimeoutMs, isReadyForRestore);
+  else await waitForAllNodesRead(engine, clusterReadTimeoutMs);
   const { clusterName, context } = engine.store.getState();
   const run = describeUnfinishedRun(
     setup.stateFolder,

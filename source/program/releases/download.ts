@@ -9,10 +9,10 @@ import { AppError } from '../../text/errors.ts';
 const maxResponseBytes = 1_000_000;
 const redirectCodes = [301, 302, 303, 307, 308];
 
-class Unusable extends Error {}
+class DownloadError extends Error {}
 
 /** @throws AppError if HTTPS_PROXY is not valid */
-function agentFor(url: URL, environment: NodeJS.ProcessEnv, signal: AbortSignal): http.Agent {
+function createHttpAgent(url: URL, environment: NodeJS.ProcessEnv, signal: AbortSignal): http.Agent {
   if (url.protocol === 'http:') return new http.Agent();
   // Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the check.
   const agent = new https.Agent({ rejectUnauthorized: true });
@@ -20,21 +20,21 @@ function agentFor(url: URL, environment: NodeJS.ProcessEnv, signal: AbortSignal)
   if (proxy === null) return agent;
   const connect = agent.createConnection.bind(agent);
   agent.createConnection = (options, callback) => {
-    const socket = openProxyTunnel(proxy, url, (what) => new Unusable(`the proxy at ${proxy.host} ${what}`));
+    const socket = openProxyTunnel(proxy, url, (problem) => new DownloadError(`the proxy at ${proxy.host} ${problem}`));
     signal.addEventListener('abort', () => socket.destroy());
     return connect({ ...options, socket } as typeof options, callback);
   };
   return agent;
 }
 
-function send(
+function sendRequest(
   url: URL,
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
   body?: string,
 ): Promise<http.IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const agent = agentFor(url, environment, signal);
+    const agent = createHttpAgent(url, environment, signal);
     const method = body === undefined ? 'GET' : 'POST';
     const options = { agent, signal, method, headers: { 'user-agent': 'talos-tui' } };
     (url.protocol === 'http:' ? http : https).request(url, options, resolve).on('error', reject).end(body);
@@ -46,22 +46,22 @@ async function readResponseBody(response: http.IncomingMessage): Promise<string>
   let size = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > maxResponseBytes) throw new Unusable('the response is too long');
+    if (size > maxResponseBytes) throw new DownloadError('the response is too long');
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
 }
 
 /** A redirect to another server is followed only over HTTPS. */
-function redirected(from: URL, location: string): URL {
+function resolveRedirect(from: URL, location: string): URL {
   const to = URL.parse(location, from.href);
   if (to && (to.protocol === 'https:' || (to.protocol === 'http:' && to.origin === from.origin))) return to;
-  throw new Unusable('it redirects to an address that is not HTTPS');
+  throw new DownloadError('it redirects to an address that is not HTTPS');
 }
 
 /** The result never quotes the server, so it needs no sanitising. */
 function describeDownloadError(error: unknown): string {
-  if (error instanceof Unusable || error instanceof AppError) return error.message;
+  if (error instanceof DownloadError || error instanceof AppError) return error.message;
   const { code } = error as { readonly code?: unknown };
   return typeof code === 'string' && /^\w{1,60}$/.test(code) ? code : 'connection failed';
 }
@@ -70,22 +70,22 @@ function describeDownloadError(error: unknown): string {
  * Downloads small public files and posts schematics, through the proxy that kubectl would use.
  * @param timeoutMs - applies to each file, including its redirects
  */
-export function downloader(environment: NodeJS.ProcessEnv, timeLimitMs = 10_000): Downloader {
+export function createDownloader(environment: NodeJS.ProcessEnv, timeoutMs = 10_000): Downloader {
   async function follow(url: URL, redirects: number, signal: AbortSignal, body?: string): Promise<string> {
-    const response = await send(url, environment, signal, body);
+    const response = await sendRequest(url, environment, signal, body);
     const { statusCode = 0, headers } = response;
     if (statusCode === 200 || statusCode === 201) return readResponseBody(response);
     response.destroy();
     if (redirects === 0 || !redirectCodes.includes(statusCode) || headers.location === undefined)
-      throw new Unusable(`HTTP status ${statusCode}`);
-    return follow(redirected(url, headers.location), redirects - 1, signal);
+      throw new DownloadError(`HTTP status ${statusCode}`);
+    return follow(resolveRedirect(url, headers.location), redirects - 1, signal);
   }
   return async (url, redirects, body) => {
-    const signal = AbortSignal.timeout(timeLimitMs);
+    const signal = AbortSignal.timeout(timeoutMs);
     try {
       return { text: await follow(new URL(url), body === undefined ? redirects : 0, signal, body) };
     } catch (error) {
-      return { problem: signal.aborted ? `timed out after ${timeLimitMs / 1000} s` : describeDownloadError(error) };
+      return { problem: signal.aborted ? `timed out after ${timeoutMs / 1000} s` : describeDownloadError(error) };
     }
   };
 }

@@ -5,10 +5,10 @@ import { createReleaseSource, type ReleaseSource } from '../../state/releases/re
 import type { ReleaseListUpdater } from '../../ui/core/screen.ts';
 import type { ClusterSetup } from '../find.ts';
 
-type Setup = Pick<ClusterSetup, 'settings' | 'stateFolder' | 'faults'>;
+type ReleasesSetup = Pick<ClusterSetup, 'settings' | 'stateFolder' | 'faults'>;
 
 /** Holds the known releases. `getState` returns a new object after each change. */
-interface OpenReleases extends Pick<ReleaseSource, 'getState' | 'subscribe'> {
+interface ReleaseCatalogue extends Pick<ReleaseSource, 'getState' | 'subscribe'> {
   /** This object keeps its identity, and its fields are always current. */
   readonly table: ReleaseTable;
   /** This is null for a practice cluster, which makes no network requests. */
@@ -16,22 +16,25 @@ interface OpenReleases extends Pick<ReleaseSource, 'getState' | 'subscribe'> {
 }
 
 /** Users with their own Image Factory may not want internet requests, so they must set this URL themselves. */
-function kubernetesAddress({ imageFactory, kubernetesReleases }: Setup['settings']['upgrade']): string | null {
+function getKubernetesReleasesUrl({
+  imageFactory,
+  kubernetesReleases,
+}: ReleasesSetup['settings']['upgrade']): string | null {
   const isPublic = URL.parse(imageFactory)?.host === publicFactoryHost;
   return kubernetesReleases ?? (isPublic ? 'https://dl.k8s.io/release' : null);
 }
 
-function create({ settings: { upgrade }, stateFolder, faults }: Setup): OpenReleases {
+function createReleaseCatalogue({ settings: { upgrade }, stateFolder, faults }: ReleasesSetup): ReleaseCatalogue {
   const known = extendReleases(builtInReleases, upgrade.releases);
   if (faults !== null) return { table: known, list: null, getState: () => known, subscribe: () => () => {} };
   const { getState, subscribe, ...list } = createReleaseSource({
     known,
     factory: upgrade.imageFactory,
-    kubernetes: kubernetesAddress(upgrade),
+    kubernetes: getKubernetesReleasesUrl(upgrade),
     isAllowed: upgrade.updateReleases,
     file: path.join(stateFolder, 'releases.json'),
     // This is imported lazily, because most starts make no request and need no HTTP client.
-    download: async (...request) => (await import('./download.ts')).downloader(process.env)(...request),
+    download: async (...request) => (await import('./download.ts')).createDownloader(process.env)(...request),
     now: Date.now,
   });
   const table: ReleaseTable = {
@@ -54,20 +57,20 @@ function create({ settings: { upgrade }, stateFolder, faults }: Setup): OpenRele
   return { table, list, getState, subscribe };
 }
 
-const opened = new WeakMap<Setup, OpenReleases>();
+const cataloguesBySetup = new WeakMap<ReleasesSetup, ReleaseCatalogue>();
 
 /** Merges the built-in, configured and last downloaded releases, once per setup. It makes no request. */
-export function openReleases(setup: Setup): OpenReleases {
-  const releases = opened.get(setup) ?? create(setup);
-  opened.set(setup, releases);
+export function getReleaseCatalogue(setup: ReleasesSetup): ReleaseCatalogue {
+  const releases = cataloguesBySetup.get(setup) ?? createReleaseCatalogue(setup);
+  cataloguesBySetup.set(setup, releases);
   return releases;
 }
 
-const checkEveryMs = 15 * 60_000;
+const refreshIntervalMs = 15 * 60_000;
 
 /** Refreshes the lists when allowed and due; a failure shows only in their date. Returns a stop function. */
-export function keepUpReleases(setup: Setup): () => void {
-  const refresh = (): void => void openReleases(setup).list?.refresh();
-  const timers = [setTimeout(refresh, 0).unref(), setInterval(refresh, checkEveryMs).unref()];
+export function startReleaseRefresh(setup: ReleasesSetup): () => void {
+  const refresh = (): void => void getReleaseCatalogue(setup).list?.refresh();
+  const timers = [setTimeout(refresh, 0).unref(), setInterval(refresh, refreshIntervalMs).unref()];
   return () => timers.forEach(clearTimeout);
 }

@@ -14,13 +14,13 @@ import { createRunDriver, type RunDriver } from '../../state/run/runner.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { RunSource } from '../../ui/core/screen.ts';
-import { openConfigurations } from '../apply/configurations.ts';
+import { openPendingConfigurations } from '../apply/configurations.ts';
 import type { FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import { readyzThrough } from '../readyz.ts';
+import { createReadyzChecker } from '../readyz.ts';
 import { watchCordons } from '../watch-cordons.ts';
-import { dialled, type Transport } from '../way.ts';
-import { createUnfinishedRunCheck, openOnce } from './unfinished-run.ts';
+import { type Transport, withDialer } from '../way.ts';
+import { createRunOpener, createUnfinishedRunCheck } from './unfinished-run.ts';
 
 export interface OpenRunOptions {
   readonly engine: Engine;
@@ -33,10 +33,10 @@ export interface OpenRunOptions {
   readonly program: TalosctlExecutable;
   /** New configurations are read from this folder. */
   readonly folder: FolderOpener;
-  readonly findAgainst: Parameters<typeof openConfigurations>[2]['findAgainst'];
+  readonly findAgainst: Parameters<typeof openPendingConfigurations>[2]['findAgainst'];
 }
 
-export interface OpenRun {
+export interface RunServices {
   readonly run: RunSource;
   readonly power: PowerSource;
   /** Returns true while our own run is waiting or working. The survey keeps being refreshed meanwhile. */
@@ -44,23 +44,24 @@ export interface OpenRun {
 }
 
 /** Makes the runner check its current node at once when the live view sees that node change. */
-function nudgeOnNews({ store }: Engine, runner: RunDriver): () => void {
+function nudgeRunOnNodeChange({ store }: Engine, runner: RunDriver): () => void {
   return store.subscribe(({ nodes }, before) => {
     if (nodes === before.nodes) return;
     const view = runner.getState();
     if (view.kind !== 'ours' || view.run.state.phase !== 'working') return;
     const address = view.run.state.plan.nodes[view.run.state.at]?.address;
     if (address === undefined) return;
-    const [then, now] = [before.nodes.byId[address], nodes.byId[address]];
-    const isNews = then?.facts.machineStatus !== now?.facts.machineStatus || then?.contact.state !== now?.contact.state;
-    if (isNews) runner.nudge(address);
+    const [previous, now] = [before.nodes.byId[address], nodes.byId[address]];
+    const hasChanged =
+      previous?.facts.machineStatus !== now?.facts.machineStatus || previous?.contact.state !== now?.contact.state;
+    if (hasChanged) runner.nudge(address);
   });
 }
 
-const storageThrough =
+const createStorageReader =
   (transport: Transport): HandlerOptions['readStorage'] =>
   async (kubeconfig, limits) =>
-    (await import('../../kubernetes/read-kubernetes.ts')).readStorageSystems(kubeconfig, dialled(transport, limits));
+    (await import('../../kubernetes/read-kubernetes.ts')).readStorageSystems(kubeconfig, withDialer(transport, limits));
 
 /** Exposes the run to screens and commands. @param begin - starts an upgrade */
 function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['begin']): RunSource {
@@ -69,7 +70,7 @@ function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['be
     getState,
     subscribe,
     unfinished: createUnfinishedRunCheck(engine, runner),
-    open: openOnce(engine, runner),
+    open: createRunOpener(engine, runner),
     begin,
     confirm,
     choose,
@@ -81,35 +82,35 @@ function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['be
   };
 }
 
-const detachingThrough =
+const createDetachingLister =
   (transport: Transport): HandlerOptions['listDetaching'] =>
   async (kubeconfig, name, limits) =>
     (await import('../../kubernetes/attached-volumes.ts')).listDetachingVolumes(
       kubeconfig,
       name,
-      dialled(transport, limits),
+      withDialer(transport, limits),
     );
 
-const workloadsThrough =
+const createWorkloadLister =
   (transport: Transport): HandlerOptions['listWorkloads'] =>
   async (kubeconfig, name, expected, limits) =>
     (await import('../../kubernetes/node-workloads.ts')).listWorkloads(
       kubeconfig,
       name,
       expected,
-      dialled(transport, limits),
+      withDialer(transport, limits),
     );
 
 /** Assembles the journal, the lock and the effect handlers of a run. */
-export function openRun(options: OpenRunOptions): OpenRun {
+export function openRun(options: OpenRunOptions): RunServices {
   const { engine, settings, transport, releases, stateFolder } = options;
   const { store, surveyStore, survey, feed, client, audit } = engine;
   const { talosconfig, upgrade, readOnly } = settings;
   if (!talosconfig) throw new Error('no talosconfig');
-  const ofPower: UpgradeChoices = { ...defaultUpgradeChoices, drainTimeout: upgrade.drainTimeout };
-  const inputFor = (choices: UpgradeChoices): PlanInput =>
+  const powerChoices: UpgradeChoices = { ...defaultUpgradeChoices, drainTimeout: upgrade.drainTimeout };
+  const buildInput = (choices: UpgradeChoices): PlanInput =>
     buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now());
-  const configurations = openConfigurations(engine, options.folder, options);
+  const configurations = openPendingConfigurations(engine, options.folder, options);
   const handlers = createEffectHandlers({
     configurations: configurations.all,
     cluster: store,
@@ -127,20 +128,20 @@ export function openRun(options: OpenRunOptions): OpenRun {
         kubeconfig,
         name,
         isCordoned,
-        dialled(transport, limits),
+        withDialer(transport, limits),
       ),
     evictPods: async (kubeconfig, name, limits, ...rest) =>
       (await import('../../kubernetes/change-nodes.ts')).evictPods(
         kubeconfig,
         name,
-        dialled(transport, limits),
+        withDialer(transport, limits),
         ...rest,
       ),
-    listDetaching: detachingThrough(transport),
-    readStorage: storageThrough(transport),
-    listWorkloads: workloadsThrough(transport),
+    listDetaching: createDetachingLister(transport),
+    readStorage: createStorageReader(transport),
+    listWorkloads: createWorkloadLister(transport),
     steadyMs: upgrade.steadyTime * 1000,
-    requestReadyz: readyzThrough(transport),
+    requestReadyz: createReadyzChecker(transport),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     now: Date.now,
   });
@@ -153,14 +154,18 @@ export function openRun(options: OpenRunOptions): OpenRun {
     isReadOnly: readOnly,
     now: Date.now,
   });
-  const stops = [nudgeOnNews(engine, runner), configurations.follow(runner), watchCordons(engine, runner, stateFolder)];
+  const stops = [
+    nudgeRunOnNodeChange(engine, runner),
+    configurations.follow(runner),
+    watchCordons(engine, runner, stateFolder),
+  ];
   engine.beforeStop(async () => {
     for (const stop of stops) stop();
     await runner.close();
   });
 
   function begin(choices: UpgradeChoices): string | null {
-    const input = inputFor(choices);
+    const input = buildInput(choices);
     const plan = makePlan(input);
     const { soak, gateCommand, gateRetries } = upgrade;
     const runPlan = buildUpgradeRunPlan(plan, input, { soak, gateCommand, gateRetries });
@@ -168,7 +173,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
   }
 
   function beginPower(request: PowerRequest): string | null {
-    const input = inputFor(ofPower);
+    const input = buildInput(powerChoices);
     const plan = buildPowerPlan(input, request);
     const { soak, gateCommand, gateRetries } = upgrade;
     const runPlan = buildPowerRunPlan(plan, input, { soak, gateCommand, gateRetries });
@@ -180,7 +185,7 @@ export function openRun(options: OpenRunOptions): OpenRun {
   return {
     run: createRunSource(engine, runner, begin),
     power: {
-      plan: (request) => buildPowerPlan(inputFor(ofPower), request),
+      plan: (request) => buildPowerPlan(buildInput(powerChoices), request),
       prepare: configurations.prepare,
       begin: beginPower,
     },

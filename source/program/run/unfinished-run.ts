@@ -24,18 +24,18 @@ export async function loadClusterIdIntoSurvey({
   }
 }
 
-const againMs = 3000;
+const retryIntervalMs = 3000;
 
 /** Returns a function that looks for an unfinished run, once, as soon as the cluster ID is known. */
-export function openOnce(
+export function createRunOpener(
   engine: Pick<Engine, 'store' | 'surveyStore' | 'survey' | 'feed' | 'client' | 'beforeStop'>,
   runner: Pick<RunDriver, 'open'>,
 ): () => void {
   const { surveyStore, survey } = engine;
-  let isBegun = false;
+  let isStarted = false;
   return () => {
-    if (isBegun) return;
-    isBegun = true;
+    if (isStarted) return;
+    isStarted = true;
     survey.start();
     let isDone = false;
     const openIfIdKnown = (): void => {
@@ -45,13 +45,13 @@ export function openOnce(
       stop();
       runner.open(id);
     };
-    let isAsking = false;
+    let isRequesting = false;
     const timer = setInterval(async () => {
-      if (isAsking || surveyStore.getState().cluster.clusterId.status === 'loading') return;
-      isAsking = true;
+      if (isRequesting || surveyStore.getState().cluster.clusterId.status === 'loading') return;
+      isRequesting = true;
       await loadClusterIdIntoSurvey(engine).catch(() => {});
-      isAsking = false;
-    }, againMs);
+      isRequesting = false;
+    }, retryIntervalMs);
     const unsubscribe = surveyStore.subscribe(openIfIdKnown);
     const stop = (): void => {
       clearInterval(timer);
@@ -72,13 +72,13 @@ export function createUnfinishedRunCheck(
 ): (clusterName: string) => string | null {
   const { surveyStore } = engine;
   const clusterId = (): string | null => getLastValue(surveyStore.getState().cluster.clusterId);
-  let isAsking = false;
+  let isRequesting = false;
 
   async function requestId(): Promise<void> {
-    if (isAsking) return;
-    isAsking = true;
+    if (isRequesting) return;
+    isRequesting = true;
     await loadClusterIdIntoSurvey(engine).catch(() => {});
-    isAsking = false;
+    isRequesting = false;
   }
 
   return (clusterName) => {

@@ -14,16 +14,16 @@ import type { SupportBundlePlan, SupportBundleRequest, SupportBundleSource } fro
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
 
-export function supportFiles({ client, feed, survey, beforeStop }: Engine): BundleCollector {
+export function openSupportFiles({ client, feed, survey, beforeStop }: Engine): BundleCollector {
   const files = createBundleCollector({ client, channel: feed, survey });
   // A partly written bundle is deleted before the program exits.
   beforeStop(files.close);
   return files;
 }
 
-export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportBundleSource {
+export function openSupportSource(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportBundleSource {
   const { workingDirectory, homeDirectory } = getHostEnvironment();
-  const files = supportFiles(engine);
+  const files = openSupportFiles(engine);
 
   function canEncrypt(): boolean | null {
     const { version } = files.getState();
@@ -31,7 +31,7 @@ export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSe
   }
 
   function plan({ addresses, folder, encrypts, at }: SupportBundleRequest): readonly SupportBundlePlan[] {
-    const place = expandPath(folder.trim(), workingDirectory, homeDirectory);
+    const targetFolder = expandPath(folder.trim(), workingDirectory, homeDirectory);
     const { nodes, endpoint, endpoints } = engine.store.getState();
     const isPlain = canEncrypt() === true && !encrypts;
     const named = addresses.map((address) => {
@@ -39,7 +39,7 @@ export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSe
       return { address, name: node ? nodeName(node) : address };
     });
     return withUniqueNames(named).map(({ address, name }) => {
-      const file = path.join(place, buildBundleFileName(name, at, encrypts && canEncrypt() === true));
+      const file = path.join(targetFolder, buildBundleFileName(name, at, encrypts && canEncrypt() === true));
       const command = {
         program: settings.talosctlPath,
         command: buildSupportCommand(file, isPlain),
@@ -57,9 +57,9 @@ export function openSupport(engine: Engine, { settings, stateFolder }: ClusterSe
     canEncrypt,
     plan,
     open: () => void files.open(),
-    start(wanted) {
-      const targets = plan(wanted).map(({ address, name, file }) => ({ address, name, file }));
-      void files.start({ targets, encrypts: wanted.encrypts });
+    start(request) {
+      const targets = plan(request).map(({ address, name, file }) => ({ address, name, file }));
+      void files.start({ targets, encrypts: request.encrypts });
     },
     close: () => void files.close(),
   };

@@ -7,10 +7,10 @@ import { updateStore } from '../../state/store.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { dialled } from '../way.ts';
+import { withDialer } from '../way.ts';
 
-const timeoutMs = 10_000;
-const everyMs = 20_000;
+const requestTimeoutMs = 10_000;
+const pollIntervalMs = 20_000;
 
 /** Reads pod data from Kubernetes into the store's `podReports`. */
 export function openPodReports(
@@ -28,13 +28,13 @@ export function openPodReports(
   }
 
   /** Returns the kubeconfig for reuse in the next reading, or null after a failure. */
-  async function read(address: string | null, signal: AbortSignal, known: string | null = null) {
+  async function read(address: string | null, signal: AbortSignal, cachedKubeconfig: string | null = null) {
     const node = store.getState().nodes.byId[address ?? ''];
     try {
-      const kubeconfig = known ?? (await getKubeconfig(signal));
+      const kubeconfig = cachedKubeconfig ?? (await getKubeconfig(signal));
       const { listNodePods } = await import('../../kubernetes/node-pods.ts');
       const name = node ? getKubernetesName(node) : null;
-      const pods = await listNodePods(kubeconfig, name, dialled(transport, { signal, timeoutMs }));
+      const pods = await listNodePods(kubeconfig, name, withDialer(transport, { signal, timeoutMs: requestTimeoutMs }));
       const podReports = withValue(loadingState, pods, Date.now(), () => false);
       if (!signal.aborted) updateStore(store, (state) => ({ ...state, podReports }));
       return kubeconfig;
@@ -49,11 +49,11 @@ export function openPodReports(
     }
   }
 
-  async function keepReading(address: string, signal: AbortSignal): Promise<void> {
+  async function poll(address: string, signal: AbortSignal): Promise<void> {
     let kubeconfig: string | null = null;
     while (!signal.aborted) {
       kubeconfig = await read(address, signal, kubeconfig);
-      await abortableDelay(everyMs, signal);
+      await abortableDelay(pollIntervalMs, signal);
     }
   }
 
@@ -65,7 +65,7 @@ export function openPodReports(
       if (address === (watched?.address ?? null)) return;
       watched?.ending.abort();
       watched = address === null ? null : { address, ending: new AbortController() };
-      if (watched) void keepReading(watched.address, watched.ending.signal);
+      if (watched) void poll(watched.address, watched.ending.signal);
     },
   };
 }

@@ -4,7 +4,7 @@ import { readBootHistory } from '../../state/timeline/read-boots.ts';
 import { createTimelineRecorder, type TimelineRecorder } from '../../state/timeline/recorder.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { readHistory } from '../history.ts';
+import { readChangeHistory } from '../history.ts';
 
 /** The recorder stops when the engine does. */
 export function openTimeline(
@@ -18,7 +18,7 @@ export function openTimeline(
     readBoots: (address, options) => readBootHistory(feed.follow, address, options),
     folder: getTimelineFolder(setup.stateFolder, cluster.getState()),
     ...(setup.settings.nodesFrom === 'configuration' && { only: setup.settings.nodes }),
-    readChanges: () => readHistory(setup, cluster.getState()),
+    readChanges: () => readChangeHistory(setup, cluster.getState()),
     now: Date.now,
   });
   beforeStop(async () => recorder.stop());

@@ -18,28 +18,28 @@ import { selectNodes } from '../../state/selectors.ts';
 import { createControlPlaneReader } from '../../state/upgrade-k8s/control-planes.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { folderOpener, runningCluster } from '../drift/drift.ts';
+import { createFolderOpener, createRunningCluster } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { readyzThrough } from '../readyz.ts';
-import { dialled } from '../way.ts';
+import { createReadyzChecker } from '../readyz.ts';
+import { withDialer } from '../way.ts';
 
-type Minors = readonly [from: string, to: string];
+type MinorVersionPair = readonly [from: string, to: string];
 
 /** The API server's metrics can be several MB. */
-const kubernetesMs = 30_000;
+const metricsTimeoutMs = 30_000;
 
-async function inCluster(
+async function checkRemovedApisInUse(
   { survey, store }: Engine,
   { transport }: ClusterSetup,
-  minors: Minors,
+  minors: MinorVersionPair,
   signal: AbortSignal,
 ): Promise<readonly Finding[]> {
   try {
     const kubeconfig = await fetchAdminKubeconfig(survey, store, signal);
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     const { readRemovedApiUsage } = await import('../../kubernetes/removed-apis.ts');
-    const limits = dialled(transport, { signal, timeoutMs: kubernetesMs });
+    const limits = withDialer(transport, { signal, timeoutMs: metricsTimeoutMs });
     const { requested, lost } = await readRemovedApiUsage(
       kubeconfig.value,
       minors,
@@ -51,8 +51,8 @@ async function inCluster(
       ...(requested.length === 0
         ? []
         : [makeFinding('warning', reason, 'update the programs and manifests that use them')]),
-      ...lost.map((what) =>
-        makeFinding('warning', `Kubernetes ${minors[1]} drops ${what}`, 'save what you still need'),
+      ...lost.map((resource) =>
+        makeFinding('warning', `Kubernetes ${minors[1]} drops ${resource}`, 'save what you still need'),
       ),
     ];
   } catch (error) {
@@ -73,42 +73,45 @@ function getFolderUnreadReason(folder: Exclude<FolderReading, { readonly kind: '
 }
 
 /** Warns of removed settings that the next apply of the user's folder would bring back. */
-export function inFolder(folder: FolderReading, minors: Minors): readonly Finding[] {
+export function checkFolderForRemovals(folder: FolderReading, minors: MinorVersionPair): readonly Finding[] {
   if (folder.kind === 'none') return [];
   const reason = getFolderUnreadReason(folder);
   const unknown = `unknown whether your folder has settings that Kubernetes ${minors[1]} removes`;
   const unread = reason === null ? [] : [makeFinding('warning', sanitizeLine(`${unknown}: ${reason}`), null)];
-  return folder.kind === 'read' ? [...unread, ...removedIn(folder, minors)] : unread;
+  return folder.kind === 'read' ? [...unread, ...findRemovedSettings(folder, minors)] : unread;
 }
 
-function removedIn(folder: Extract<FolderReading, { readonly kind: 'read' }>, minors: Minors): readonly Finding[] {
+function findRemovedSettings(
+  folder: Extract<FolderReading, { readonly kind: 'read' }>,
+  minors: MinorVersionPair,
+): readonly Finding[] {
   const found = folder.entries.flatMap(({ file, documents, layers = [], locate }) =>
     [documents, ...layers].flatMap((one) =>
       listRemovedFeatureUses(one, ...minors).map((use) => {
-        const place = locate?.({ ...use.place, folder: undefined, node: undefined, isSecret: false });
-        return { where: place ? `${place.file}:${place.line}` : file, text: describeRemovedFeatureUse(use) };
+        const location = locate?.({ ...use.place, folder: undefined, node: undefined, isSecret: false });
+        return { where: location ? `${location.file}:${location.line}` : file, text: describeRemovedFeatureUse(use) };
       }),
     ),
   );
-  return [...Map.groupBy(found, ({ text }) => text)].map(([text, of]) => {
-    const places = [...new Set(of.map(({ where }) => where))];
+  return [...Map.groupBy(found, ({ text }) => text)].map(([text, uses]) => {
+    const locations = [...new Set(uses.map(({ where }) => where))];
     const remedy = 'remove it there, or the next apply brings it back';
-    return makeFinding('warning', sanitizeLine(`your folder, ${formatNameList(places)}: ${text}`), remedy);
+    return makeFinding('warning', sanitizeLine(`your folder, ${formatNameList(locations)}: ${text}`), remedy);
   });
 }
 
 /** Checks that every API server is healthy, because only one may restart at a time. */
-async function ofControlPlanes(
+async function checkApiServers(
   { store: cluster, feed, client, survey }: Engine,
   { transport }: ClusterSetup,
   to: string,
   signal: AbortSignal,
 ): Promise<KubernetesUpgradeSurvey> {
-  const options = { cluster, feed, client, survey, requestReadyz: readyzThrough(transport), now: Date.now };
+  const options = { cluster, feed, client, survey, requestReadyz: createReadyzChecker(transport), now: Date.now };
   const all = await createControlPlaneReader(options).readAll(signal);
   const remedy = `wait, or look for the cause: ${talosTuiLine('doctor')}`;
-  const unasked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));
-  const names = unasked.map(({ name }) => name);
+  const unchecked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));
+  const names = unchecked.map(({ name }) => name);
   const down = findApiServersToRepair(to, all);
   const upgradeFindings = [
     ...findKubernetesStepBlockers({ to, part: 'kube-apiserver' }, all).map((reason) =>
@@ -121,7 +124,7 @@ async function ofControlPlanes(
         remedy,
       ),
     ),
-    ...(unasked[0] ? [makeFinding('warning', uncheckedApiServerText(names, unasked[0].why), null)] : []),
+    ...(unchecked[0] ? [makeFinding('warning', uncheckedApiServerText(names, unchecked[0].why), null)] : []),
   ];
   return { upgradeFindings, repairs: down.flatMap(({ address }) => address ?? []) };
 }
@@ -137,14 +140,16 @@ export async function surveyKubernetesUpgrade(
   const to = getMinorVersion(upgrade.to) ?? '';
   const running = selectNodes(state.nodes).flatMap((node) => getMinorVersion(getKubernetesVersion(node) ?? '') ?? []);
   const [from = to] = running.sort(compareMinors);
-  const pods = ofControlPlanes(engine, setup, upgrade.to, signal);
+  const pods = checkApiServers(engine, setup, upgrade.to, signal);
   if (compareMinors(from, to) >= 0) return pods;
   // The folder is read in the background, so its program must not prompt for a password now.
-  const folder = folderOpener(setup, false)().then((one) => one.read(runningCluster(state, engine), signal));
+  const folder = createFolderOpener(setup, false)().then((one) =>
+    one.read(createRunningCluster(state, engine), signal),
+  );
   const [{ upgradeFindings, repairs }, ...others] = await Promise.all([
     pods,
-    inCluster(engine, setup, [from, to], signal),
-    folder.then((one) => inFolder(one, [from, to])),
+    checkRemovedApisInUse(engine, setup, [from, to], signal),
+    folder.then((one) => checkFolderForRemovals(one, [from, to])),
   ]);
   return { upgradeFindings: [...upgradeFindings, ...others.flat()], repairs };
 }

@@ -27,7 +27,7 @@ import { readDeployedImages } from '../../state/upgrade-k8s/deployed-images.ts';
 import type { UpgradeSource } from '../../ui/core/screen.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import { readHistory } from '../history.ts';
+import { readChangeHistory } from '../history.ts';
 import { updateManifests } from './update-manifests.ts';
 
 interface ManifestsJob {
@@ -51,13 +51,13 @@ async function readControlPlanes(engine: Engine) {
   const { signal } = new AbortController();
   const records = selectNodes(store.getState().nodes).filter((one) => getNodeRole(one) === 'controlplane');
   const addresses = records.map(({ address }) => address);
-  const [kept, { proxies, older }] = await Promise.all([
+  const [configsByAddress, { proxies, older }] = await Promise.all([
     readCurrentConfigs({ client, channel: feed }, addresses, signal),
     readDeployedImages(store, { client, readFromNodes: feed.readFromNodes, signal, now: Date.now }),
   ]);
   const read = records.flatMap((record): readonly (ManifestsControlPlane & { readonly version: string | null })[] => {
-    const there = kept.get(record.address);
-    const documents = there && !('kind' in there) && getPersistedDocuments(there);
+    const config = configsByAddress.get(record.address);
+    const documents = config && !('kind' in config) && getPersistedDocuments(config);
     if (!documents) return [];
     const version = getControlPlaneVersion(documents, getKubernetesVersion(record));
     const proxy = proxies.get(record.address) ?? null;
@@ -65,7 +65,7 @@ async function readControlPlanes(engine: Engine) {
       {
         name: nodeName(record),
         documents,
-        pending: there.disk ? findPendingConfig(there) : 'unknown',
+        pending: config.disk ? findPendingConfig(config) : 'unknown',
         proxy,
         version,
       },
@@ -77,8 +77,8 @@ async function readControlPlanes(engine: Engine) {
 }
 
 /** Only updates made from this machine are known. An interrupted update counts as failed. */
-function hasFailed(setup: ClusterSetup, state: ClusterState): boolean {
-  const changes = mapChangesToNodes(readHistory(setup, state), selectNodes(state.nodes));
+function hasLastUpdateFailed(setup: ClusterSetup, state: ClusterState): boolean {
+  const changes = mapChangesToNodes(readChangeHistory(setup, state), selectNodes(state.nodes));
   const last = changes.findLast(({ kind }) => kind === 'manifests');
   return last !== undefined && last.end !== 'succeeded';
 }
@@ -98,7 +98,7 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
   );
   const program = chooseTalosctl(reporter ? getTalosVersion(reporter) : null, input.survey.cluster.programs);
   const planned = reporter ? planCommandOnNode(input, reporter, []) : null;
-  const shownAt =
+  const createFormatter =
     (target: PlannedCommand | null): ManifestsInput['shown'] =>
     (command) =>
       target && upgrade.shown({ ...target, command });
@@ -109,27 +109,27 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
     talosctl: getLastValue(program.version),
     talos: selectTalosVersions(store.getState().nodes).at(-1) ?? null,
     releases: upgrade.releases,
-    hasFailed: hasFailed(setup, store.getState()),
+    hasFailed: hasLastUpdateFailed(setup, store.getState()),
     older,
-    shown: shownAt(planned),
+    shown: createFormatter(planned),
   };
   const command = planManifestsCommand(manifests);
   const isReady = command !== null && !('instead' in command);
   if (!isReady || !planned || !reporter) return { input: manifests, command, target: planned };
-  const meant = { name: nodeName(reporter), identity: getNodeIdentity(reporter) };
+  const expected = { name: nodeName(reporter), identity: getNodeIdentity(reporter) };
   const aim = await resolveCommandTarget(
     { cluster: store, feed, client },
     planned,
-    meant,
+    expected,
     new AbortController().signal,
   );
   return 'problem' in aim
     ? { input: manifests, command: { instead: [outdatedManifestsText(manifests), aim.problem] }, target: planned }
-    : { input: { ...manifests, shown: shownAt(aim.command) }, command, target: aim.command };
+    : { input: { ...manifests, shown: createFormatter(aim.command) }, command, target: aim.command };
 }
 
 /** The runner refuses if the cluster has changed since `offered` was built, e.g. by a staged configuration. */
-function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
+function createGuardedRunner(job: ManifestsJob, offered: readonly string[]) {
   const { engine, guide } = job;
   return async (words: readonly string[], timeoutMs: number): Promise<string | null> => {
     const { command = null, target, input } = (await readManifestsStatus(job)) ?? {};
@@ -144,9 +144,9 @@ function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
     const { node, endpoint } = target;
     const { end, printed } = await engine.client.actWithOutput(node, words, { endpoint, timeoutMs });
     if (end.kind === 'taken') return printed;
-    const when = 'If nothing is staged or on trial, it is safe to run it again; this deletes nothing:';
-    const again = input.shown(words.includes('--dry-run') ? words : offered) ?? '';
-    await guide.say([`talosctl failed: ${describeManifestsFailure(end.failure)}`, when, again]);
+    const retryHint = 'If nothing is staged or on trial, it is safe to run it again; this deletes nothing:';
+    const retryCommand = input.shown(words.includes('--dry-run') ? words : offered) ?? '';
+    await guide.say([`talosctl failed: ${describeManifestsFailure(end.failure)}`, retryHint, retryCommand]);
     return null;
   };
 }
@@ -155,7 +155,10 @@ function checkedRunner(job: ManifestsJob, offered: readonly string[]) {
  * Once all nodes have the new version, offers to update the manifests if that is safe.
  * @param after - after a Talos upgrade, the offer is made only if that upgrade brought newer manifests
  */
-export async function offerManifests(job: ManifestsJob, after: 'Kubernetes' | 'Talos'): Promise<ManifestsOutcome> {
+export async function offerManifestsUpdate(
+  job: ManifestsJob,
+  after: 'Kubernetes' | 'Talos',
+): Promise<ManifestsOutcome> {
   const { engine, setup, guide } = job;
   const status = await readManifestsStatus(job);
   if (status === null || (after === 'Talos' && status.input.older.length === 0)) return 'not due';
@@ -165,18 +168,18 @@ export async function offerManifests(job: ManifestsJob, after: 'Kubernetes' | 'T
     await guide.say('instead' in command ? command.instead : manifestsAdviceLines(input));
     return 'left';
   }
-  const shown = (words: readonly string[]): string => input.shown(words) ?? '';
-  const isWanted = await guide.ask({
+  const formatCommand = (words: readonly string[]): string => input.shown(words) ?? '';
+  const isAccepted = await guide.ask({
     key: 'preview',
     text: [outdatedManifestsText(input), describeUpdateSafety(input)],
-    command: shown(command),
+    command: formatCommand(command),
     word: null,
     purpose: 'show what it would change',
     decline: 'leave them',
   });
-  if (!isWanted) return 'left';
+  if (!isAccepted) return 'left';
   const state = engine.store.getState();
   const clusterName = getLastValue(state.clusterName) ?? state.context;
-  const run = checkedRunner(job, command);
-  return (await updateManifests({ guide, clusterName, command, shown, run })) ? 'updated' : 'left';
+  const run = createGuardedRunner(job, command);
+  return (await updateManifests({ guide, clusterName, command, shown: formatCommand, run })) ? 'updated' : 'left';
 }

@@ -4,37 +4,40 @@ import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-guide
 import { pluralize } from '../../domain/words.ts';
 import { type ManifestChanges, parseManifestChanges } from '../../talosctl/parse/manifest-changes.ts';
 
-type Command = readonly string[];
+type CommandArguments = readonly string[];
 
-export interface ManifestsUpdate {
+export interface ManifestsUpdateOptions {
   readonly guide: ManifestsPrompter;
   readonly clusterName: string;
   /** This talosctl command updates the manifests without deleting anything. */
-  readonly command: Command;
-  readonly shown: (command: Command) => string;
+  readonly command: CommandArguments;
+  readonly shown: (command: CommandArguments) => string;
   /** Returns talosctl's output, or null if it failed or was not run. The user has then been told why. */
-  readonly run: (command: Command, timeoutMs: number) => Promise<string | null>;
+  readonly run: (command: CommandArguments, timeoutMs: number) => Promise<string | null>;
 }
 
-const bullets = (lines: readonly string[], verb = ''): readonly string[] => lines.map((line) => `  ${verb}${line}`);
+const indentedLines = (lines: readonly string[], verb = ''): readonly string[] =>
+  lines.map((line) => `  ${verb}${line}`);
 
 function previewLines(changes: ManifestChanges | null): readonly string[] {
   if (changes === null) return ['talosctl printed no list of changes, so they are unknown.'];
   const { created, changed, deleted, unknown } = changes;
-  const known = [...bullets(created, 'create '), ...bullets(changed, 'change ')];
+  const known = [...indentedLines(created, 'create '), ...indentedLines(changed, 'change ')];
   const lines = [
     ...(known.length > 0 ? ['talosctl would also:', ...known] : []),
-    ...(unknown.length > 0 ? ['talosctl printed lines that talos-tui does not understand:', ...bullets(unknown)] : []),
-    ...(deleted.length > 0 ? ['These objects are no longer in the manifests:', ...bullets(deleted)] : []),
+    ...(unknown.length > 0
+      ? ['talosctl printed lines that talos-tui does not understand:', ...indentedLines(unknown)]
+      : []),
+    ...(deleted.length > 0 ? ['These objects are no longer in the manifests:', ...indentedLines(deleted)] : []),
   ];
   return lines.length === 0 ? ['No other manifest changes.'] : lines;
 }
 
 /** Deletion is offered only if every line of the list could be parsed. */
-const deletable = (changes: ManifestChanges | null): readonly string[] =>
+const listDeletableObjects = (changes: ManifestChanges | null): readonly string[] =>
   changes === null || changes.unknown.length > 0 ? [] : changes.deleted;
 
-function confirmDeletion({ guide }: ManifestsUpdate, objects: readonly string[]): Promise<boolean> {
+function confirmDeletion({ guide }: ManifestsUpdateOptions, objects: readonly string[]): Promise<boolean> {
   return guide.ask({
     key: 'delete objects',
     text: [
@@ -49,11 +52,11 @@ function confirmDeletion({ guide }: ManifestsUpdate, objects: readonly string[])
 }
 
 function resultLines(done: ManifestChanges | null, kept: readonly string[]): readonly string[] {
-  const later = 'talosctl upgrade-k8s will delete them unless you pass --manifests-no-prune.';
+  const pruneHint = 'talosctl upgrade-k8s will delete them unless you pass --manifests-no-prune.';
   return [
     'The manifests are updated.',
-    ...bullets(done?.deleted ?? [], 'deleted '),
-    ...(kept.length > 0 ? [`Kept ${pluralize(kept.length, 'object')}. A later ${later}`] : []),
+    ...indentedLines(done?.deleted ?? [], 'deleted '),
+    ...(kept.length > 0 ? [`Kept ${pluralize(kept.length, 'object')}. A later ${pruneHint}`] : []),
   ];
 }
 
@@ -61,8 +64,8 @@ function resultLines(done: ManifestChanges | null, kept: readonly string[]): rea
  * Previews the changes and updates the manifests after a typed confirmation. Deletions are confirmed separately.
  * Returns whether the manifests were updated.
  */
-export async function updateManifests(update: ManifestsUpdate): Promise<boolean> {
-  const { guide, clusterName, command, shown, run } = update;
+export async function updateManifests(update: ManifestsUpdateOptions): Promise<boolean> {
+  const { guide, clusterName, command, shown: formatCommand, run } = update;
   const preview = () => run([...withPruning(command), '--dry-run'], 10 * minuteMs);
   await guide.doing('asking talosctl what it would change, which can take a few minutes');
   const printed = await preview();
@@ -73,24 +76,24 @@ export async function updateManifests(update: ManifestsUpdate): Promise<boolean>
     'kube-proxy gets the new version if it is used; a dry run does not show that.',
     ...previewLines(changes),
   ]);
-  const objects = deletable(changes);
+  const objects = listDeletableObjects(changes);
   const isPruning = objects.length > 0 && (await confirmDeletion(update, objects));
   const chosen = isPruning ? withPruning(command) : command;
-  const isAgreed = await guide.ask({
+  const isConfirmed = await guide.ask({
     key: 'update manifests',
     text: [`This deletes ${isPruning ? pluralize(objects.length, 'object') : 'nothing'}:`],
-    command: shown(chosen),
+    command: formatCommand(chosen),
     word: clusterName,
     purpose: 'update the manifests',
     decline: 'leave them',
   });
-  if (!isAgreed) return false;
+  if (!isConfirmed) return false;
   await guide.doing('updating them, which can take a few minutes');
   // talosctl accepts no list of objects to delete, and the configuration may have changed since the preview.
   if (isPruning) {
-    const again = await preview();
-    if (again === null) return false;
-    const now = deletable(parseManifestChanges(again));
+    const secondPreview = await preview();
+    if (secondPreview === null) return false;
+    const now = listDeletableObjects(parseManifestChanges(secondPreview));
     if (now.length === 0 || now.some((one) => !objects.includes(one))) {
       await guide.say(['The list of objects to delete has changed, so nothing was updated.']);
       return updateManifests(update);

@@ -5,25 +5,25 @@ import type { UpgradeChoices, UpgradeOrder } from '../../domain/preflight/plan.t
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type Engine, whenWhole } from '../engine.ts';
-import { isCalled, nearestName, nodeNamesText, onlyNode } from '../node-names.ts';
+import { type Engine, waitForAllNodesRead } from '../engine.ts';
+import { findClosestName, formatNodeList, hasNameOrAddress, pickNodeByName } from '../node-names.ts';
 
-function unknown(name: string, nodes: readonly NodeRecord[]): AppError {
-  const meant = nearestName(name, nodes.map(nodeName));
-  const message = `no node ${JSON.stringify(sanitizeLine(name))}; nodes: ${nodeNamesText(nodes)}`;
-  return new AppError('configuration', message, meant === null ? null : `did you mean ${meant}?`);
+function createUnknownNodeError(name: string, nodes: readonly NodeRecord[]): AppError {
+  const suggestion = findClosestName(name, nodes.map(nodeName));
+  const message = `no node ${JSON.stringify(sanitizeLine(name))}; nodes: ${formatNodeList(nodes)}`;
+  return new AppError('configuration', message, suggestion === null ? null : `did you mean ${suggestion}?`);
 }
 
 /** Accepts a host name or an address. @throws AppError `configuration` if no node or several nodes match */
 export function resolveNodeAddress(name: string, nodes: readonly NodeRecord[]): string {
-  const called = nodes.filter((node) => isCalled(node, name));
-  const node = onlyNode(name, called);
-  if (!node) throw unknown(name, nodes);
+  const matches = nodes.filter((node) => hasNameOrAddress(node, name));
+  const node = pickNodeByName(name, matches);
+  if (!node) throw createUnknownNodeError(name, nodes);
   return node.address;
 }
 
 /** Holds the command-line options that select nodes, by name or address. */
-export interface TypedNodes {
+export interface NodeArguments {
   /** Lists the nodes to upgrade. An empty list means all nodes. */
   readonly nodes: readonly string[];
   readonly leaveOut: readonly string[];
@@ -37,31 +37,31 @@ export interface TypedNodes {
  * @param nodes - all nodes of the cluster, among which names are looked up
  * @throws AppError `configuration` for an unknown node, or if no node is left to upgrade
  */
-export function choicesFrom(
+export function buildUpgradeChoices(
   target: UpgradeTarget,
-  typed: TypedNodes,
+  typed: NodeArguments,
   configured: Pick<Settings['upgrade'], 'order' | 'drainTimeout'>,
   nodes: readonly NodeRecord[],
 ): UpgradeChoices {
-  const wanted = typed.nodes.map((name) => resolveNodeAddress(name, nodes));
-  const unwanted = typed.leaveOut.map((name) => resolveNodeAddress(name, nodes));
-  const isOut = ({ address }: NodeRecord): boolean =>
-    unwanted.includes(address) || (wanted.length > 0 && !wanted.includes(address));
-  const out = nodes.filter(isOut);
-  if (nodes.length > 0 && out.length === nodes.length) {
+  const included = typed.nodes.map((name) => resolveNodeAddress(name, nodes));
+  const excluded = typed.leaveOut.map((name) => resolveNodeAddress(name, nodes));
+  const isLeftOut = ({ address }: NodeRecord): boolean =>
+    excluded.includes(address) || (included.length > 0 && !included.includes(address));
+  const skipped = nodes.filter(isLeftOut);
+  if (nodes.length > 0 && skipped.length === nodes.length) {
     throw new AppError('configuration', 'no node is left to upgrade', 'see --nodes and --leave-out');
   }
   const canary = typed.canary === null ? null : resolveNodeAddress(typed.canary, nodes);
-  const outCanary = out.find(({ address }) => address === canary);
-  if (outCanary) {
-    const message = `--canary: ${nodeName(outCanary)} is not upgraded`;
+  const skippedCanary = skipped.find(({ address }) => address === canary);
+  if (skippedCanary) {
+    const message = `--canary: ${nodeName(skippedCanary)} is not upgraded`;
     throw new AppError('configuration', message, 'see --nodes and --leave-out');
   }
   return {
     target,
     order: typed.order ?? configured.order,
     sequence: [],
-    leftOut: out.map(({ address }) => address),
+    leftOut: skipped.map(({ address }) => address),
     canary,
     overrides: [],
     drainTimeout: configured.drainTimeout,
@@ -69,19 +69,19 @@ export function choicesFrom(
 }
 
 /** This allows two attempts for a node that drops packets, and time for a large fleet on a busy machine. */
-export const settleDeadlineMs = 120_000;
+export const nodeDiscoveryTimeoutMs = 120_000;
 
 /**
  * If nodes were named, this first waits until all nodes are known. A node discovered later would otherwise be upgraded
  * along with the named ones.
  */
-export async function typedChoices(
+export async function readCommandLineChoices(
   engine: Pick<Engine, 'store' | 'kubernetesNodes'>,
   target: UpgradeTarget,
-  typed: TypedNodes,
+  typed: NodeArguments,
   configured: Settings['upgrade'],
 ): Promise<UpgradeChoices> {
-  const isAboutNodes = typed.nodes.length > 0 || typed.leaveOut.length > 0 || typed.canary !== null;
-  if (isAboutNodes) await whenWhole(engine, settleDeadlineMs);
-  return choicesFrom(target, typed, configured, selectNodes(engine.store.getState().nodes));
+  const hasNodeArguments = typed.nodes.length > 0 || typed.leaveOut.length > 0 || typed.canary !== null;
+  if (hasNodeArguments) await waitForAllNodesRead(engine, nodeDiscoveryTimeoutMs);
+  return buildUpgradeChoices(target, typed, configured, selectNodes(engine.store.getState().nodes));
 }

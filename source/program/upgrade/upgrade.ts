@@ -2,17 +2,17 @@ import { makePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { UpgradeSource } from '../../ui/core/screen.ts';
-import { type FolderOpener, folderOpener } from '../drift/drift.ts';
+import { createFolderOpener, type FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import type { ClusterSetup } from '../find.ts';
-import type { WantedUpgrade } from '../program-options.ts';
-import { openReleases } from '../releases/releases.ts';
+import type { UpgradeArguments } from '../program-options.ts';
+import { getReleaseCatalogue } from '../releases/releases.ts';
 import { openRun } from '../run/run.ts';
-import { shownCommand } from '../shown-command.ts';
-import { choicesFrom, typedChoices } from './choices.ts';
-import { readTarget } from './target.ts';
+import { formatPlannedCommand } from '../shown-command.ts';
+import { buildUpgradeChoices, readCommandLineChoices } from './choices.ts';
+import { resolveUpgradeTarget } from './target.ts';
 
-const notTyped: WantedUpgrade = {
+const defaultUpgradeArguments: UpgradeArguments = {
   to: null,
   image: null,
   nodes: [],
@@ -22,7 +22,7 @@ const notTyped: WantedUpgrade = {
 };
 
 /** Holds the sources for the upgrade wizard and for the other tasks that share its runner. */
-export interface OpenUpgrade {
+export interface UpgradeServices {
   readonly upgrade: UpgradeSource;
   readonly power: PowerSource;
   readonly folder: FolderOpener;
@@ -35,18 +35,18 @@ export interface OpenUpgrade {
  * @param folder - supplies configurations; by default it asks for no password until the user needs it
  * @throws AppError `configuration` for an invalid target
  */
-export function openUpgrade(
+export function openUpgradeServices(
   engine: Engine,
   setup: ClusterSetup,
-  typed: WantedUpgrade | null,
-  folder: FolderOpener = folderOpener(setup, false),
-): OpenUpgrade {
+  typed: UpgradeArguments | null,
+  folder: FolderOpener = createFolderOpener(setup, false),
+): UpgradeServices {
   const { store, survey, surveyStore } = engine;
   const { settings, transport, stateFolder, program } = setup;
   const { upgrade: configured } = settings;
-  const { table: releases, list: releaseList } = openReleases(setup);
-  const { target, note } = readTarget(typed ?? notTyped, configured, releases);
-  const everyNode = { ...(typed ?? notTyped), nodes: [], leaveOut: [], canary: null };
+  const { table: releases, list: releaseList } = getReleaseCatalogue(setup);
+  const { target, note } = resolveUpgradeTarget(typed ?? defaultUpgradeArguments, configured, releases);
+  const everyNode = { ...(typed ?? defaultUpgradeArguments), nodes: [], leaveOut: [], canary: null };
   const { run, power, isInProgress } = openRun({
     engine,
     settings,
@@ -55,16 +55,16 @@ export function openUpgrade(
     stateFolder,
     program,
     folder,
-    findAgainst: async (wanted, signal) =>
-      (await import('../upgrade-k8s/checks.ts')).surveyKubernetesUpgrade(engine, setup, wanted, signal),
+    findAgainst: async (request, signal) =>
+      (await import('../upgrade-k8s/checks.ts')).surveyKubernetesUpgrade(engine, setup, request, signal),
   });
   const upgrade: UpgradeSource = {
     run,
     survey: surveyStore,
     releases,
     releaseList,
-    defaults: choicesFrom(target, everyNode, configured, []),
-    commandLine: typed && (() => typedChoices(engine, target, typed, configured)),
+    defaults: buildUpgradeChoices(target, everyNode, configured, []),
+    commandLine: typed && (() => readCommandLineChoices(engine, target, typed, configured)),
     start: survey.start,
     stop() {
       // The checks of an active run still need the survey.
@@ -74,7 +74,7 @@ export function openUpgrade(
     pull: survey.pull,
     plan: (choices) =>
       makePlan(buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
-    shown: (command) => shownCommand(command, transport.identity),
+    shown: (command) => formatPlannedCommand(command, transport.identity),
   };
   return { upgrade, power, folder, warnings: note === null ? [] : [note] };
 }

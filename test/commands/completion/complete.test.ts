@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { commands } from '../../../source/commands/all.ts';
-import { type CompletionNames, complete } from '../../../source/commands/completion/run.ts';
+import { allCommands } from '../../../source/commands/all.ts';
+import { type CompletionNameSource, listCompletions } from '../../../source/commands/completion/run.ts';
 
-const known: CompletionNames = {
+const known: CompletionNameSource = {
   contexts: async ({ talosconfig }) => (talosconfig === 'other' ? ['work'] : ['admin@homelab', 'admin@work']),
   nodes: async ({ context }) => (context === 'work' ? ['10.0.0.1'] : ['192.168.1.101', '192.168.1.102']),
 };
-const words = async (...line: readonly string[]) => (await complete(line, known)).map(({ word }) => word);
+const words = async (...line: readonly string[]) => (await listCompletions(line, known)).map(({ word }) => word);
 
 describe('the last word of a command line goes on with', () => {
   it.each([
@@ -47,8 +47,8 @@ describe('the last word of a command line goes on with', () => {
   });
 
   it('any command, with its summary', async () => {
-    const all = commands.map(({ name, summary }) => ({ word: name, help: summary }));
-    expect(await complete([''], known)).toEqual(all);
-    expect(await complete([], known)).toEqual(all);
+    const all = allCommands.map(({ name, summary }) => ({ word: name, help: summary }));
+    expect(await listCompletions([''], known)).toEqual(all);
+    expect(await listCompletions([], known)).toEqual(all);
   });
 });

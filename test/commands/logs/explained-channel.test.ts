@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { explainedChannel } from '../../../source/commands/logs/cluster.ts';
+import { withEndpointErrorHints } from '../../../source/commands/logs/cluster.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
 import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -18,7 +18,7 @@ async function errorWithout(address: string) {
   };
   const unheard = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createFailoverChannel(createTalosClient(runner), createEndpointSelector([endpoint]), unheard);
-  const explained = explainedChannel(channel, [endpoint], [{ sources: ['talosconfig'] }]);
+  const explained = withEndpointErrorHints(channel, [endpoint], [{ sources: ['talosconfig'] }]);
   return (await explained.readFact('hostname', [node])).errors.get(node);
 }
 

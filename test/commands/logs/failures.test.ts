@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { failureNotes, listFailedReadings } from '../../../source/commands/logs/failures.ts';
-import type { LogReading } from '../../../source/commands/logs/read-log.ts';
+import { describeLogFailures, listFailedReadings } from '../../../source/commands/logs/failures.ts';
+import type { LogReadResult } from '../../../source/commands/logs/read-log.ts';
 import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 
 const missing = { kind: 'other', hint: null, connection: false, answered: true } as const;
-const reading = (address: string, name: string, message: string | null): LogReading => ({
+const reading = (address: string, name: string, message: string | null): LogReadResult => ({
   source: serviceLogSource(address, name),
   failure: message === null ? null : { ...missing, message },
 });
 const absent = 'log "etcd" was not registered';
 const services = ['apid', 'etcd', 'kubelet'];
 
-const notes = (readings: readonly LogReading[]) =>
-  failureNotes(
+const notes = (readings: readonly LogReadResult[]) =>
+  describeLogFailures(
     readings,
     (address) => `node ${address}`,
     async () => services,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { followAll } from '../../../source/commands/logs/follow.ts';
-import { createMerger } from '../../../source/commands/logs/merger.ts';
+import { printFollowedLogs } from '../../../source/commands/logs/follow.ts';
+import { createLogMerger } from '../../../source/commands/logs/merger.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
 import { createLogStore } from '../../../source/state/logs/log-tail.ts';
@@ -16,13 +16,13 @@ it('says why nothing can be read where the endpoint is wrong, and what to do', a
     hint: 'check the endpoint',
   } as const;
   const store = createStore(() => clusterOf(homelabNodes, { trouble, answeredAt: {} }));
-  const logTail = { show: () => {} } as unknown as Parameters<typeof followAll>[0]['engine']['logTail'];
+  const logTail = { show: () => {} } as unknown as Parameters<typeof printFollowedLogs>[0]['engine']['logTail'];
   const notes: string[] = [];
   let rounds = 0;
-  await followAll({
+  await printFollowedLogs({
     engine: { store, logTail, log: createLogStore(), archive: createLogArchive(1_000_000) },
     sources: [],
-    merger: createMerger({ test: everything, since: null, until: null, tail: null }),
+    merger: createLogMerger({ test: everything, since: null, until: null, tail: null }),
     printer: { notes: 0, print: async () => ++rounds < 2 },
     nodeNames: (address) => address,
     note: (text) => notes.push(text),

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { type LineStyle, printedFormat } from '../../../source/commands/logs/format.ts';
+import { createLogLineFormatter, type LogOutputStyle } from '../../../source/commands/logs/format.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
 import {
@@ -13,15 +13,15 @@ import { formatLogTime } from '../../../source/domain/logs/times.ts';
 
 const nodeNames = (address: string): string => ({ '192.0.2.1': 'ryzen' })[address] ?? address;
 const arrival = Date.UTC(2026, 10, 23, 5);
-const plain: LineStyle = { nodeNames, kind: 'raw', colours: false, isOne: false, clock: () => arrival };
+const plain: LogOutputStyle = { nodeNames, kind: 'raw', colours: false, isOne: false, clock: () => arrival };
 
 const kubelet = serviceLogSource('192.0.2.1', 'kubelet');
 const error = 'E1123 04:48:21.670166    2271 kubelet.go:2569] "Broken" pod="a/b"';
 
-function printed(source: LogSource, texts: readonly string[], others: readonly LogSource[], style: LineStyle) {
+function printed(source: LogSource, texts: readonly string[], others: readonly LogSource[], style: LogOutputStyle) {
   const archive = createLogArchive(1_000_000);
   const ring = archive.open(source);
-  const format = printedFormat([source, ...others], style);
+  const format = createLogLineFormatter([source, ...others], style);
   for (const text of texts) {
     const bytes = Buffer.from(text);
     const { time, level } = parseTimeAndLevel(text, arrival);
@@ -63,7 +63,7 @@ describe('a line in the output', () => {
   });
 
   describe('in columns', () => {
-    const columns: LineStyle = { ...plain, kind: 'columns' };
+    const columns: LogOutputStyle = { ...plain, kind: 'columns' };
     const time = formatLogTime(Date.UTC(2026, 10, 23, 4, 48, 21, 670), 'local', arrival);
 
     it('has its time, level, message and what else there is', () => {

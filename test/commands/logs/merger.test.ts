@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createMerger, type Entry, type Merger } from '../../../source/commands/logs/merger.ts';
+import { createLogMerger, type LogMerger, type MergedLogEntry } from '../../../source/commands/logs/merger.ts';
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import { requestLevelCode, type StoredLineLevel } from '../../../source/domain/logs/chunk.ts';
 import { compileLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
@@ -15,14 +15,14 @@ function put(archive: LogArchive, ring: LogRing, text: string, at: number | null
   archive.append(ring, bytes, 0, bytes.length, at, level, 10_000);
 }
 
-const words = (entry: Entry): string =>
+const words = (entry: MergedLogEntry): string =>
   entry.kind === 'line'
     ? entry.place.ring.text(entry.place.line)
     : entry.kind === 'mark'
       ? `<${entry.mark.kind}>`
       : `<${entry.count} dropped>`;
 
-function taken(merger: Merger, rings: readonly LogRing[], max = 1000): readonly string[] {
+function taken(merger: LogMerger, rings: readonly LogRing[], max = 1000): readonly string[] {
   for (const ring of rings) merger.admit(ring);
   return merger.take(max).map(words);
 }
@@ -41,7 +41,7 @@ describe('lines of several logs', () => {
     const [machined] = rings as [LogRing];
     put(archive, machined, 'request', 1, requestLevelCode);
     put(archive, machined, 'booted', 2);
-    expect(taken(createMerger({ ...all, test: { ...everything, hidesRequests } }), rings)).toEqual(lines);
+    expect(taken(createLogMerger({ ...all, test: { ...everything, hidesRequests } }), rings)).toEqual(lines);
   });
 
   it('are given once, by time, in the order of the logs where it is the same', () => {
@@ -52,7 +52,7 @@ describe('lines of several logs', () => {
     put(archive, b, 'b2', 2);
     put(archive, b, 'b2 goes on', null);
     put(archive, a, 'a3', 3);
-    const merger = createMerger(all);
+    const merger = createLogMerger(all);
     expect(taken(merger, rings)).toEqual(['b1', 'a2', 'b2', 'b2 goes on', 'a3']);
     expect(taken(merger, rings)).toEqual([]);
     put(archive, a, 'a4', 4);
@@ -70,7 +70,7 @@ describe('lines of several logs', () => {
       const ring = rings[number % 3];
       if (ring) put(archive, ring, `${at}`, at);
     }
-    const merger = createMerger(all);
+    const merger = createLogMerger(all);
     for (const ring of rings) merger.admit(ring);
     const lines: number[] = [];
     for (let batch = merger.take(700); batch.length > 0; batch = merger.take(700)) {
@@ -82,7 +82,7 @@ describe('lines of several logs', () => {
   it('have a gap between them, which is told again when it shows that it was a reboot', () => {
     const { archive, rings } = open('a');
     const [a] = rings as [LogRing];
-    const merger = createMerger(all);
+    const merger = createLogMerger(all);
     put(archive, a, 'before', 1);
     archive.mark(a, { kind: 'gap', from: 2, to: 3 });
     expect(taken(merger, rings)).toEqual(['before', '<gap>']);
@@ -102,9 +102,9 @@ describe('lines of several logs', () => {
     archive.mark(a, { kind: 'gap', from: 2, to: 3 });
     put(archive, a, 'fine again', 4);
     const test = compileLogFilter({ include: [], exclude: [], level: 3 }, null);
-    expect(taken(createMerger({ ...all, test }), rings)).toEqual(['broken', '  at its place', '<gap>']);
+    expect(taken(createLogMerger({ ...all, test }), rings)).toEqual(['broken', '  at its place', '<gap>']);
     const grep = compileLogFilter({ include: [], exclude: [], level: 0 }, parseSearch('fine') as never);
-    expect(taken(createMerger({ ...all, test: grep }), rings)).toEqual(['fine', '<gap>', 'fine again']);
+    expect(taken(createLogMerger({ ...all, test: grep }), rings)).toEqual(['fine', '<gap>', 'fine again']);
   });
 
   it('begin at the time', () => {
@@ -112,7 +112,7 @@ describe('lines of several logs', () => {
     const [a, b] = rings as [LogRing, LogRing];
     for (const at of [1, 2, 3, 4]) put(archive, a, `a${at}`, at);
     put(archive, b, 'b1', 1);
-    expect(taken(createMerger({ ...all, since: 3 }), rings)).toEqual(['a3', 'a4']);
+    expect(taken(createLogMerger({ ...all, since: 3 }), rings)).toEqual(['a3', 'a4']);
   });
 
   it('end at the time, with what belongs to their last line', () => {
@@ -122,15 +122,15 @@ describe('lines of several logs', () => {
     put(archive, a, 'a2 goes on', null);
     put(archive, a, 'a3', 3);
     put(archive, b, 'b3', 3);
-    expect(taken(createMerger({ ...all, until: 2 }), rings)).toEqual(['a1', 'a2', 'a2 goes on']);
-    expect(taken(createMerger({ ...all, since: 2, until: 2 }), rings)).toEqual(['a2', 'a2 goes on']);
-    expect(taken(createMerger({ ...all, until: 0 }), rings)).toEqual([]);
+    expect(taken(createLogMerger({ ...all, until: 2 }), rings)).toEqual(['a1', 'a2', 'a2 goes on']);
+    expect(taken(createLogMerger({ ...all, since: 2, until: 2 }), rings)).toEqual(['a2', 'a2 goes on']);
+    expect(taken(createLogMerger({ ...all, until: 0 }), rings)).toEqual([]);
   });
 
   it('are not cut at their beginning where no more than the last ones were asked for', () => {
     const { archive, rings } = open('a');
     const [a] = rings as [LogRing];
-    const merger = createMerger({ ...all, tail: 0 });
+    const merger = createLogMerger({ ...all, tail: 0 });
     // `logs -f --tail 0` prints what is new only; it is admitted when something has come.
     put(archive, a, 'the first new line', 1);
     expect(taken(merger, rings)).toEqual(['the first new line']);
@@ -142,8 +142,8 @@ describe('lines of several logs', () => {
     const [a, b] = rings as [LogRing, LogRing];
     for (const at of [1, 2, 3]) put(archive, a, `a${at}`, at);
     put(archive, b, 'b1', 1);
-    expect(taken(createMerger({ ...all, tail: 2 }), rings)).toEqual(['b1', 'a2', 'a3']);
-    const merger = createMerger({ ...all, tail: 0 });
+    expect(taken(createLogMerger({ ...all, tail: 2 }), rings)).toEqual(['b1', 'a2', 'a3']);
+    const merger = createLogMerger({ ...all, tail: 0 });
     expect(taken(merger, rings)).toEqual([]);
     put(archive, b, 'b5', 5);
     expect(taken(merger, rings)).toEqual(['b5']);
@@ -153,7 +153,7 @@ describe('lines of several logs', () => {
     const { archive, rings } = open('a');
     const [a] = rings as [LogRing];
     put(archive, a, 'a1', 1);
-    const merger = createMerger({ ...all, since: 5 });
+    const merger = createLogMerger({ ...all, since: 5 });
     expect(taken(merger, rings)).toEqual([]);
     put(archive, a, 'a4', 4);
     archive.mark(a, { kind: 'gap', from: 4, to: 5 });
@@ -164,7 +164,7 @@ describe('lines of several logs', () => {
   it('that were dropped before they were given are told with their count', () => {
     const archive = createLogArchive(40_000);
     const ring = archive.open(serviceLogSource('192.0.2.1', 'a'));
-    const merger = createMerger(all);
+    const merger = createLogMerger(all);
     put(archive, ring, 'first', 0);
     expect(taken(merger, [ring])).toEqual(['first']);
     for (let at = 1; at <= 2000; at++) put(archive, ring, `line ${at} ${'x'.repeat(50)}`, at);
@@ -178,7 +178,7 @@ describe('lines of several logs', () => {
   it('that were dropped in the midst of a look are not given as empty ones', () => {
     const archive = createLogArchive(40_000);
     const ring = archive.open(serviceLogSource('192.0.2.1', 'a'));
-    const merger = createMerger(all);
+    const merger = createLogMerger(all);
     for (let at = 1; at <= 100; at++) put(archive, ring, `line ${at}`, at);
     expect(taken(merger, [ring], 10)).toHaveLength(10);
     for (let at = 101; at <= 3000; at++) put(archive, ring, `line ${at} ${'x'.repeat(50)}`, at);
@@ -192,9 +192,9 @@ describe('lines of several logs', () => {
     const archive = createLogArchive(40_000);
     const ring = archive.open(kernelLogSource('192.0.2.1'));
     for (let at = 1; at <= 2000; at++) put(archive, ring, `line ${at} ${'x'.repeat(50)}`, at);
-    expect(taken(createMerger({ ...all, since: 1999 }), [ring])).toHaveLength(2);
-    expect(taken(createMerger({ ...all, tail: 2 }), [ring])).toHaveLength(2);
-    expect(taken(createMerger(all), [ring], 1)[0]).toBe(`<${ring.first} dropped>`);
+    expect(taken(createLogMerger({ ...all, since: 1999 }), [ring])).toHaveLength(2);
+    expect(taken(createLogMerger({ ...all, tail: 2 }), [ring])).toHaveLength(2);
+    expect(taken(createLogMerger(all), [ring], 1)[0]).toBe(`<${ring.first} dropped>`);
   });
 });
 
@@ -213,14 +213,14 @@ describe('--tail with a filter', () => {
     [9, ['error 1', 'error 2', 'error 3', 'error 4']],
   ])('gives the last %i lines that pass, and then every new one', (tail, lines) => {
     const { archive, ring } = mixedLog();
-    const merger = createMerger({ ...errors, tail });
+    const merger = createLogMerger({ ...errors, tail });
     expect(taken(merger, [ring])).toEqual(lines);
     put(archive, ring, 'error 5', 5001, 4);
     expect(taken(merger, [ring])).toEqual(['error 5']);
   });
 
   it('counts back from --until', () => {
-    const merger = createMerger({ ...all, isFiltered: true, tail: 2, until: 10 });
+    const merger = createLogMerger({ ...all, isFiltered: true, tail: 2, until: 10 });
     expect(taken(merger, [mixedLog().ring])).toEqual(['fine 9', 'fine 10']);
   });
 });

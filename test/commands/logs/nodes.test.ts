@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
-import { resolveNodes } from '../../../source/commands/logs/nodes.ts';
+import type { LogsClusterConnection } from '../../../source/commands/logs/cluster.ts';
+import { resolveLogNodes } from '../../../source/commands/logs/nodes.ts';
 import type { Settings } from '../../../source/config/settings.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
 import { createEndpointSelector } from '../../../source/state/endpoints.ts';
@@ -50,7 +50,7 @@ function open(answer: (call: RunnerCall) => Partial<CallResult>) {
   const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createFailoverChannel(client, createEndpointSelector(settings.endpoints), events);
-  const cluster: LoggedCluster = { client, channel, stop: runner.stop };
+  const cluster: LogsClusterConnection = { client, channel, stop: runner.stop };
   const warnings: string[] = [];
   return {
     calls,
@@ -59,7 +59,7 @@ function open(answer: (call: RunnerCall) => Partial<CallResult>) {
       named: readonly string[],
       changes: Partial<Settings> = {},
       typedNames: ReadonlyMap<string, string> | null = null,
-    ) => resolveNodes(named, typedNames, { ...settings, ...changes }, cluster, (text) => warnings.push(text)),
+    ) => resolveLogNodes(named, typedNames, { ...settings, ...changes }, cluster, (text) => warnings.push(text)),
   };
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { printedFormat } from '../../../source/commands/logs/format.ts';
-import { createMerger } from '../../../source/commands/logs/merger.ts';
-import { createOutput, createPrinter } from '../../../source/commands/logs/printer.ts';
+import { createLogLineFormatter } from '../../../source/commands/logs/format.ts';
+import { createLogMerger } from '../../../source/commands/logs/merger.ts';
+import { createLogOutput, createLogPrinter } from '../../../source/commands/logs/printer.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
 import { serviceLogSource } from '../../../source/domain/logs/source.ts';
@@ -27,22 +27,22 @@ function openPrinter() {
   const archive = createLogArchive(40_000);
   const ring = archive.open(serviceLogSource('192.0.2.1', 'etcd'));
   const test = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
-  const merger = createMerger({ test, since: null, until: null, tail: null });
+  const merger = createLogMerger({ test, since: null, until: null, tail: null });
   const pipe = openPipe();
   const ending = new AbortController();
   const lost: string[] = [];
   const notes: string[] = [];
   const nodeNames = (): string => 'ryzen';
-  const printer = createPrinter({
+  const printer = createLogPrinter({
     merger,
-    format: printedFormat([ring.source], {
+    format: createLogLineFormatter([ring.source], {
       nodeNames,
       kind: 'raw',
       colours: false,
       isOne: true,
       clock: () => 0,
     }),
-    output: createOutput(pipe.stdout, ending.signal, ({ code = '' }) => lost.push(code)),
+    output: createLogOutput(pipe.stdout, ending.signal, ({ code = '' }) => lost.push(code)),
     nodeNames,
     note: (text) => notes.push(text),
     dropReason: 'nobody reads',

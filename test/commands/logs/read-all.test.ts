@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { readAll } from '../../../source/commands/logs/read-all.ts';
+import { readAllLogs } from '../../../source/commands/logs/read-all.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
@@ -47,7 +47,7 @@ async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) 
   const archive = createLogArchive(1_000_000);
   const { signal } = new AbortController();
   const cluster = { client, channel, stop: runner.stop };
-  const readings = await readAll(sources, { cluster, archive, tail: 20, signal });
+  const readings = await readAllLogs(sources, { cluster, archive, tail: 20, signal });
   expect(readings.map(({ source }) => source)).toEqual(sources);
   return {
     calls,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
+import type { LogsClusterConnection } from '../../../source/commands/logs/cluster.ts';
 import { readLog } from '../../../source/commands/logs/read-log.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
@@ -18,7 +18,7 @@ interface Said {
   readonly stderr?: string;
 }
 
-function openCluster(say: (call: StreamCall) => Said): { cluster: LoggedCluster; calls: string[] } {
+function openCluster(say: (call: StreamCall) => Said): { cluster: LogsClusterConnection; calls: string[] } {
   const calls: string[] = [];
   const runner: TalosctlRunner = {
     run: () => Promise.reject(new Error('nothing but logs is read')),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createReadiness, type FollowedRing } from '../../../source/commands/logs/follow.ts';
+import { createBacklogGate, type FollowedLogRing } from '../../../source/commands/logs/follow.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
 import { serviceLogSource } from '../../../source/domain/logs/source.ts';
@@ -11,12 +11,12 @@ function openRings() {
   return { a: ringOf('a'), b: ringOf('b'), add };
 }
 
-const log = (ring: LogRing, status: FollowedRing['status'] = 'following'): FollowedRing => ({ ring, status });
+const log = (ring: LogRing, status: FollowedLogRing['status'] = 'following'): FollowedLogRing => ({ ring, status });
 
 describe('what can be printed', () => {
   it('is nothing until the past of all logs is there, as nothing more comes of it', () => {
     const { a, b, add } = openRings();
-    const ready = createReadiness();
+    const ready = createBacklogGate();
     expect(ready([log(a, 'starting'), log(b, 'starting')], 0)).toEqual([]);
     add(a);
     expect(ready([log(a), log(b, 'starting')], 250)).toEqual([]);
@@ -30,7 +30,7 @@ describe('what can be printed', () => {
 
   it('is what there is where another log lets wait, and that one later', () => {
     const { a, b, add } = openRings();
-    const ready = createReadiness();
+    const ready = createBacklogGate();
     add(a);
     expect(ready([log(a), log(b, 'starting')], 0)).toEqual([]);
     expect(ready([log(a), log(b, 'starting')], 1999)).toEqual([]);
@@ -42,7 +42,7 @@ describe('what can be printed', () => {
 
   it('does not wait for a log that fails or is empty', () => {
     const { a, b, add } = openRings();
-    const ready = createReadiness();
+    const ready = createBacklogGate();
     add(a);
     ready([log(a), log(b, 'waiting')], 0);
     expect(ready([log(a), log(b, 'waiting')], 250)).toEqual([a]);
@@ -50,7 +50,7 @@ describe('what can be printed', () => {
 
   it('is a log that never pauses after two seconds', () => {
     const { a, add } = openRings();
-    const ready = createReadiness();
+    const ready = createBacklogGate();
     const looks = [0, 500, 1000, 1500, 2000].map((now) => {
       add(a);
       return ready([log(a)], now).length;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
-import type { LoggedCluster } from '../../../source/commands/logs/cluster.ts';
+import type { LogsClusterConnection } from '../../../source/commands/logs/cluster.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { resolveLogSources } from '../../../source/commands/logs/sources.ts';
-import { readWanted } from '../../../source/commands/logs/wanted.ts';
+import { parseLogsQuery } from '../../../source/commands/logs/wanted.ts';
 import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { table } from '../../../source/simulator/go-format.ts';
@@ -37,13 +37,15 @@ const channel = createFailoverChannel(client, createEndpointSelector(['a']), {
   onAnswer: () => {},
   onFailure: () => {},
 });
-const cluster: LoggedCluster = { client, channel, stop: runner.stop };
+const cluster: LogsClusterConnection = { client, channel, stop: runner.stop };
 
 async function chosen(roles: Readonly<Record<string, Role>>, ...argv: readonly string[]) {
   const logs = readArguments(['logs', ...argv]).request as LogsRequest;
   const nodes = Object.entries(roles).map(([address, role]) => ({ address, name: address, role }));
   const notes: string[] = [];
-  const { sources, isOne } = await resolveLogSources(readWanted(logs, 0), nodes, cluster, (text) => notes.push(text));
+  const { sources, isOne } = await resolveLogSources(parseLogsQuery(logs, 0), nodes, cluster, (text) =>
+    notes.push(text),
+  );
   return { keys: sources.map(getLogSourceKey), isOne, notes };
 }
 

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
-import { type LogsWanted, readWanted, requestsHidden } from '../../../source/commands/logs/wanted.ts';
+import { type LogsQuery, parseLogsQuery, shouldHideApiRequests } from '../../../source/commands/logs/wanted.ts';
 import { matchesSearch } from '../../../source/domain/logs/filter.ts';
 import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 import { AppError } from '../../../source/text/errors.ts';
 
 const now = Date.UTC(2026, 10, 23, 4, 48, 21);
 
-function wanted(...argv: readonly string[]): LogsWanted {
-  return readWanted(readArguments(['logs', ...argv]).request as LogsRequest, now);
+function wanted(...argv: readonly string[]): LogsQuery {
+  return parseLogsQuery(readArguments(['logs', ...argv]).request as LogsRequest, now);
 }
 
 describe('what is to be printed', () => {
@@ -107,9 +107,9 @@ it('requests to the API of machined are hidden in a terminal, unless somebody lo
     ReturnType<typeof serviceLogSource>,
   ];
   const plain = wanted('-s', 'machined');
-  expect(requestsHidden('columns', plain, [kubelet, machined])).toBe(true);
-  expect(requestsHidden('columns', plain, [kubelet])).toBe(false);
-  expect(requestsHidden('raw', plain, [machined])).toBe(false);
-  expect(requestsHidden('json', plain, [machined])).toBe(false);
-  expect(requestsHidden('columns', wanted('-s', 'machined', '--grep', 'Version'), [machined])).toBe(false);
+  expect(shouldHideApiRequests('columns', plain, [kubelet, machined])).toBe(true);
+  expect(shouldHideApiRequests('columns', plain, [kubelet])).toBe(false);
+  expect(shouldHideApiRequests('raw', plain, [machined])).toBe(false);
+  expect(shouldHideApiRequests('json', plain, [machined])).toBe(false);
+  expect(shouldHideApiRequests('columns', wanted('-s', 'machined', '--grep', 'Version'), [machined])).toBe(false);
 });

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { type ReportWanted, readEtcd } from '../../../source/commands/views/command.ts';
-import { reportJson, reportText } from '../../../source/commands/views/run.ts';
+import { parseEtcdRequest, type ReportRequest } from '../../../source/commands/views/command.ts';
+import { reportJsonOutput, reportTextOutput } from '../../../source/commands/views/run.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
 import { memberId, readAt } from '../../helpers/nodes.ts';
 import { etcdStates } from '../../ui/etcd/etcd-states.ts';
 
 const inputOf = (cluster: ClusterState) => ({ cluster, own: null, nodes: cluster.nodes.ids, now: readAt });
-const etcdText = (state: ClusterState, part?: string) => reportText(etcdView, inputOf(state), part);
-const etcdJson = (state: ClusterState) => reportJson(etcdView, inputOf(state));
+const etcdText = (state: ClusterState, part?: string) => reportTextOutput(etcdView, inputOf(state), part);
+const etcdJson = (state: ClusterState) => reportJsonOutput(etcdView, inputOf(state));
 
 describe('the words of the command line', () => {
   it.each([
@@ -18,8 +18,8 @@ describe('the words of the command line', () => {
     [['alarms'], { part: 'alarms' }],
     [['snapshot', 'etcd.db'], { snapshot: { path: 'etcd.db', keep: null, recipients: [] } }],
     [['restore', 'etcd.db'], { restore: 'etcd.db' }],
-  ] satisfies [string[], ReportWanted][])('%j', (words, wanted) => {
-    expect(readEtcd(words)).toEqual(wanted);
+  ] satisfies [string[], ReportRequest][])('%j', (words, wanted) => {
+    expect(parseEtcdRequest(words)).toEqual(wanted);
   });
 
   it.each([
@@ -30,15 +30,15 @@ describe('the words of the command line', () => {
     [['defrag'], 'etcd does not take "defrag"'],
     [['members', 'ryzen'], 'etcd does not take "members ryzen"'],
   ])('wrong usage: %j', (words, message) => {
-    expect(() => readEtcd(words)).toThrow(expect.objectContaining({ kind: 'configuration', message }));
+    expect(() => parseEtcdRequest(words)).toThrow(expect.objectContaining({ kind: 'configuration', message }));
   });
 });
 
 describe('a scheduled snapshot', () => {
   const read =
-    (values: Parameters<typeof readEtcd>[1], words = ['snapshot', 'backups']) =>
+    (values: Parameters<typeof parseEtcdRequest>[1], words = ['snapshot', 'backups']) =>
     () =>
-      readEtcd(words, values);
+      parseEtcdRequest(words, values);
 
   it('has its options', () => {
     expect(read({ keep: '14', 'age-recipient': ['age1abc', 'age1def'] })()).toEqual({

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { logCommandHint } from '../../../source/commands/actions/action.ts';
-import { restoreEtcd } from '../../../source/commands/recovery/guided-restore.ts';
-import { planRestore } from '../../../source/commands/recovery/restore.ts';
+import { restoreWithPlainOutput } from '../../../source/commands/recovery/guided-restore.ts';
+import { runRestoreDryRun } from '../../../source/commands/recovery/restore.ts';
 import type { MessageLine } from '../../../source/domain/lines.ts';
 import { openActions } from '../../../source/program/actions/actions.ts';
 import type { Engine } from '../../../source/program/engine.ts';
@@ -145,7 +145,7 @@ export async function openRestoreLab(
         .filter((change, at, all) => change !== all[at - 1]),
     async preview(typed) {
       let text: string | null = null;
-      void planRestore(openEngine().engine, setup, typed, null, true).then((output) => {
+      void runRestoreDryRun(openEngine().engine, setup, typed, null, true).then((output) => {
         text = output.text;
       });
       await pass(() => text !== null, 'previewed');
@@ -191,7 +191,7 @@ export async function openRestoreLab(
       if ('problem' in snapshot) throw new Error(snapshot.problem);
       const actions = openActions(engine, setup, () => null, logCommandHint);
       const job = { engine, setup, prompter, actions, warnings: [], left: 'it stays', conclude: () => {} };
-      void restoreEtcd(job, snapshot, ending.signal).then((code) => {
+      void restoreWithPlainOutput(job, snapshot, ending.signal).then((code) => {
         session.exitCode = code;
       });
       await pass(() => session.exitCode !== null || session.isKilled, `over: ${session.said.slice(-5).join('\n')}`);

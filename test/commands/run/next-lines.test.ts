@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { nextLines } from '../../../source/commands/run/next-lines.ts';
-import { fullRunStatusLines, signOfLife } from '../../../source/commands/run/standing-lines.ts';
-import { plainLine } from '../../../source/commands/shared/dialogue.ts';
+import { describeRunChanges } from '../../../source/commands/run/next-lines.ts';
+import { fullRunStatusLines, runHeartbeatLines } from '../../../source/commands/run/standing-lines.ts';
+import { toPlainLine } from '../../../source/commands/shared/dialogue.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
 import type { ProgressStep } from '../../../source/domain/run/progress.ts';
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
@@ -24,7 +24,7 @@ import { followed, ours, startedAt } from '../upgrade/plain/plain-lab.ts';
 const none: RunView = { kind: 'none' };
 const second = 1000;
 const at = startedAt + 60 * second;
-const news = (before: RunView, now: RunView) => nextLines(before, now, at).map(plainLine);
+const news = (before: RunView, now: RunView) => describeRunChanges(before, now, at).map(toPlainLine);
 
 function step(name: ProgressStep['name'], patch: Partial<ProgressStep> = {}): ProgressStep {
   return { name, state: 'waiting', words: null, startedAt: null, endedAt: null, ...patch };
@@ -186,10 +186,10 @@ describe('where a run stands', () => {
     const state = working().state();
     const drain = step('drain', { state: 'running', startedAt: at - 14 * second });
     const view = reported(state, [step('pull', { state: 'done' }), drain]);
-    const lines = fullRunStatusLines(view, { at, blocked: [] }).map(plainLine);
+    const lines = fullRunStatusLines(view, { at, blocked: [] }).map(toPlainLine);
     expect(lines.slice(0, 3)).toEqual(['m1mac is being upgraded', 'intel: waiting', 'pi: waiting']);
     expect(lines).toContain('m1mac: drain since 14 s');
-    expect(signOfLife(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
+    expect(runHeartbeatLines(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
   });
 
   it('names who keeps a drain waiting, once that is long', () => {
@@ -202,7 +202,7 @@ describe('where a run stands', () => {
     ];
     const view = ours(state, { step: { ...progress, told: { ...progress.told, evictions } } });
     const blocked = [{ node: 'm1mac', pod: 'default/web', budget: 'default/web' }];
-    const lines = signOfLife(view, { at, blocked });
+    const lines = runHeartbeatLines(view, { at, blocked });
     expect(lines.join('\n')).toContain(
       'drain: default/web has been waiting for 1 min: disruption budget default/web allows no eviction',
     );
@@ -213,7 +213,7 @@ describe('where a run stands', () => {
   it('gives no sign of life while it waits for the user', () => {
     const run = drive();
     run.toQuestion();
-    expect(signOfLife(ours(run.state()), { at, blocked: [] })).toEqual([]);
+    expect(runHeartbeatLines(ours(run.state()), { at, blocked: [] })).toEqual([]);
   });
 });
 
@@ -230,10 +230,10 @@ it('has harmless words for whatever happens, also with hostile names', () => {
     for (let event = 0; event < 25; event++) {
       const now = ours(state, { step: state.step ? followed(state) : null });
       const lines = [
-        ...nextLines(before, now, at),
+        ...describeRunChanges(before, now, at),
         ...fullRunStatusLines(now, { at, blocked: [] }),
-        ...signOfLife(now, { at, blocked: [] }),
-      ].map(plainLine);
+        ...runHeartbeatLines(now, { at, blocked: [] }),
+      ].map(toPlainLine);
       for (const line of lines) {
         expect(line).toMatch(/^[\x20-\x7e]+$/);
         expect(line).not.toMatch(/undefined|null|NaN|\[object/);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getRunStateKey, runQuestion } from '../../../source/commands/run/run-question.ts';
+import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
 import { questionLines } from '../../../source/commands/shared/question.ts';
 import type { RunState, RunUserChoice } from '../../../source/domain/run/types.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
@@ -7,13 +7,13 @@ import { drive, exit, foundAt, rolledBack, unchanged, upgraded, working } from '
 import { ours } from '../upgrade/plain/plain-lab.ts';
 
 const shown = () => 'talosctl upgrade -n 10.0.0.3';
-const ask = (view: RunView) => runQuestion(view, null, shown);
+const ask = (view: RunView) => getRunQuestion(view, null, shown);
 const lines = (view: RunView): readonly string[] => {
   const asked = ask(view);
   return asked ? questionLines(asked.question) : [];
 };
 const wanted = (state: RunState, choice: RunUserChoice) =>
-  runQuestion(ours(state), { choice, stateKey: getRunStateKey(state) }, shown);
+  getRunQuestion(ours(state), { choice, stateKey: getRunStateKey(state) }, shown);
 
 describe('the question of a run', () => {
   it('shows everything before a node goes down, and takes its name alone', () => {
@@ -97,7 +97,7 @@ describe('the question of a run', () => {
     const stateKey = getRunStateKey(run.state());
     run.end(exit(0), 'yes');
     run.see(upgraded);
-    const later = runQuestion(ours(run.state()), { choice: 'abort', stateKey }, shown);
+    const later = getRunQuestion(ours(run.state()), { choice: 'abort', stateKey }, shown);
     expect(later?.question.typed).toBeNull();
   });
 

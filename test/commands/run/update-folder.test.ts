@@ -1,10 +1,10 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { offerVersions } from '../../../source/commands/run/update-folder.ts';
+import { offerToUpdateVersions } from '../../../source/commands/run/update-folder.ts';
 import type { Question } from '../../../source/commands/shared/question.ts';
 import type { DriftState } from '../../../source/domain/drift/drift-state.ts';
-import { driftSource } from '../../../source/program/drift/drift-source.ts';
+import { createDriftSource } from '../../../source/program/drift/drift-source.ts';
 import { copyOf, expectedOf, openCompared } from '../../helpers/folders.ts';
 
 let copy: ReturnType<typeof copyOf> | null = null;
@@ -24,7 +24,7 @@ async function offer(top: string, onNode: (node: string) => string, answer = 0, 
   const { compare, folder } = openCompared(top, onNode, untrusted);
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const read = async () => store.setState((await compare()).state);
-  const source = driftSource({ store, read } as never, async () => folder);
+  const source = createDriftSource({ store, read } as never, async () => folder);
   const said: string[] = [];
   const dialogue = {
     say: async (lines: readonly string[]) => void said.push(...lines),
@@ -35,7 +35,7 @@ async function offer(top: string, onNode: (node: string) => string, answer = 0, 
   };
   const writeVersions =
     problem === undefined ? source.writeVersions : async () => ({ isWritten: false, message: problem });
-  await offerVersions(dialogue, { ...source, writeVersions, read });
+  await offerToUpdateVersions(dialogue, { ...source, writeVersions, read });
   return said.map((line) => line.replaceAll(top, 'FOLDER'));
 }
 
@@ -113,7 +113,7 @@ describe('the folder after an upgrade of Kubernetes', () => {
       say: async (lines: readonly string[]) => void said.push(...lines),
       ask: () => Promise.reject(new Error('nothing to ask')),
     };
-    await offerVersions(dialogue, { ...driftSource({ store, read } as never, async () => folder), read });
+    await offerToUpdateVersions(dialogue, { ...createDriftSource({ store, read } as never, async () => folder), read });
     expect(said).toEqual([`${top} could not be compared with 1 node: not responding`]);
   });
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import {
-  checkLines,
+  formatHealthCheck,
   type HealthOutcome,
   healthExitCode,
   healthJson,
   healthSummary,
 } from '../../../source/commands/health/output.ts';
-import { namedNodes } from '../../../source/commands/shared/read-cluster.ts';
-import { reportJson, reportText } from '../../../source/commands/views/run.ts';
+import { findNodesByName } from '../../../source/commands/shared/read-cluster.ts';
+import { reportJsonOutput, reportTextOutput } from '../../../source/commands/views/run.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { selectTalosChecks } from '../../../source/state/health/select-checks.ts';
@@ -25,8 +25,8 @@ describe('services', () => {
     const cluster = clusterOf(all);
     return { cluster, own: null, nodes: cluster.nodes.ids, now: readAt };
   };
-  const servicesText = (all: readonly NodeRecord[]) => reportText(servicesReport, inputOf(all));
-  const servicesJson = (all: readonly NodeRecord[]) => reportJson(servicesReport, inputOf(all));
+  const servicesText = (all: readonly NodeRecord[]) => reportTextOutput(servicesReport, inputOf(all));
+  const servicesJson = (all: readonly NodeRecord[]) => reportJsonOutput(servicesReport, inputOf(all));
 
   const nodes = [homelabNode('ryzen', failedKubelet), makeNode('10.0.0.1', { hostname: '节点一号' }), silent];
 
@@ -80,7 +80,7 @@ describe('services', () => {
 describe('nodes by name', () => {
   it('are those that are named, as they are listed', () => {
     const state = clusterOf(homelabNodes);
-    const named = (...names: readonly string[]) => namedNodes(names, state).map(({ address }) => address);
+    const named = (...names: readonly string[]) => findNodesByName(names, state).map(({ address }) => address);
     expect(named()).toHaveLength(3);
     expect(named('m1mac', '192.168.1.101', 'ryzen')).toEqual(['192.168.1.101', '192.168.1.103']);
     expect(() => named('nope')).toThrow(AppError);
@@ -100,7 +100,7 @@ describe('health', () => {
   };
 
   it('names what failed, with the command that tells more', () => {
-    expect(talos.flatMap((check) => checkLines(check, selectNodeNameLookup(degraded)))).toMatchInlineSnapshot(`
+    expect(talos.flatMap((check) => formatHealthCheck(check, selectNodeNameLookup(degraded)))).toMatchInlineSnapshot(`
       [
         "✔ passed       talosconfig certificate: until 2027-11-23",
         "✔ passed       nodes respond: 3 of 3",

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { previewLines, previewOfPlan } from '../../../source/commands/actions/preview.ts';
-import { planLines } from '../../../source/commands/apply/plan.ts';
-import { confirmOverrides, namedOverrides } from '../../../source/commands/shared/overrides.ts';
+import { buildRebootPreview, previewLines } from '../../../source/commands/actions/preview.ts';
+import { applyPlanLines } from '../../../source/commands/apply/plan.ts';
+import { confirmOverrides, resolveOverrideKeys } from '../../../source/commands/shared/overrides.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerOverride } from '../../../source/domain/power/types.ts';
 import { ok } from '../../helpers/nodes.ts';
@@ -22,7 +22,7 @@ function planWith(overrides: readonly PowerOverride[]) {
   return buildPowerPlan({ ...input, survey }, { task, addresses: [node.address], overrides });
 }
 
-const overriding = (...keys: readonly string[]) => planWith(namedOverrides(planWith([]), keys));
+const overriding = (...keys: readonly string[]) => planWith(resolveOverrideKeys(planWith([]), keys));
 
 it('passes the named blocker only, and shows the key of the other', () => {
   const plan = overriding('ceph/unknown', 'gone');
@@ -30,9 +30,9 @@ it('passes the named blocker only, and shows the key of the other', () => {
   const ofReboot = previewLines(
     task,
     node,
-    previewOfPlan(plan, () => 'talosctl'),
+    buildRebootPreview(plan, () => 'talosctl'),
   );
-  for (const lines of [ofReboot, planLines(plan, () => 'talosctl')]) {
+  for (const lines of [ofReboot, applyPlanLines(plan, () => 'talosctl')]) {
     expect(lines.join('\n')).toMatch(/overridden: the state of ceph is unknown: forbidden$/m);
     expect(lines.join('\n')).toMatch(/blocked: .*longhorn.*; to continue anyway: --override longhorn\/unknown$/m);
   }

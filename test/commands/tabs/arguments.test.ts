@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
-import { type TabCommand, tabCommandList } from '../../../source/commands/tabs/command.ts';
+import { type TabRequest, tabCommandList } from '../../../source/commands/tabs/command.ts';
 
-const tabOf = (...argv: readonly string[]) => readArguments(argv).request as TabCommand;
+const tabOf = (...argv: readonly string[]) => readArguments(argv).request as TabRequest;
 
 describe('the tabs of the node screen as commands', () => {
   it.each(tabCommandList.map(({ name }) => name))('%s is one, with --json', (name) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { TabCommand } from '../../../source/commands/tabs/command.ts';
-import { type NodeTabReadings, tabJson, tabText } from '../../../source/commands/tabs/output.ts';
+import type { TabRequest } from '../../../source/commands/tabs/command.ts';
+import { type NodeTabReadings, tabJsonOutput, tabTextOutput } from '../../../source/commands/tabs/output.ts';
 import type { Mount } from '../../../source/domain/file-systems.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
@@ -8,7 +8,7 @@ import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 import { notTold, type Readings, reported } from '../../helpers/tabs.tsx';
 
-const command: TabCommand = { tab: 'disks', section: null, choices: initialTabChoices, nodes: [] };
+const command: TabRequest = { tab: 'disks', section: null, choices: initialTabChoices, nodes: [] };
 const cluster = clusterOf(homelabNodes);
 
 const ephemeral: Mount = {
@@ -40,7 +40,7 @@ const silent = of(homelabNode('m1mac'), { [getPartRequestKey('mounts')]: away, [
 
 describe('a tab without the screen', () => {
   it('is a table a section, with what could not be read below, each reason once', () => {
-    expect(tabText([whole, inPart, silent], command, cluster, readAt)).toMatchInlineSnapshot(`
+    expect(tabTextOutput([whole, inPart, silent], command, cluster, readAt)).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
         "text": "Disks
@@ -65,7 +65,7 @@ describe('a tab without the screen', () => {
   });
 
   it('is one object as JSON', () => {
-    const { text, exitCode } = tabJson([whole, inPart, silent], command, cluster, readAt);
+    const { text, exitCode } = tabJsonOutput([whole, inPart, silent], command, cluster, readAt);
     expect(exitCode).toBe(1);
     expect(JSON.parse(text)).toMatchObject({
       schema: 1,
@@ -95,8 +95,8 @@ describe('a tab without the screen', () => {
       ['only programs known', { [withPrograms]: reported([named]), [without]: late }, [named]],
       ['nothing known', { [without]: late, [withPrograms]: late }, null],
     ])('is told in most detail, whichever answer came last: %s', (_, readings, connections) => {
-      const asked: TabCommand = { ...command, tab: 'network' };
-      const { text } = tabJson([of(homelabNode('ryzen'), readings)], asked, cluster, readAt);
+      const asked: TabRequest = { ...command, tab: 'network' };
+      const { text } = tabJsonOutput([of(homelabNode('ryzen'), readings)], asked, cluster, readAt);
       expect(JSON.parse(text).nodes[0].told).toEqual({ connections });
     });
   });
@@ -106,12 +106,12 @@ describe('a tab without the screen', () => {
     [[whole, inPart], 1],
     [[silent], 2],
   ])('%# ends with what could be read', (nodes, exitCode) => {
-    expect(tabText(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
-    expect(tabJson(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
+    expect(tabTextOutput(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
+    expect(tabJsonOutput(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
   });
 
   it('says why there is nothing, where the Talos of the node does not know what was asked for', () => {
-    const get: TabCommand = {
+    const get: TabRequest = {
       ...command,
       tab: 'resources',
       choices: { ...initialTabChoices, resources: { ...initialTabChoices.resources, type: 'nosuch' } },
@@ -120,10 +120,10 @@ describe('a tab without the screen', () => {
     const asked = of(homelabNode('ryzen'), {
       [getPartRequestKey('resourceTable', 'nosuch')]: notTold('unimplemented', reason),
     });
-    const { text, exitCode } = tabText([asked], get, cluster, readAt);
+    const { text, exitCode } = tabTextOutput([asked], get, cluster, readAt);
     expect(text).toBe(`ryzen: could not be read: ${reason}\n`);
     expect(exitCode).toBe(2);
-    expect(JSON.parse(tabJson([asked], get, cluster, readAt).text).nodes[0].errors).toMatchObject([
+    expect(JSON.parse(tabJsonOutput([asked], get, cluster, readAt).text).nodes[0].errors).toMatchObject([
       { part: 'resourceTable nosuch', kind: 'unimplemented', message: reason },
     ]);
   });
@@ -133,7 +133,7 @@ describe('a tab without the screen', () => {
     const dead = of(homelabNode('m1mac', {}, { contact: failingContact(3) }), {
       [getPartRequestKey('mounts')]: away,
     });
-    const { text, exitCode } = tabText([intel, dead], { ...command, tab: 'diagnostics' }, cluster, readAt);
+    const { text, exitCode } = tabTextOutput([intel, dead], { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^m1mac {2}✖ not responding: /m);
     expect(text).not.toContain('no problems found');
     expect(exitCode).toBe(1);
@@ -148,30 +148,30 @@ describe('a tab without the screen', () => {
         [getPartRequestKey('links')]: notTold('timeout', 'late'),
       }),
     ];
-    const { text } = tabText(nodes, { ...command, tab: 'diagnostics' }, cluster, readAt);
+    const { text } = tabTextOutput(nodes, { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^intel {2}no problems found in the available data; /m);
     expect(text).toMatch(/^ryzen {2}no problems found in the available data; /m);
   });
 
   it('a configuration that may not be shown is not silence', () => {
-    const config: TabCommand = { ...command, tab: 'configuration' };
+    const config: TabRequest = { ...command, tab: 'configuration' };
     const unreadable = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: [b'], hidden: null }) };
     const nodes = [of(homelabNode('ryzen'), unreadable)];
-    expect(tabText(nodes, config, cluster, readAt).text).toMatch(/^hidden, because its secrets /);
-    expect(tabJson(nodes, config, cluster, readAt).text).toContain('"machineConfiguration": null');
+    expect(tabTextOutput(nodes, config, cluster, readAt).text).toMatch(/^hidden, because its secrets /);
+    expect(tabJsonOutput(nodes, config, cluster, readAt).text).toContain('"machineConfiguration": null');
   });
 
   it('configurations of several nodes are a YAML document each', () => {
-    const config: TabCommand = { ...command, tab: 'configuration' };
+    const config: TabRequest = { ...command, tab: 'configuration' };
     const shown = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: 1'], hidden: ['a: 1'] }) };
     const nodes = (['ryzen', 'intel'] as const).map((name) => of(homelabNode(name), shown));
-    expect(tabText(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
+    expect(tabTextOutput(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
   });
 
   it('nodes with the same reason are told together', () => {
     const denied = { [getPartRequestKey('mounts')]: notTold('permission', 'not authorized') };
     const textOf = (count: number) =>
-      tabText(
+      tabTextOutput(
         Array.from({ length: count }, (_, at) => of(makeNode(`10.0.0.${at}`, { hostname: `n${at}` }), denied)),
         command,
         cluster,
@@ -186,7 +186,7 @@ describe('a tab without the screen', () => {
       [getPartRequestKey('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
       [getPartRequestKey('pods')]: reported([]),
     };
-    const { text, exitCode } = tabText(
+    const { text, exitCode } = tabTextOutput(
       [of(homelabNode('ryzen'), readings)],
       { ...command, tab: 'images' },
       cluster,

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { planJson } from '../../../source/commands/upgrade/plan-json.ts';
+import { upgradePlanJsonOutput } from '../../../source/commands/upgrade/plan-json.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { shownCommand } from '../../../source/program/shown-command.ts';
+import { formatPlannedCommand } from '../../../source/program/shown-command.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { type InputOptions, makeInput } from '../../helpers/plans.ts';
 
@@ -14,7 +14,7 @@ const heading = {
 
 function objectFor(options: InputOptions = {}, isAnswered = true) {
   const input = makeInput(options);
-  const { text, exitCode } = planJson({ plan: makePlan(input), isAnswered }, heading, input.releases);
+  const { text, exitCode } = upgradePlanJsonOutput({ plan: makePlan(input), isAnswered }, heading, input.releases);
   return { object: JSON.parse(text), exitCode };
 }
 
@@ -73,7 +73,7 @@ describe('the plan as JSON', () => {
       node: '10.0.0.1',
     };
     const there = { ...heading.identity, jump: { mode: 'remote', ssh: ['jump.lan'] } } as const;
-    expect(shownCommand(command, there)).toBe('talos-tui upgrade-k8s --context homelab');
+    expect(formatPlannedCommand(command, there)).toBe('talos-tui upgrade-k8s --context homelab');
   });
 
   it('says how nodes are confirmed, and of others nothing', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { changeLines, unhealthyLines } from '../../../source/commands/view/plain/change-lines.ts';
+import { healthChangeLines, unhealthyLines } from '../../../source/commands/view/plain/change-lines.ts';
 import { type HealthObservation, observeNodeHealth } from '../../../source/domain/changes/looks.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { type FactOverrides, failingContact, makeNode } from '../../helpers/nodes.ts';
@@ -25,12 +25,12 @@ describe('a change', () => {
     ['intel: no longer listed since 18:41', well, null],
     ['intel: cordoned since 18:41', well, lookOf('intel', { kubernetes: { ...kubernetes, cordoned: true } })],
   ])('is a line: %s', (line, before, now) => {
-    expect(changeLines([{ before, now, since }])).toEqual([line]);
+    expect(healthChangeLines([{ before, now, since }])).toEqual([line]);
   });
 
   it('after an upgrade is the health and the version', () => {
     const version = { talosVersion: 'v1.13.9', architecture: null, platform: null };
-    expect(changeLines([{ before: down('intel'), now: lookOf('intel', { version }), since }])).toEqual([
+    expect(healthChangeLines([{ before: down('intel'), now: lookOf('intel', { version }), since }])).toEqual([
       'intel: healthy since 18:41',
       'intel: Talos v1.13.9 since 18:41, was v1.13.1',
     ]);
@@ -40,7 +40,7 @@ describe('a change', () => {
 it('many changes of the same kind are one line', () => {
   const names = Array.from({ length: 40 }, (_, index) => `w${index + 1}`);
   const changes = names.map((name) => ({ before: lookOf(name), now: down(name), since }));
-  expect(changeLines(changes)).toEqual([
+  expect(healthChangeLines(changes)).toEqual([
     `${names.slice(0, 30).join(', ')} and 10 others: unhealthy since 18:41: not responding`,
   ]);
 });

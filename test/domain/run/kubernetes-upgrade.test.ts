@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nextLines } from '../../../source/commands/run/next-lines.ts';
+import { describeRunChanges } from '../../../source/commands/run/next-lines.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { getAutoConfirmation, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../source/domain/run/report.ts';
@@ -193,7 +193,7 @@ it('a step that is done tells its part and its time, not the version of Talos', 
   const before = ours(run.state());
   run.see({ ...has('new', 'new'), lacks: [] });
   const turns = [{ startedAt, endedAt: startedAt + 57_000 }];
-  const [line] = nextLines(before, ours(run.state(), { turns }), startedAt);
+  const [line] = describeRunChanges(before, ours(run.state(), { turns }), startedAt);
   expect(line).toMatch(/^\S+: API server: verified: .*; took 57 s$/);
 });
 

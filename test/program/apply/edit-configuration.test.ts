@@ -2,8 +2,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { configurationFromEdit, createConfigurationEditor } from '../../../source/program/apply/edit-configuration.ts';
-import { forget } from '../../../source/program/apply/edit-session.ts';
+import {
+  createConfigurationEditor,
+  readEditedConfiguration,
+} from '../../../source/program/apply/edit-configuration.ts';
+import { deleteEditFile } from '../../../source/program/apply/edit-session.ts';
 import type { LocalProgram } from '../../../source/talosctl/child.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { answer } from '../../helpers/fake-runner.ts';
@@ -96,15 +99,15 @@ describe('editing the configuration of a node', () => {
     expect(shown[0]?.text).toContain('token: <secret machine.token>');
     expect(readFileSync(file, 'utf8')).not.toContain('SECRET.');
     expect(statSync(file).mode & 0o777).toBe(0o600);
-    expect(await configurationFromEdit(file, whole)).toEqual({ text: `# mine\n${otherDisk(whole)}` });
-    expect(await configurationFromEdit(file, whole.replace('SECRET.token', 'SECRET.new'))).toEqual({
+    expect(await readEditedConfiguration(file, whole)).toEqual({ text: `# mine\n${otherDisk(whole)}` });
+    expect(await readEditedConfiguration(file, whole.replace('SECRET.token', 'SECRET.new'))).toEqual({
       text: `# mine\n${otherDisk(whole).replace('SECRET.token', 'SECRET.new')}`,
     });
-    expect(await configurationFromEdit(file, `${whole}    wipe: true\n`)).toEqual({
+    expect(await readEditedConfiguration(file, `${whole}    wipe: true\n`)).toEqual({
       problem: expect.stringContaining('has changed since this edit began'),
     });
-    await forget(file);
-    expect(await configurationFromEdit(file, whole)).toEqual({
+    await deleteEditFile(file);
+    expect(await readEditedConfiguration(file, whole)).toEqual({
       problem: expect.stringContaining('does not exist'),
     });
   });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { DriftState } from '../../../source/domain/drift/drift-state.ts';
-import { openConversions } from '../../../source/program/convert/conversion.ts';
+import { openConversionSource } from '../../../source/program/convert/conversion.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
 import { upgradedScenario } from '../../../source/simulator/clusters.ts';
@@ -63,7 +63,7 @@ function opened() {
   const read = async () => {
     readings += 1;
   };
-  const conversion = openConversions(engine, found, { store, read });
+  const conversion = openConversionSource(engine, found, { store, read });
   onTestFinished(async () => {
     for (const stop of stops) await stop();
     rmSync(folder, { recursive: true, force: true });

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { getBootMarker } from '../../../source/domain/node.ts';
-import { keepDerived, readBaseline, type readDerived } from '../../../source/program/convert/derived.ts';
-import { verifyNodes } from '../../../source/program/convert/verify-conversion.ts';
+import { readBaseline, type readDerivedState, saveDerivedState } from '../../../source/program/convert/derived.ts';
+import { verifyAllConversions } from '../../../source/program/convert/verify-conversion.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { makeNode } from '../../helpers/nodes.ts';
@@ -29,12 +29,12 @@ function engineWith(image: string, trial = old, kept = old, updatedAt = 1) {
       reading(type === 'kubeletspecs' ? [{ id: 'kubelet', spec: { image, token: 'abcdef' } }] : null),
   };
   const readFromNodes = (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes);
-  return { client, feed: { readFromNodes } } as unknown as Parameters<typeof readDerived>[0];
+  return { client, feed: { readFromNodes } } as unknown as Parameters<typeof readDerivedState>[0];
 }
 
 it('keeps what a node makes of its configuration, once for each boot, and no secret', async () => {
-  expect(await keepDerived(engineWith('kubelet:v1'), folder, [node])).toEqual(new Map());
-  await keepDerived(engineWith('kubelet:v2'), folder, [node]);
+  expect(await saveDerivedState(engineWith('kubelet:v1'), folder, [node])).toEqual(new Map());
+  await saveDerivedState(engineWith('kubelet:v2'), folder, [node]);
   const record = await readBaseline(folder, node);
   expect(record?.derived['kubelet kubelet: image']).toBe('kubelet:v1');
   const [file = ''] = readdirSync(join(folder, 'before-convert'));
@@ -43,20 +43,20 @@ it('keeps what a node makes of its configuration, once for each boot, and no sec
 
 it('keeps nothing of a trial', async () => {
   const trial = documentsOf('machine: {type: worker, sysctls: {a: b}}');
-  const failed = await keepDerived(engineWith('kubelet:v1', trial), folder, [node]);
+  const failed = await saveDerivedState(engineWith('kubelet:v1', trial), folder, [node]);
   expect(failed.get(node.address)).toContain('on trial');
   expect(await readBaseline(folder, node)).toBeNull();
 });
 
 it('a conversion is proven only by a node that is known to have rebooted', async () => {
-  await keepDerived(engineWith('kubelet:v1'), folder, [node]);
+  await saveDerivedState(engineWith('kubelet:v1'), folder, [node]);
   const converted = documentsOf('machine: {type: worker, sysctls: {a: b}}');
   const verify = async (bootMarker: string | null, address = node.address, updatedAt = 1) => {
     const engine = engineWith('kubelet:v1', converted, converted, updatedAt) as Engine;
     const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker };
     const now = makeNode(address, { hostname: 'ryzen', identity: 'a/b', machineStatus });
     const said: string[] = [];
-    return [await verifyNodes(engine, folder, [now], async (lines) => said.push(...lines)), ...said];
+    return [await verifyAllConversions(engine, folder, [now], async (lines) => said.push(...lines)), ...said];
   };
   expect(await verify('another')).toEqual([0, expect.stringContaining('behaves as before')]);
   // With another address, its secrets are still the same.
@@ -82,7 +82,7 @@ it('leaves out what an older Talos does not know, and nothing else', async () =>
     };
     return { ...engine, client: own } as unknown as typeof engine;
   };
-  expect(await keepDerived(failing('unimplemented'), folder, [node])).toEqual(new Map());
+  expect(await saveDerivedState(failing('unimplemented'), folder, [node])).toEqual(new Map());
   rmSync(folder, { recursive: true });
-  expect(await keepDerived(failing('timeout'), folder, [node])).toEqual(new Map([[node.address, 'no']]));
+  expect(await saveDerivedState(failing('timeout'), folder, [node])).toEqual(new Map([[node.address, 'no']]));
 });

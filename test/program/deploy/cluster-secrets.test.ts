@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { findClusterSecrets, secretsSentence } from '../../../source/program/deploy/cluster-secrets.ts';
+import { describeRestoreSecrets, findClusterSecrets } from '../../../source/program/deploy/cluster-secrets.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
 import { copyOf } from '../../helpers/folders.ts';
 
@@ -14,9 +14,9 @@ it('a snapshot says whether the folder has the secrets of its cluster', async ()
   } as unknown as ClusterSetup;
   const sentenceWith = async (authority: string) => {
     copy.put('secrets.yaml', `certs:\n  os:\n    crt: ${authority}\n    key: S0VZ\ntrustdinfo:\n  token: t\n`);
-    return secretsSentence(await findClusterSecrets({ ...found, practiceConfiguration: null }));
+    return describeRestoreSecrets(await findClusterSecrets({ ...found, practiceConfiguration: null }));
   };
   expect(await sentenceWith('Q0E=')).toMatch(/needs the secrets of the cluster: .*secrets\.yaml\. Keep a copy/);
   expect(await sentenceWith('T1RIRVI=')).toMatch(/secrets\.yaml belong to another cluster/);
-  expect(secretsSentence(null)).toContain('none were found');
+  expect(describeRestoreSecrets(null)).toContain('none were found');
 });

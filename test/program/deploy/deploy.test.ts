@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { explainingFiles, isNewFolder, openDeployment } from '../../../source/program/deploy/deploy.ts';
+import { isNewFolder, openDeployment, withFolderErrors } from '../../../source/program/deploy/deploy.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
 import { openSandbox } from '../../helpers/sandbox.ts';
 
@@ -17,7 +17,7 @@ it('says why a folder cannot be written, and how to choose another', async () =>
   const file = path.join(openSandbox().workingDirectory, 'talos');
   writeFileSync(file, '');
   const write = async (): Promise<void> => writeFileSync(path.join(file, 'cluster.yaml'), '');
-  await expect(explainingFiles(file, write)).rejects.toMatchObject({
+  await expect(withFolderErrors(file, write)).rejects.toMatchObject({
     message: `${path.join(file, 'cluster.yaml')}: part of the path is a file, not a directory`,
     hint: expect.stringContaining('--folder DIR'),
   });

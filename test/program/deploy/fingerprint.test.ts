@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { readFingerprintHere } from '../../../source/program/deploy/fingerprint.ts';
+import { readFingerprintLocally } from '../../../source/program/deploy/fingerprint.ts';
 
 it('asks for a fingerprint through HTTPS_PROXY, as talosctl does', async () => {
   const targets: unknown[] = [];
@@ -16,6 +16,6 @@ it('asks for a fingerprint through HTTPS_PROXY, as talosctl does', async () => {
     proxy.close();
   });
   vi.stubEnv('HTTPS_PROXY', `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
-  expect(await readFingerprintHere('192.0.2.4', new AbortController().signal)).toBeNull();
+  expect(await readFingerprintLocally('192.0.2.4', new AbortController().signal)).toBeNull();
   expect(targets).toEqual(['192.0.2.4:50000']);
 });

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { formatSchematicYaml } from '../../../source/domain/deploy/extensions.ts';
 import type { SchematicProposal } from '../../../source/domain/extensions/proposal.ts';
 import type { NodeExtensions } from '../../../source/domain/node.ts';
-import { openExtensions, typedEdit } from '../../../source/program/extensions/extensions.ts';
-import { downloader } from '../../../source/program/releases/download.ts';
+import { openExtensionsSource, resolveTypedEdit } from '../../../source/program/extensions/extensions.ts';
+import { createDownloader } from '../../../source/program/releases/download.ts';
 import { addExtension } from '../../helpers/extensions.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';
@@ -24,7 +24,7 @@ const nodeWith = (more: Partial<NodeExtensions> = { contents: running }) =>
 
 async function open(files: Record<string, Reply>, timeoutMs = 10_000) {
   const { url, asked } = await serveReleases(files);
-  const source = openExtensions({ url, download: downloader({}, timeoutMs) });
+  const source = openExtensionsSource({ url, download: createDownloader({}, timeoutMs) });
   source.mark([addExtension('zfs')]);
   return { source, asked };
 }
@@ -89,7 +89,7 @@ describe('sending', () => {
   });
 
   it('keeps the schematic of another factory from the public one', async () => {
-    const source = openExtensions({ url: 'https://factory.talos.dev', download: () => expect.unreachable() });
+    const source = openExtensionsSource({ url: 'https://factory.talos.dev', download: () => expect.unreachable() });
     source.mark([addExtension('zfs')]);
     const proposal = await source.propose([nodeWith({ contents: running, factory: 'factory.lan' })]);
     expect(await source.send(proposal as SchematicProposal)).toBeNull();
@@ -125,7 +125,7 @@ describe('the list of the factory', () => {
 
 it('finds a typed name, or suggests one', () => {
   const typed = (name: string, known: readonly string[] | null = ['siderolabs/i915', 'siderolabs/iscsi-tools']) =>
-    typedEdit({ kind: 'extension', name, isAdded: true }, known);
+    resolveTypedEdit({ kind: 'extension', name, isAdded: true }, known);
   expect([typed('iscsi-tools'), typed('i915-ucode'), typed('zfs', null)]).toEqual(
     ['iscsi-tools', 'i915', 'zfs'].map(addExtension),
   );

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { buildLoadGraph } from '../../../source/domain/meters/meters.ts';
-import { meterFile } from '../../../source/program/meters/meter-file.ts';
+import { createMeterStorage } from '../../../source/program/meters/meter-file.ts';
 import { homelab } from '../../../source/simulator/practice.ts';
 import { inventedMeters } from '../../helpers/invented-meters.ts';
 
@@ -15,11 +15,11 @@ const meters = inventedMeters(homelab(now));
 const cluster = { clusterKey: 'key', context: 'homelab', endpoints: ['192.168.1.101'] };
 
 it('keeps the graphs in a private file of the cluster, and ignores a damaged one', async () => {
-  const storage = meterFile(folder, cluster);
+  const storage = createMeterStorage(folder, cluster);
   expect(await storage.load()).toBeNull();
   await storage.save(meters);
-  expect(await meterFile(folder, { ...cluster, context: 'renamed' }).load()).toEqual(meters);
-  expect(await meterFile(folder, { ...cluster, clusterKey: 'other' }).load()).toBeNull();
+  expect(await createMeterStorage(folder, { ...cluster, context: 'renamed' }).load()).toEqual(meters);
+  expect(await createMeterStorage(folder, { ...cluster, clusterKey: 'other' }).load()).toBeNull();
 
   const file = path.join(folder, 'graphs', readdirSync(path.join(folder, 'graphs')).join());
   expect(statSync(file).mode & 0o777).toBe(0o600);

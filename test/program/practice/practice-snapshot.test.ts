@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { openWorld } from '../../../source/program/practice/practice.ts';
-import { readOwnCluster } from '../../../source/program/practice/practice-snapshot.ts';
+import { openPracticeWorld } from '../../../source/program/practice/practice.ts';
+import { readSnapshotCluster } from '../../../source/program/practice/practice-snapshot.ts';
 import { agedScenario, ownScenario } from '../../../source/simulator/practice.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { simulate, start } from '../../helpers/simulate.ts';
@@ -46,7 +46,7 @@ function put(content: unknown): string {
 
 async function refusalOf(content: unknown): Promise<string> {
   const file = put(content);
-  const error = await readOwnCluster(file).catch((thrown: unknown) => thrown);
+  const error = await readSnapshotCluster(file).catch((thrown: unknown) => thrown);
   if (!(error instanceof AppError)) throw error;
   expect(error.kind).toBe('configuration');
   return error.message.replaceAll(file, 'FILE');
@@ -54,7 +54,7 @@ async function refusalOf(content: unknown): Promise<string> {
 
 describe('a rehearsal with the nodes of a snapshot', () => {
   it('has their addresses, names, roles, versions, images and members, and the control planes as endpoints', async () => {
-    const scenario = ownScenario(await readOwnCluster(put(snapshot())), start);
+    const scenario = ownScenario(await readSnapshotCluster(put(snapshot())), start);
     expect(scenario).toMatchObject({
       clusterName: 'mine',
       endpoints: ['10.20.0.1', '10.20.0.2'],
@@ -83,7 +83,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
   ])('with Talos %s has talosctl %s', async (talosVersion, expected) => {
     const newest = ofNode('tw', { talosVersion: 'v1.13.1' });
     const file = put(snapshot({ nodes: [ofNode('o', { talosVersion }), newest] }));
-    expect(ownScenario(await readOwnCluster(file), start).talosctlVersion).toBe(expected);
+    expect(ownScenario(await readSnapshotCluster(file), start).talosctlVersion).toBe(expected);
   });
 
   it('may have as many nodes as a practice cluster, each with its problems', async () => {
@@ -94,11 +94,11 @@ describe('a rehearsal with the nodes of a snapshot', () => {
         problems: ['x'.repeat(2000)],
       }),
     );
-    expect((await readOwnCluster(put(snapshot({ nodes: many })))).nodes).toHaveLength(1000);
+    expect((await readSnapshotCluster(put(snapshot({ nodes: many })))).nodes).toHaveLength(1000);
   });
 
   it('has the same made-up ids every time, and none of another cluster', async () => {
-    const own = await readOwnCluster(put(snapshot({ nodes: nodes.map((one) => ({ ...one, etcd: null })) })));
+    const own = await readSnapshotCluster(put(snapshot({ nodes: nodes.map((one) => ({ ...one, etcd: null })) })));
     const scenario = ownScenario(own, start);
     expect(ownScenario(own, start)).toEqual(scenario);
     expect(ownScenario({ ...own, name: 'other' }, start).clusterId).not.toBe(scenario.clusterId);
@@ -109,7 +109,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
   });
 
   it('opens as any other practice cluster, with a state folder of its own in it', async () => {
-    const world = await openWorld({ snapshot: put(snapshot()) }, ['cordoned:tw']);
+    const world = await openPracticeWorld({ snapshot: put(snapshot()) }, ['cordoned:tw']);
     onTestFinished(world.remove);
     const { practice, stateFolder } = world.of(world.first);
     expect(practice.activeFaults()).toEqual([{ name: 'cordoned', node: '10.20.0.2' }]);
@@ -119,7 +119,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
   it('of a cluster without schematics keeps what the nodes of the practice of that age have', async () => {
     const old = agedScenario(start).nodes[2];
     const reported = ofNode('o', { talosVersion: 'v1.6.4', schematic: null, extensions: [] });
-    const [node] = ownScenario(await readOwnCluster(put(snapshot({ nodes: [reported] }))), start).nodes;
+    const [node] = ownScenario(await readSnapshotCluster(put(snapshot({ nodes: [reported] }))), start).nodes;
     const { bootedWithUki, bootVolumeBytes } = old?.installation ?? {};
     expect(node?.installation).toMatchObject({ bootedWithUki, bootVolumeBytes });
     expect(node?.installation.installImage).toBe('ghcr.io/siderolabs/installer:v1.6.4');
@@ -170,7 +170,7 @@ describe('a snapshot that cannot be rehearsed with', () => {
   });
 
   it('is not there, or no file', async () => {
-    await expect(readOwnCluster('/none/mine.json')).rejects.toThrow('does not exist');
-    await expect(readOwnCluster(tmpdir())).rejects.toThrow('not a regular file');
+    await expect(readSnapshotCluster('/none/mine.json')).rejects.toThrow('does not exist');
+    await expect(readSnapshotCluster(tmpdir())).rejects.toThrow('not a regular file');
   });
 });

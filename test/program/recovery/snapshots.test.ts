@@ -8,9 +8,9 @@ import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
 import {
   buildDecryptCommand,
-  clusterIn,
+  getSnapshotOwner,
   openSnapshot,
-  openSnapshots,
+  openSnapshotService,
 } from '../../../source/program/recovery/snapshots.ts';
 import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
@@ -46,7 +46,7 @@ it('a disk that takes no snapshot is no trouble of the cluster', async () => {
   const feed = createFailoverChannel(client, createEndpointSelector([node]), { onAnswer: () => {}, onFailure });
   const store = createClusterStore(clusterOf([]));
   const engine = { store, feed, client, beforeStop: () => {} } as unknown as Engine;
-  const snapshots = openSnapshots(engine, { stateFolder: folder } as ClusterSetup);
+  const snapshots = openSnapshotService(engine, { stateFolder: folder } as ClusterSetup);
   expect(await snapshots.take(node, join(folder, 'etcd.db'))).toEqual({
     problem: expect.stringContaining('read-only file system') as string,
   });
@@ -67,7 +67,7 @@ const open = (typed: string, ageIdentity: string | null = null) =>
 
 it('a job with the role os:etcd:backup names its files like an admin', () => {
   const store = storeOf({ context: 'etcd:backup@homelab', clusterName: loadingState });
-  expect(clusterIn(store)).toMatchObject({ name: 'homelab', key: clusterIn(storeOf()).key });
+  expect(getSnapshotOwner(store)).toMatchObject({ name: 'homelab', key: getSnapshotOwner(storeOf()).key });
 });
 
 describe('in a directory', () => {

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { expect, it } from 'vitest';
-import { downloader } from '../../../source/program/releases/download.ts';
+import { createDownloader } from '../../../source/program/releases/download.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';
 
 const redirect =
@@ -16,18 +16,18 @@ it.each<[string, Reply, string]>([
   ['a closed connection', (response) => response.destroy(), 'ECONNRESET'],
 ])('names the problem: %s', async (_, reply, problem) => {
   const { url } = await serveReleases({ '/file': reply });
-  expect(await downloader({})(`${url}/file`, 3)).toEqual({ problem });
+  expect(await createDownloader({})(`${url}/file`, 3)).toEqual({ problem });
 });
 
 it('follows no redirect to another server without HTTPS', async () => {
   const other = await serveReleases({ '/file': 'v1.36.6' });
   const { url } = await serveReleases({ '/file': redirect(`${other.url}/file`) });
-  expect([await downloader({})(`${url}/file`, 3), other.asked]).toEqual([{ problem: notHttps }, []]);
+  expect([await createDownloader({})(`${url}/file`, 3), other.asked]).toEqual([{ problem: notHttps }, []]);
 });
 
 it('waits for the whole answer only so long', async () => {
   const { url } = await serveReleases({ '/file': (response) => response.write('["v1.14.8",') });
-  expect(await downloader({}, 100)(`${url}/file`, 0)).toEqual({ problem: 'timed out after 0.1 s' });
+  expect(await createDownloader({}, 100)(`${url}/file`, 0)).toEqual({ problem: 'timed out after 0.1 s' });
 });
 
 /** A proxy that connects to nothing. */
@@ -44,7 +44,7 @@ async function openProxy(answer: (socket: Duplex) => void) {
 it('asks through HTTPS_PROXY, also after a redirect, and does not show its password', async () => {
   const { host, wanted, environment } = await openProxy((socket) => socket.end('HTTP/1.1 403 No\r\n\r\n'));
   const { url } = await serveReleases({ '/file': redirect('https://releases.invalid/file') });
-  const answer = await downloader(environment)(`${url}/file`, 1);
+  const answer = await createDownloader(environment)(`${url}/file`, 1);
   expect([answer, wanted]).toEqual([{ problem: `the proxy at ${host} returned 403` }, ['releases.invalid:443']]);
 });
 
@@ -57,12 +57,12 @@ it('speaks TLS with the server inside the tunnel', async () => {
       socket.destroy();
     });
   });
-  expect(await downloader(environment)('https://releases.invalid/file', 0)).toHaveProperty('problem');
+  expect(await createDownloader(environment)('https://releases.invalid/file', 0)).toHaveProperty('problem');
   expect([hello[0], hello.includes('releases.invalid'), hello.includes('/file')]).toEqual(['\x16', true, false]);
 });
 
 it('gives up on a proxy that does not respond', async () => {
   const { environment } = await openProxy((socket) => socket.resume().on('end', () => socket.destroy()));
-  const answer = await downloader(environment, 100)('https://releases.invalid/file', 0);
+  const answer = await createDownloader(environment, 100)('https://releases.invalid/file', 0);
   expect(answer).toEqual({ problem: 'timed out after 0.1 s' });
 });

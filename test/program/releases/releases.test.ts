@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { keepUpReleases, openReleases } from '../../../source/program/releases/releases.ts';
+import { getReleaseCatalogue, startReleaseRefresh } from '../../../source/program/releases/releases.ts';
 import { serveReleases } from '../../helpers/release-server.ts';
 
 async function openSetup(faults: object | null) {
@@ -10,19 +10,19 @@ async function openSetup(faults: object | null) {
   const stateFolder = mkdtempSync(path.join(tmpdir(), 'talos-tui-releases-'));
   onTestFinished(() => rmSync(stateFolder, { recursive: true }));
   const upgrade = { imageFactory: served.url, updateReleases: true, releases: [] };
-  const setup = { settings: { upgrade }, stateFolder, faults } as unknown as Parameters<typeof openReleases>[0];
+  const setup = { settings: { upgrade }, stateFolder, faults } as unknown as Parameters<typeof getReleaseCatalogue>[0];
   return { ...served, setup };
 }
 
 it('refreshes the table that everybody shares, and asks only a factory of your own', async () => {
   const { setup, host } = await openSetup(null);
-  const { table, list } = openReleases(setup);
-  onTestFinished(keepUpReleases(setup));
+  const { table, list } = getReleaseCatalogue(setup);
+  onTestFinished(startReleaseRefresh(setup));
   await vi.waitFor(() => expect(table.withdrawn).toContain('v1.13.3'), { timeout: 20_000 });
   expect(await list?.update()).toBe(`releases updated from ${host}`);
 });
 
 it('has nobody to ask in the practice cluster', async () => {
   const { setup } = await openSetup({});
-  expect(openReleases(setup).list).toBeNull();
+  expect(getReleaseCatalogue(setup).list).toBeNull();
 });

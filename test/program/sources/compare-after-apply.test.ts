@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { compareAfterApply } from '../../../source/program/sources.ts';
+import { watchAppliedConfigs } from '../../../source/program/sources.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { applyPlan, beforeApply, has } from '../../domain/run/apply-lab.ts';
 import { type Drive, drive, exit } from '../../domain/run/run-lab.ts';
@@ -10,7 +10,7 @@ it('the folder is compared again whenever a node has got another configuration',
   const store = createStore<RunView>(() => ({ kind: 'none' }));
   const { getState, subscribe } = store;
   let compared = 0;
-  const stop = compareAfterApply({ getState, subscribe }, () => {
+  const stop = watchAppliedConfigs({ getState, subscribe }, () => {
     compared += 1;
   });
   const run = drive(applyPlan());

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
 import { createEmptyEntry } from '../../../source/folder/whole.ts';
-import { inFolder } from '../../../source/program/upgrade-k8s/checks.ts';
+import { checkFolderForRemovals } from '../../../source/program/upgrade-k8s/checks.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const old = documentsOf('machine: { kubelet: { extraArgs: { container-hints: /etc/hints } } }');
@@ -16,22 +16,22 @@ it('a removed flag in the folder is named once, with its files: the next apply w
     createEmptyEntry({ file: 'patches/all.yaml', layers: [old, old] }),
   ];
   const folder = { kind: 'read', path: '/talos', entries, mistakes: [], given: [] } as const;
-  expect(inFolder(folder, ['1.36', '1.37'])).toMatchObject([
+  expect(checkFolderForRemovals(folder, ['1.36', '1.37'])).toMatchObject([
     {
       status: 'warning',
       reason:
         'your folder, intel.yaml:4, patches/all.yaml: kubelet 1.37 does not know this flag: machine.kubelet.extraArgs.container-hints',
     },
   ]);
-  expect(inFolder(folder, ['1.35', '1.36'])).toEqual([]);
+  expect(checkFolderForRemovals(folder, ['1.35', '1.36'])).toEqual([]);
 });
 
 it('a folder that cannot be read, or not whole, is never one without removed settings', () => {
   const error = { kind: 'configuration', message: 'the folder cannot be read: EACCES', hint: null } as const;
   const read = { kind: 'read', path: '/talos', entries: [], mistakes: [], given: [] } as const;
   const mistake = { file: 'a.yaml', line: 3, reason: 'no YAML' };
-  const reasons = (folder: Parameters<typeof inFolder>[0]) =>
-    inFolder(folder, ['1.36', '1.37']).map(({ reason }) => reason.split(': ').slice(1).join(': '));
+  const reasons = (folder: Parameters<typeof checkFolderForRemovals>[0]) =>
+    checkFolderForRemovals(folder, ['1.36', '1.37']).map(({ reason }) => reason.split(': ').slice(1).join(': '));
   expect(reasons({ kind: 'failed', path: '/talos', error })).toEqual([error.message]);
   expect(reasons({ kind: 'untrusted', path: '/talos', command: ['make'] })).toEqual(['its program is not allowed yet']);
   expect(reasons({ ...read, mistakes: [mistake] })).toEqual(['a.yaml: no YAML']);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readTarget } from '../../../source/program/upgrade/target.ts';
+import { resolveUpgradeTarget } from '../../../source/program/upgrade/target.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { releases } from '../../helpers/releases.ts';
 
@@ -16,7 +16,7 @@ describe('the target', () => {
     ['1.99.0', 'v1.99.0'],
     ['v1.14.0-rc.1', 'v1.14.0-rc.1'],
   ])('%s is %s', (to, version) => {
-    const { target, note } = readTarget({ to, image: null }, unset, releases);
+    const { target, note } = resolveUpgradeTarget({ to, image: null }, unset, releases);
     expect({ target, note }).toEqual({ target: { version, image: null }, note: null });
   });
 
@@ -30,12 +30,12 @@ describe('the target', () => {
     // There is a pre-release, and nothing else.
     ['1.14', 'no known release of Talos 1.14'],
   ])('%j is wrong usage', (to, message) => {
-    expect(() => readTarget({ to, image: null }, unset, releases)).toThrow(message);
-    expect(() => readTarget({ to, image: null }, unset, releases)).toThrow(AppError);
+    expect(() => resolveUpgradeTarget({ to, image: null }, unset, releases)).toThrow(message);
+    expect(() => resolveUpgradeTarget({ to, image: null }, unset, releases)).toThrow(AppError);
   });
 
   it.each(['', 'v1.13.9', 'a b/c', 'http://x/y'])('%j is no image', (image) => {
-    expect(() => readTarget({ to: null, image }, unset, releases)).toThrow('is not an installer image');
+    expect(() => resolveUpgradeTarget({ to: null, image }, unset, releases)).toThrow('is not an installer image');
   });
 
   it.each([
@@ -53,20 +53,20 @@ describe('the target', () => {
     [{ to: 'v1.13.9', image: null }, { to: null, installerImage: factory('v1.13.9') }, 'v1.13.9', factory('v1.13.9')],
     [nothing, unset, null, null],
   ])('of %j and config.json %j is %s with %s', (typed, configured, version, image) => {
-    const read = readTarget(typed, configured, releases);
+    const read = resolveUpgradeTarget(typed, configured, releases);
     expect(read).toEqual({ target: { version, image }, note: null });
   });
 
   it('is not a configured image of another version, and that is said', () => {
     const configured = { to: null, installerImage: factory('v1.13.9') };
-    expect(readTarget({ to: '1.12', image: null }, configured, releases)).toEqual({
+    expect(resolveUpgradeTarget({ to: '1.12', image: null }, configured, releases)).toEqual({
       target: { version: 'v1.12.11', image: null },
       note: 'upgrade.installerImage in config.json is v1.13.9, so it is not used for v1.12.11',
     });
   });
 
   it('says which file has what is no release', () => {
-    expect(() => readTarget(nothing, { to: '1.77', installerImage: null }, releases)).toThrow(
+    expect(() => resolveUpgradeTarget(nothing, { to: '1.77', installerImage: null }, releases)).toThrow(
       'upgrade.to in config.json: no known release of Talos 1.77',
     );
   });

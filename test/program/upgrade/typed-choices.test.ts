@@ -3,7 +3,7 @@ import { createStore } from 'zustand/vanilla';
 import { failureThreshold } from '../../../source/domain/node.ts';
 import { defaultUpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import type { Engine } from '../../../source/program/engine.ts';
-import { typedChoices } from '../../../source/program/upgrade/choices.ts';
+import { readCommandLineChoices } from '../../../source/program/upgrade/choices.ts';
 import { isClusterFullyRead } from '../../../source/state/settled.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
@@ -28,14 +28,14 @@ function setUp() {
 it('leaves out the nodes that only Kubernetes lists, too', async () => {
   const { engine } = setUp();
   const [named, ...others] = homelabNodes.map(({ address }) => address);
-  const { leftOut } = await typedChoices(engine, target, { ...typed, nodes: [named ?? ''] }, configured);
+  const { leftOut } = await readCommandLineChoices(engine, target, { ...typed, nodes: [named ?? ''] }, configured);
   expect(others).toHaveLength(2);
   expect(leftOut).toEqual(others);
 });
 
 it('waits for nothing where no node was typed', async () => {
   const { engine, read } = setUp();
-  expect(await typedChoices(engine, target, typed, configured)).toMatchObject({
+  expect(await readCommandLineChoices(engine, target, typed, configured)).toMatchObject({
     leftOut: defaultUpgradeChoices.leftOut,
     drainTimeout: 120,
   });

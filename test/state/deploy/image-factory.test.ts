@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, it } from 'vitest';
-import { downloader } from '../../../source/program/releases/download.ts';
+import { createDownloader } from '../../../source/program/releases/download.ts';
 import {
   findUnavailableExtensions,
   registerImageSchematics,
@@ -16,7 +16,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-const at = (url: string, environment = {}) => ({ url, download: downloader(environment) });
+const at = (url: string, environment = {}) => ({ url, download: createDownloader(environment) });
 
 async function factory(status: number, answer: string) {
   const asked: string[] = [];

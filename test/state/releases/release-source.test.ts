@@ -8,7 +8,7 @@ import {
   findLatestStablePatch,
   findRelease,
 } from '../../../source/domain/releases.ts';
-import { downloader } from '../../../source/program/releases/download.ts';
+import { createDownloader } from '../../../source/program/releases/download.ts';
 import { createReleaseSource, type ReleaseSourceOptions } from '../../../source/state/releases/release-source.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';
 import { releases } from '../../helpers/releases.ts';
@@ -43,7 +43,7 @@ async function openLab(changes: Record<string, Reply> = {}) {
   const start = (options: Partial<ReleaseSourceOptions> = {}) =>
     createReleaseSource({
       ...{ known, file, factory: served.url, kubernetes: `${served.url}/k8s/`, isAllowed: false },
-      ...{ download: downloader({}), now: () => clock.now, ...options },
+      ...{ download: createDownloader({}), now: () => clock.now, ...options },
     });
   const rounds = () => served.asked.filter((one) => one === '/versions').length;
   return { ...served, clock, file, start, rounds };

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { nextLines } from '../../../source/commands/run/next-lines.ts';
-import { getRunStateKey, runQuestion } from '../../../source/commands/run/run-question.ts';
+import { describeRunChanges } from '../../../source/commands/run/next-lines.ts';
+import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import type { StorageReadResult } from '../../../source/domain/run/storage-wait.ts';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
@@ -39,7 +39,7 @@ describe('between two nodes', () => {
     const [view, { length }] = [runner.getState(), lab.entries()];
     reported = vault({ damages: [degraded('media/photos', 1, ', 62%')] });
     await seconds(6);
-    expect(nextLines(view, runner.getState(), 0)).toEqual(['Vault is rebuilding media/photos, 62%']);
+    expect(describeRunChanges(view, runner.getState(), 0)).toEqual(['Vault is rebuilding media/photos, 62%']);
     expect(lab.entries()).toHaveLength(length);
     reported = vault();
     expect((await until(runner, 'confirming')).at).toBe(1);
@@ -93,7 +93,7 @@ describe('an override', () => {
   it('asks for the name of the node, and asks again if it would cover more', async () => {
     const runner = await afterFirst(vault({ damages: [degraded('a')] }));
     const wanted = { choice: 'override', stateKey: getRunStateKey(stateOf(runner)) } as const;
-    const typed = () => runQuestion(runner.getState(), wanted, () => '')?.question.typed;
+    const typed = () => getRunQuestion(runner.getState(), wanted, () => '')?.question.typed;
     expect(typed()).toEqual({ word: 'intel', prompt: 'Type intel to override the wait' });
     reported = vault({ damages: [degraded('a'), degraded('b')] });
     await seconds(6);

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { PlanInput, PlannedCommand } from '../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { getPlannedCommandWords, shownCommand } from '../../../source/program/shown-command.ts';
+import { formatPlannedCommand, getPlannedCommandWords } from '../../../source/program/shown-command.ts';
 import { parseMachineConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
 import { isImageName } from '../../../source/talosctl/survey-client.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
@@ -75,7 +75,7 @@ describe('an image that the machine configuration of a node names', () => {
     expect(isImageName(image ?? 'none')).toBe(true);
     // The same words as without it: only the image may be another.
     if (before) expect(words).toHaveLength(getPlannedCommandWords(before, identity).length);
-    const read = execFileSync('sh', ['-c', `printf '%s\\0' ${shownCommand(command, identity)}`]);
+    const read = execFileSync('sh', ['-c', `printf '%s\\0' ${formatPlannedCommand(command, identity)}`]);
     expect(read.toString().split('\0').slice(0, -1)).toEqual(words);
   }
 

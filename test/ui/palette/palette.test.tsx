@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { commands } from '../../../source/commands/all.ts';
+import { allCommands } from '../../../source/commands/all.ts';
 import { withSubcommands } from '../../../source/commands/command.ts';
 import { serviceLogSource } from '../../../source/domain/logs/source.ts';
 import type { PageSources } from '../../../source/ui/core/data-sources.ts';
@@ -232,7 +232,7 @@ it('leads from the nodes to the page where it is done, by the words of talosctl 
 it('reaches every command by its name: its page, the action on the selected row, or its command line', async () => {
   const { screen } = await renderApp(clusterOf(homelabNodes), { sources: openPages() });
   const nodes = screen.view.getState();
-  const reached = commands.flatMap(withSubcommands).map(({ name }) => {
+  const reached = allCommands.flatMap(withSubcommands).map(({ name }) => {
     screen.view.setState(nodes, true);
     openPalette(screen);
     updatePageView(screen, 'palette', { filter: name });

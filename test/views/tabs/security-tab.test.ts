@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { tabText } from '../../../source/commands/tabs/output.ts';
+import { tabTextOutput } from '../../../source/commands/tabs/output.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { securityTab } from '../../../source/views/tabs/security-tab.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
@@ -250,7 +250,7 @@ describe('without the screen', () => {
   it('prints once what is the same of every node', () => {
     const nodes = [homelabNode('ryzen'), homelabNode('intel')];
     const cluster = clusterOf(nodes);
-    const { text } = tabText(
+    const { text } = tabTextOutput(
       nodes.map((node) => ({ node, state: { address: node.address, readings: stateOf({}) } })),
       { tab: 'security', section: null, choices: initialTabChoices, nodes: [] },
       cluster,

@@ -2,10 +2,10 @@ import { listOpenBlockers } from '../../../domain/preflight/finding.ts';
 import type { Check, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { Finding } from '../../../domain/preflight/survey.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
-import { option } from '../../shared/question.ts';
-import { backOption, type Planning, pick } from './planning.ts';
+import { createQuestionOption } from '../../shared/question.ts';
+import { askForOption, backOption, type PlainPlanningContext } from './planning.ts';
 
-function findingLines(
+function formatFinding(
   { address, concerns, reason, remedy, isOverridden, status }: Finding,
   plan: UpgradePlan,
 ): readonly string[] {
@@ -18,11 +18,11 @@ function findingLines(
 }
 
 /** A check that has passed takes one line. Other checks also list their findings and remedies. */
-function checkLines({ title, status, summary, findings }: Check, plan: UpgradePlan): readonly string[] {
+function formatCheck({ title, status, summary, findings }: Check, plan: UpgradePlan): readonly string[] {
   const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
   return [
     `check ${title}: ${status}${isSummaryRepeated ? '' : `: ${summary}`}`,
-    ...findings.flatMap((one) => findingLines(one, plan)),
+    ...findings.flatMap((one) => formatFinding(one, plan)),
   ];
 }
 
@@ -31,7 +31,7 @@ function changedCheckLines(before: UpgradePlan | null, now: UpgradePlan): readon
   return now.checks.flatMap((check) => {
     const old = before?.checks.find(({ id }) => id === check.id);
     const isSame = JSON.stringify(old) === JSON.stringify(check);
-    return check.status === 'reading' || isSame ? [] : checkLines(check, now);
+    return check.status === 'reading' || isSame ? [] : formatCheck(check, now);
   });
 }
 
@@ -39,7 +39,7 @@ const listPendingCheckTitles = ({ checks }: UpgradePlan): readonly string[] =>
   checks.filter(({ status }) => status === 'reading').map(({ title }) => title);
 
 /** The user overrides such a blocker by typing the node's name. */
-interface Overridable {
+interface OverridableBlocker {
   readonly check: Check;
   readonly address: string;
   /** The word to type. It is the node's name, or its address if two nodes share that name. */
@@ -47,23 +47,23 @@ interface Overridable {
   readonly finding: Finding;
 }
 
-function listOverridableBlockers({ checks, nodes }: UpgradePlan): readonly Overridable[] {
+function listOverridableBlockers({ checks, nodes }: UpgradePlan): readonly OverridableBlocker[] {
   return checks.flatMap((check) =>
     listOpenBlockers(check.findings).flatMap((finding) => {
       const { address } = finding;
       if (address === null) return [];
       const name = nodes.find((node) => node.address === address)?.name ?? address;
-      const isOnly = nodes.filter((node) => node.name === name).length <= 1;
-      return [{ check, address, word: isOnly ? name : address, finding }];
+      const isUnique = nodes.filter((node) => node.name === name).length <= 1;
+      return [{ check, address, word: isUnique ? name : address, finding }];
     }),
   );
 }
 
 /** Changes within this window are printed together. */
-const gatherMs = 250;
+const changeBatchWindowMs = 250;
 /** `talosctl health` alone waits up to a minute on an unhealthy cluster. No result is expected after this. */
-const readingMs = 180_000;
-const lifeMs = 60_000;
+const checksTimeoutMs = 180_000;
+const heartbeatIntervalMs = 60_000;
 
 interface LastPrintedPlan {
   plan: UpgradePlan | null;
@@ -75,7 +75,7 @@ function preflightStatusLines({ plan }: LastPrintedPlan): readonly string[] {
   return [reading.length > 0 ? `still loading: ${reading.join(', ')}` : longVerdictLabel(plan).text];
 }
 
-interface Watch {
+interface CheckWatcher {
   /** Resolves once every check has a result, or after the timeout. */
   readonly known: Promise<void>;
   readonly stop: () => void;
@@ -83,18 +83,18 @@ interface Watch {
 
 /** Prints each check when its result is known or changes, until stopped. */
 function watchChecks(
-  { dialogue, upgrade, cluster }: Planning,
+  { dialogue, upgrade, cluster }: PlainPlanningContext,
   choices: UpgradeChoices,
   printed: LastPrintedPlan,
-): Watch {
+): CheckWatcher {
   const { promise: known, resolve } = Promise.withResolvers<void>();
   let timer: NodeJS.Timeout | null = null;
-  const life = setInterval(() => void dialogue.say(preflightStatusLines(printed)), lifeMs);
+  const heartbeat = setInterval(() => void dialogue.say(preflightStatusLines(printed)), heartbeatIntervalMs);
   const deadline = setTimeout(() => {
     void dialogue.say(['some requests timed out']);
-    clearInterval(life);
+    clearInterval(heartbeat);
     resolve();
-  }, readingMs);
+  }, checksTimeoutMs);
   const printChanges = (): void => {
     timer = null;
     const plan = upgrade.plan(choices);
@@ -102,11 +102,11 @@ function watchChecks(
     printed.plan = plan;
     if (listPendingCheckTitles(plan).length > 0) return;
     clearTimeout(deadline);
-    clearInterval(life);
+    clearInterval(heartbeat);
     resolve();
   };
   const onChange = (): void => {
-    timer ??= setTimeout(printChanges, gatherMs);
+    timer ??= setTimeout(printChanges, changeBatchWindowMs);
   };
   const unsubscribes = [upgrade.survey.subscribe(onChange), cluster.subscribe(onChange)];
   dialogue.setStatusLines(() => preflightStatusLines(printed));
@@ -114,7 +114,7 @@ function watchChecks(
   return {
     known,
     stop() {
-      for (const one of [timer, life, deadline]) clearTimeout(one ?? undefined);
+      for (const one of [timer, heartbeat, deadline]) clearTimeout(one ?? undefined);
       for (const unsubscribe of unsubscribes) unsubscribe();
       dialogue.setStatusLines(() => []);
     },
@@ -122,12 +122,16 @@ function watchChecks(
 }
 
 /** Asks the user to type the name of the node that the blocker concerns. */
-async function override(planning: Planning, choices: UpgradeChoices, one: Overridable): Promise<UpgradeChoices> {
-  const answer = await planning.dialogue.ask({
+async function confirmOverride(
+  context: PlainPlanningContext,
+  choices: UpgradeChoices,
+  one: OverridableBlocker,
+): Promise<UpgradeChoices> {
+  const answer = await context.dialogue.ask({
     key: `override ${one.check.id} ${one.address} ${one.finding.key}`,
     text: [`check ${one.check.title}:`, one.finding.reason],
     typed: { word: one.word, prompt: `Type ${one.word} to override it` },
-    options: [option('back')],
+    options: [createQuestionOption('back')],
     other: null,
     isByLabel: true,
   });
@@ -138,37 +142,52 @@ async function override(planning: Planning, choices: UpgradeChoices, one: Overri
   };
 }
 
-async function overrideOne(planning: Planning, choices: UpgradeChoices): Promise<UpgradeChoices> {
-  const open = listOverridableBlockers(planning.upgrade.plan(choices));
+async function askWhichToOverride(context: PlainPlanningContext, choices: UpgradeChoices): Promise<UpgradeChoices> {
+  const open = listOverridableBlockers(context.upgrade.plan(choices));
   if (open.length === 0) {
-    await planning.dialogue.say(['none of the findings can be overridden']);
+    await context.dialogue.say(['none of the findings can be overridden']);
     return choices;
   }
-  const options = open.map(({ check, word, finding }) => option(`${check.title} on ${word}`, finding.reason));
+  const options = open.map(({ check, word, finding }) =>
+    createQuestionOption(`${check.title} on ${word}`, finding.reason),
+  );
   const [only] = open.length === 1 ? open : [];
   const one =
-    only ?? open[await pick(planning, 'override', ['Which one do you want to override?'], [...options, backOption])];
-  return one ? override(planning, choices, one) : choices;
+    only ??
+    open[await askForOption(context, 'override', ['Which one do you want to override?'], [...options, backOption])];
+  return one ? confirmOverride(context, choices, one) : choices;
 }
 
-const options = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) => option(label));
+const preflightMenuOptions = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) =>
+  createQuestionOption(label),
+);
 
-type Preflight = { readonly next: 'commands' | 'nodes'; readonly choices: UpgradeChoices } | { readonly next: 'quit' };
+type PreflightPageResult =
+  | { readonly next: 'commands' | 'nodes'; readonly choices: UpgradeChoices }
+  | { readonly next: 'quit' };
 
 /** Prints the checks as their results arrive, until the user leaves or continues with nothing blocked. */
-export async function preflight(planning: Planning, given: UpgradeChoices): Promise<Preflight> {
-  const { dialogue, upgrade, refresh } = planning;
+export async function runPreflightPage(
+  context: PlainPlanningContext,
+  given: UpgradeChoices,
+): Promise<PreflightPageResult> {
+  const { dialogue, upgrade, refresh } = context;
   const printed: LastPrintedPlan = { plan: null };
   let choices = given;
   await dialogue.say(['preflight: each check is printed when its result is known']);
   for (;;) {
-    const { known, stop } = watchChecks(planning, choices, printed);
+    const { known, stop } = watchChecks(context, choices, printed);
     await known;
-    const chosen = await pick(planning, 'preflight', [longVerdictLabel(upgrade.plan(choices)).text], options);
+    const chosen = await askForOption(
+      context,
+      'preflight',
+      [longVerdictLabel(upgrade.plan(choices)).text],
+      preflightMenuOptions,
+    );
     stop();
     if (chosen === 3) return { next: 'quit' };
     if (chosen === 4) return { next: 'nodes', choices };
-    if (chosen === 2) choices = await overrideOne(planning, choices);
+    if (chosen === 2) choices = await askWhichToOverride(context, choices);
     if (chosen === 1) {
       refresh();
       upgrade.refresh();

@@ -1,44 +1,48 @@
 import type { UpgradeChoices } from '../../../domain/preflight/plan.ts';
 import { describeNextUpgradeStep } from '../../../domain/run/report.ts';
 import type { ClusterSetup } from '../../../program/find.ts';
-import type { ProgramOptions, WantedUpgrade } from '../../../program/program-options.ts';
+import type { ProgramOptions, UpgradeArguments } from '../../../program/program-options.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
-import { openTalk, type PlainSession } from '../../run/talk.ts';
-import { hasUpgraded, updateFolder } from '../../run/update-folder.ts';
-import { findPlainly } from '../../shared/print.ts';
-import { finishManifests } from '../../upgrade-k8s/manifests.ts';
-import { upgradePlainly } from './upgrade-plainly.ts';
+import { openPlainSession, type PlainSession } from '../../run/talk.ts';
+import { hasUpgraded, updateFolderAfterUpgrade } from '../../run/update-folder.ts';
+import { loadSetupForCommand } from '../../shared/print.ts';
+import { offerManifestUpdate } from '../../upgrade-k8s/manifests.ts';
+import { runPlainWizard } from './upgrade-plainly.ts';
 
 /** Lets another command change the choices before planning. If it returns a number, that is the exit code. */
-type Prepare = (setup: ClusterSetup, talk: PlainSession, choices: UpgradeChoices) => Promise<UpgradeChoices | number>;
+type PrepareChoicesHook = (
+  setup: ClusterSetup,
+  session: PlainSession,
+  choices: UpgradeChoices,
+) => Promise<UpgradeChoices | number>;
 
 /** Returns the exit code. @throws AppError if no upgrade can be planned */
 async function upgradeCluster(
   setup: ClusterSetup,
-  typed: WantedUpgrade,
+  typed: UpgradeArguments,
   shutdown: Shutdown,
-  prepare?: Prepare,
+  prepare?: PrepareChoicesHook,
 ): Promise<number> {
-  const talk = openTalk(setup, typed, shutdown);
-  const { engine, opened, dialogue } = talk;
+  const session = openPlainSession(setup, typed, shutdown);
+  const { engine, opened, dialogue } = session;
   const { store, feed } = engine;
   void opened.upgrade.releaseList?.refresh();
-  const exitCode = await upgradePlainly({
+  const exitCode = await runPlainWizard({
     isNamed: typed.nodes.length > 0,
     dialogue,
     upgrade: opened.upgrade,
     cluster: store,
     refresh: feed.refresh,
     now: Date.now,
-    prepare: prepare && ((choices) => prepare(setup, talk, choices)),
+    prepare: prepare && ((choices) => prepare(setup, session, choices)),
   });
   const view = opened.upgrade.run.getState();
   if (!hasUpgraded(view)) return exitCode;
-  await updateFolder(talk, setup);
+  await updateFolderAfterUpgrade(session, setup);
   const isPathDone =
     exitCode === exitCodes.healthy && view.kind === 'ours' && describeNextUpgradeStep(view.run.state) === null;
-  if (isPathDone) await finishManifests(talk, setup, 'Talos');
+  if (isPathDone) await offerManifestUpdate(session, setup, 'Talos');
   return exitCode;
 }
 
@@ -46,13 +50,13 @@ async function upgradeCluster(
  * Runs the upgrade wizard with plain lines and prompts, without colours or cursor movement.
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
-export async function runPlain(
+export async function runPlainUpgrade(
   program: ProgramOptions,
-  upgrade: WantedUpgrade,
+  upgrade: UpgradeArguments,
   shutdown: Shutdown,
-  prepare?: Prepare,
+  prepare?: PrepareChoicesHook,
 ): Promise<void> {
-  const { setup, missing } = await findPlainly(program, shutdown);
+  const { setup, missing } = await loadSetupForCommand(program, shutdown);
   const end = (exitCode: number, message: string | null): void => shutdown.begin({ kind: 'quit', exitCode, message });
   try {
     end(missing ? exitCodes.nothingRead : await upgradeCluster(setup, upgrade, shutdown, prepare), null);

@@ -7,13 +7,13 @@ import { selectNodes } from '../../../state/selectors.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
-import { finishRun, waitForRunLookup } from '../../run/run-flow.ts';
-import { option } from '../../shared/question.ts';
-import { askForTarget, chooseNodes, type Planning, pick } from './planning.ts';
-import { preflight } from './preflight-page.ts';
+import { followRunToExitCode, waitForRunLookup } from '../../run/run-flow.ts';
+import { createQuestionOption } from '../../shared/question.ts';
+import { askForOption, askForTarget, type PlainPlanningContext, runNodeSelectionMenu } from './planning.ts';
+import { runPreflightPage } from './preflight-page.ts';
 
 /** Lists every command of the plan under the title of its step. */
-function commandLines({ steps, nodes }: UpgradePlan, shown: UpgradeSource['shown']): readonly string[] {
+function plannedCommandLines({ steps, nodes }: UpgradePlan, formatCommand: UpgradeSource['shown']): readonly string[] {
   return steps.flatMap(({ title, commands }) => [
     `${title}:`,
     ...nodes.flatMap(({ name, command, meanwhile }) =>
@@ -22,21 +22,24 @@ function commandLines({ steps, nodes }: UpgradePlan, shown: UpgradeSource['shown
         : [],
     ),
     ...(commands.length === 0 ? ['no commands yet'] : []),
-    ...commands.map(shown),
+    ...commands.map(formatCommand),
   ]);
 }
 
-const text: readonly string[] = [
+const startNoticeLines: readonly string[] = [
   'Starting saves an etcd snapshot and pulls the images. No node goes down before you confirm it.',
 ];
-const options = ['start', 'back', 'quit'].map((label) => option(label));
+const startMenuOptions = ['start', 'back', 'quit'].map((label) => createQuestionOption(label));
 
 /** Shows the commands, and asks until the run starts or the user goes back or quits. */
-async function startRun(planning: Planning, choices: UpgradeChoices): Promise<'begun' | 'preflight' | 'quit'> {
-  const { dialogue, upgrade } = planning;
-  await dialogue.say(commandLines(upgrade.plan(choices), upgrade.shown));
+async function confirmAndStartRun(
+  context: PlainPlanningContext,
+  choices: UpgradeChoices,
+): Promise<'begun' | 'preflight' | 'quit'> {
+  const { dialogue, upgrade } = context;
+  await dialogue.say(plannedCommandLines(upgrade.plan(choices), upgrade.shown));
   for (;;) {
-    const chosen = await pick(planning, 'commands', text, options);
+    const chosen = await askForOption(context, 'commands', startNoticeLines, startMenuOptions);
     if (chosen === 1) return 'preflight';
     if (chosen !== 0) return 'quit';
     const plan = upgrade.plan(choices);
@@ -47,30 +50,30 @@ async function startRun(planning: Planning, choices: UpgradeChoices): Promise<'b
 }
 
 /** Leads the user from choosing a target to starting the run. Returns true if a run has started. */
-async function planRun(planning: Planning, given: UpgradeChoices): Promise<boolean> {
-  let choices = await askForTarget(planning, given);
+async function runPlanningPages(context: PlainPlanningContext, given: UpgradeChoices): Promise<boolean> {
+  let choices = await askForTarget(context, given);
   let page: 'nodes' | 'preflight' | 'commands' = 'nodes';
   while (choices) {
     if (page === 'nodes') {
-      choices = await chooseNodes(planning, choices);
+      choices = await runNodeSelectionMenu(context, choices);
       page = 'preflight';
       continue;
     }
     if (page === 'preflight') {
-      const outcome = await preflight(planning, choices);
+      const outcome = await runPreflightPage(context, choices);
       if (outcome.next === 'quit') return false;
       choices = outcome.choices;
       page = outcome.next;
       continue;
     }
-    const started = await startRun(planning, choices);
+    const started = await confirmAndStartRun(context, choices);
     if (started !== 'preflight') return started === 'begun';
     page = 'preflight';
   }
   return false;
 }
 
-export interface PlainOptions extends Planning {
+export interface PlainWizardOptions extends PlainPlanningContext {
   /** This is true if the command line names nodes. They are upgraded even if another run must finish first. */
   readonly isNamed?: boolean;
   readonly now: () => number;
@@ -78,7 +81,7 @@ export interface PlainOptions extends Planning {
   readonly prepare?: ((choices: UpgradeChoices) => Promise<UpgradeChoices | number>) | undefined;
 }
 
-function nodeLines({ cluster }: Planning): readonly string[] {
+function nodeVersionLines({ cluster }: PlainPlanningContext): readonly string[] {
   return selectNodes(cluster.getState().nodes).map((node) => {
     const version = getLastValue(node.facts.version)?.talosVersion;
     if (version !== undefined) return `${nodeName(node)}: ${version}`;
@@ -90,24 +93,24 @@ function nodeLines({ cluster }: Planning): readonly string[] {
 /** The plan lists the remaining nodes. */
 const maxPrintedNodes = 20;
 
-async function printNodeVersions(options: PlainOptions): Promise<void> {
-  const lines = nodeLines(options);
+async function printNodeVersions(options: PlainWizardOptions): Promise<void> {
+  const lines = nodeVersionLines(options);
   const others = lines.length - maxPrintedNodes;
   const rest = others > 0 ? [`and ${others} other nodes`] : [];
   await options.dialogue.say([...lines.slice(0, maxPrintedNodes), ...rest]);
 }
 
 /** A node must fail repeatedly to count as unreachable, because one failure may be a lost packet. */
-const isSilent = ({ contact }: NodeRecord): boolean => contact.failures >= failureThreshold;
+const isUnreachable = ({ contact }: NodeRecord): boolean => contact.failures >= failureThreshold;
 
 /** This leaves time for two requests to a node that does not respond. */
-const heardMs = 30_000;
+const nodeResponseTimeoutMs = 30_000;
 
 /** Resolves once each node has reported its version or is known to be unreachable. */
-async function whenHeard({ cluster }: PlainOptions): Promise<void> {
-  const isHeard = (node: NodeRecord): boolean => isSilent(node) || node.facts.version.status !== 'loading';
-  const isOver = ({ nodes }: ClusterState): boolean => selectNodes(nodes).every(isHeard);
-  await waitForState(cluster, isOver, AbortSignal.timeout(heardMs));
+async function waitForNodeVersions({ cluster }: PlainWizardOptions): Promise<void> {
+  const isSettled = (node: NodeRecord): boolean => isUnreachable(node) || node.facts.version.status !== 'loading';
+  const isOver = ({ nodes }: ClusterState): boolean => selectNodes(nodes).every(isSettled);
+  await waitForState(cluster, isOver, AbortSignal.timeout(nodeResponseTimeoutMs));
 }
 
 /**
@@ -115,27 +118,30 @@ async function whenHeard({ cluster }: PlainOptions): Promise<void> {
  * @returns the choices from the command line, or null if a run exists
  * @throws AppError if no node responds, or if the command line names an unknown node
  */
-async function connect(options: PlainOptions): Promise<UpgradeChoices | null> {
+async function connectToCluster(options: PlainWizardOptions): Promise<UpgradeChoices | null> {
   const { dialogue, upgrade, cluster } = options;
   const { run } = upgrade;
   const { context, clusterName } = cluster.getState();
   const name = getLastValue(clusterName) ?? context;
   const unfinished = run.unfinished(name);
   await dialogue.say([`connecting to ${name}`, ...(unfinished === null ? [] : [unfinished])]);
-  dialogue.setStatusLines(() => [`still connecting to ${name}`, ...nodeLines(options).slice(0, maxPrintedNodes)]);
+  dialogue.setStatusLines(() => [
+    `still connecting to ${name}`,
+    ...nodeVersionLines(options).slice(0, maxPrintedNodes),
+  ]);
   run.open();
   const runLookup = waitForRunLookup(run);
   const choosing = upgrade.commandLine?.() ?? Promise.resolve(upgrade.defaults);
   // Once `choosing` settles, every node is listed, including those that only other nodes or Kubernetes know.
-  const heard = choosing.catch(() => {}).then(() => whenHeard(options));
-  await Promise.race([runLookup, heard]);
+  const versionsRead = choosing.catch(() => {}).then(() => waitForNodeVersions(options));
+  await Promise.race([runLookup, versionsRead]);
   // An existing run continues whichever nodes respond. A new run is planned from what the nodes report.
   if (['looking', 'none'].includes(run.getState().kind)) {
-    await heard;
+    await versionsRead;
     await printNodeVersions(options);
     // With an unfinished run, the only node may simply be rebooting.
-    const isHopeless = unfinished === null && selectNodes(cluster.getState().nodes).every(isSilent);
-    if (isHopeless) throw new AppError('unavailable', 'no node responds', 'see the lines above');
+    const isClusterDown = unfinished === null && selectNodes(cluster.getState().nodes).every(isUnreachable);
+    if (isClusterDown) throw new AppError('unavailable', 'no node responds', 'see the lines above');
     await runLookup;
   }
   dialogue.setStatusLines(() => []);
@@ -146,34 +152,40 @@ async function connect(options: PlainOptions): Promise<UpgradeChoices | null> {
  * Runs the plain wizard from the connection to the report. The exit code is 0 for a complete run.
  * @throws AppError if no upgrade can be planned
  */
-export async function upgradePlainly(options: PlainOptions): Promise<number> {
+export async function runPlainWizard(options: PlainWizardOptions): Promise<number> {
   const { dialogue, upgrade, now } = options;
-  const choices = await connect(options);
+  const choices = await connectToCluster(options);
   if (choices) return planAndRun(options, choices);
-  const exitCode = await finishRun(upgrade, dialogue, now);
-  const others = exitCode === exitCodes.healthy ? await choicesForOthers(options) : null;
+  const exitCode = await followRunToExitCode(upgrade, dialogue, now);
+  const others = exitCode === exitCodes.healthy ? await getChoicesForRemainingNodes(options) : null;
   if (others === null) return exitCode;
   await dialogue.say(['that run is over; now the nodes that you named']);
   upgrade.run.dismiss();
   return planAndRun(options, others);
 }
 
-async function planAndRun(options: PlainOptions, given: UpgradeChoices): Promise<number> {
+async function planAndRun(options: PlainWizardOptions, given: UpgradeChoices): Promise<number> {
   const { dialogue, upgrade, now, prepare } = options;
   const choices = prepare ? await prepare(given) : given;
   if (typeof choices === 'number') return choices;
   upgrade.start();
-  return (await planRun(options, choices)) ? finishRun(upgrade, dialogue, now) : exitCodes.notHealthy;
+  return (await runPlanningPages(options, choices))
+    ? followRunToExitCode(upgrade, dialogue, now)
+    : exitCodes.notHealthy;
 }
 
 /** Returns the command line's choices if it names nodes that the finished run did not cover, or else null. */
-async function choicesForOthers({ isNamed, upgrade, cluster }: PlainOptions): Promise<UpgradeChoices | null> {
+async function getChoicesForRemainingNodes({
+  isNamed,
+  upgrade,
+  cluster,
+}: PlainWizardOptions): Promise<UpgradeChoices | null> {
   const view = upgrade.run.getState();
   if (!isNamed || view.kind !== 'ours' || !upgrade.commandLine) return null;
   const { plan } = view.run.state;
   const isDone = (address: string): boolean =>
     plan.task.kind === 'upgrade' && plan.nodes.some((node) => node.address === address);
   const choices = await upgrade.commandLine();
-  const wanted = cluster.getState().nodes.ids.filter((address) => !choices.leftOut.includes(address));
-  return wanted.every(isDone) ? null : choices;
+  const requested = cluster.getState().nodes.ids.filter((address) => !choices.leftOut.includes(address));
+  return requested.every(isDone) ? null : choices;
 }

@@ -3,7 +3,7 @@ import { formatShortList } from '../../../domain/words.ts';
 import { formatClockTime } from '../../../views/words.ts';
 
 /** A message about a node or about etcd. */
-interface Line {
+interface SubjectMessage {
   readonly name: string;
   readonly words: string;
 }
@@ -25,7 +25,7 @@ function describeCordonChange(before: HealthObservation, now: HealthObservation)
 }
 
 /** One change may produce several messages, e.g. a new version and that the node is healthy again. */
-function describeChange({ before, now, since }: NoticedChange, isShort: boolean): readonly Line[] {
+function describeChange({ before, now, since }: NoticedChange, isShort: boolean): readonly SubjectMessage[] {
   const start = ` since ${formatClockTime(since)}`;
   if (!now) return before ? [{ name: before.name, words: `no longer listed${start}` }] : [];
   const { name, version } = now;
@@ -40,7 +40,7 @@ function describeChange({ before, now, since }: NoticedChange, isShort: boolean)
   return words.map((text) => ({ name, words: text }));
 }
 
-function joined(lines: readonly Line[]): readonly string[] {
+function mergeIdenticalMessages(lines: readonly SubjectMessage[]): readonly string[] {
   const namesBy = Map.groupBy(lines, ({ words }) => words);
   return [...namesBy].map(([words, own]) => {
     const names = formatShortList(
@@ -52,16 +52,16 @@ function joined(lines: readonly Line[]): readonly string[] {
 }
 
 /** Returns one line per change, with the node, what changed and since when. */
-export function changeLines(changes: readonly NoticedChange[]): readonly string[] {
+export function healthChangeLines(changes: readonly NoticedChange[]): readonly string[] {
   const isShort = changes.length > maxDetailedLines;
-  return joined(changes.flatMap((change) => describeChange(change, isShort)));
+  return mergeIdenticalMessages(changes.flatMap((change) => describeChange(change, isShort)));
 }
 
 /** Lists everything that is currently not healthy. */
 export function unhealthyLines(observations: readonly HealthObservation[]): readonly string[] {
-  const troubled = observations.filter(({ health }) => health !== 'healthy');
-  const isShort = troubled.length > maxDetailedLines;
-  return joined(
-    troubled.map((observation) => ({ name: observation.name, words: describeHealth(observation, '', isShort) })),
+  const unhealthy = observations.filter(({ health }) => health !== 'healthy');
+  const isShort = unhealthy.length > maxDetailedLines;
+  return mergeIdenticalMessages(
+    unhealthy.map((observation) => ({ name: observation.name, words: describeHealth(observation, '', isShort) })),
   );
 }

@@ -3,7 +3,7 @@ import { getStorageReadProblem } from '../../../domain/storage/obstacles.ts';
 import { type Engine, startEngine } from '../../../program/engine.ts';
 import type { ClusterSetup } from '../../../program/find.ts';
 import type { ProgramOptions } from '../../../program/program-options.ts';
-import { showReleases } from '../../../program/releases/show-releases.ts';
+import { syncReleasesToStore } from '../../../program/releases/show-releases.ts';
 import { openTimeline } from '../../../program/timeline/timeline.ts';
 import { reportHealthChanges, selectHealthByKey } from '../../../state/changes/tell-changes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
@@ -15,14 +15,14 @@ import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { exitCodes } from '../../../text/errors.ts';
 import { headerTexts } from '../../../ui/format/header.ts';
 import { dueReleaseLines } from '../../../views/releases.ts';
-import { plainText } from '../../shared/dialogue.ts';
-import { findPlainly, openPrint, warn } from '../../shared/print.ts';
-import { readDeadlineMs } from '../../shared/read-cluster.ts';
-import { changeLines, unhealthyLines } from './change-lines.ts';
+import { joinPlainLines } from '../../shared/dialogue.ts';
+import { loadSetupForCommand, openStdoutPrinter, printWarning } from '../../shared/print.ts';
+import { clusterReadTimeoutMs } from '../../shared/read-cluster.ts';
+import { healthChangeLines, unhealthyLines } from './change-lines.ts';
 
 /** A change must last this long. Notifications wait longer, because they interrupt the user. */
-const steadyMs = 5000;
-const gatherMs = 1000;
+const minChangeAgeMs = 5000;
+const changeBatchWindowMs = 1000;
 
 /** Returns true once the nodes are listed with their health. Other data takes longer with many nodes. */
 function isHealthKnown(state: ClusterState): boolean {
@@ -35,7 +35,7 @@ function isHealthKnown(state: ClusterState): boolean {
 }
 
 /** Lists data that became unavailable or available again. An unreadable storage system proves no recovery. */
-export function dataLines(before: ClusterState | null, now: ClusterState): readonly string[] {
+export function dataAvailabilityLines(before: ClusterState | null, now: ClusterState): readonly string[] {
   const [old, current] = [before ? selectUnavailableData(before) : [], selectUnavailableData(now)];
   const isRead =
     now.storage?.status === 'ok' && now.storage.value.every((system) => getStorageReadProblem(system) === null);
@@ -48,13 +48,13 @@ export function dataLines(before: ClusterState | null, now: ClusterState): reado
 }
 
 /** Returns the header of the live view, followed by everything that is not healthy. */
-export function summaryLines(state: ClusterState): readonly string[] {
+export function clusterSummaryLines(state: ClusterState): readonly string[] {
   const observations = [...selectHealthByKey(state).values()].flatMap((observation) => observation ?? []);
   const incomplete = selectIncompleteReason(state);
   return [
     headerTexts(state).join(', '),
     ...unhealthyLines(observations),
-    ...dataLines(null, state),
+    ...dataAvailabilityLines(null, state),
     ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
     ...dueReleaseLines(selectReleaseNotices(state)),
     ...(incomplete === null ? [] : [`nodes may be missing: ${incomplete}`]),
@@ -62,7 +62,11 @@ export function summaryLines(state: ClusterState): readonly string[] {
   ];
 }
 
-async function notify({ store }: Engine, { settings }: ClusterSetup, shutdown: Shutdown): Promise<void> {
+async function startPlainViewNotifications(
+  { store }: Engine,
+  { settings }: ClusterSetup,
+  shutdown: Shutdown,
+): Promise<void> {
   if (settings.notify === null) return;
   const { startNotifying } = await import('../../shared/notify.ts');
   const { stdout } = process;
@@ -74,7 +78,7 @@ async function notify({ store }: Engine, { settings }: ClusterSetup, shutdown: S
       actions: null,
       typedAt: () => 0,
       write: stdout.isTTY ? (sequence) => stdout.write(sequence) : null,
-      onFailure: warn,
+      onFailure: printWarning,
     },
     shutdown,
   );
@@ -85,37 +89,37 @@ async function notify({ store }: Engine, { settings }: ClusterSetup, shutdown: S
  * standard error.
  * @throws AppError `configuration` if there is no talosconfig
  */
-export async function watchPlainly(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
-  const { setup, missing } = await findPlainly(program, shutdown);
+export async function runPlainLiveView(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
+  const { setup, missing } = await loadSetupForCommand(program, shutdown);
   const end = (exitCode: number): void => shutdown.begin({ kind: 'quit', exitCode, message: null });
   if (missing) return end(exitCodes.nothingRead);
-  const print = openPrint(shutdown);
+  const print = openStdoutPrinter(shutdown);
   const printLines = async (lines: readonly string[]): Promise<void> => {
-    const isRead = await print(plainText(lines));
+    const isRead = await print(joinPlainLines(lines));
     if (!isRead) end(exitCodes.healthy);
   };
   const engine = startEngine({ ...setup, keepUpdated: true, showsHealth: true });
   shutdown.onCleanUp('processes', engine.stop);
   const { store } = engine;
-  showReleases(store, setup);
+  syncReleasesToStore(store, setup);
   openTimeline(engine, setup).keepUpdated();
   await printLines([`connecting to ${getLastValue(store.getState().clusterName) ?? store.getState().context}`]);
-  if (!(await waitUntilFullyRead(store, readDeadlineMs, isHealthKnown))) warn('some requests timed out');
-  void printLines(summaryLines(store.getState()));
+  if (!(await waitUntilFullyRead(store, clusterReadTimeoutMs, isHealthKnown))) printWarning('some requests timed out');
+  void printLines(clusterSummaryLines(store.getState()));
   const stop = reportHealthChanges({
     cluster: store,
-    steadyMs,
-    gatherMs,
+    steadyMs: minChangeAgeMs,
+    gatherMs: changeBatchWindowMs,
     pauseMs: 0,
     shouldReportNew: true,
     decideReport: () => 'tell',
-    notify: (changes) => void printLines(changeLines(changes)),
+    notify: (changes) => void printLines(healthChangeLines(changes)),
   });
   shutdown.onCleanUp('screen', stop);
   const stopData = store.subscribe((now, before) => {
-    const lines = now.storage === before.storage ? [] : dataLines(before, now);
+    const lines = now.storage === before.storage ? [] : dataAvailabilityLines(before, now);
     if (lines.length > 0) void printLines(lines);
   });
   shutdown.onCleanUp('screen', stopData);
-  await notify(engine, setup, shutdown);
+  await startPlainViewNotifications(engine, setup, shutdown);
 }

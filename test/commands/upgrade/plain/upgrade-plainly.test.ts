@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { upgradePlainly } from '../../../../source/commands/upgrade/plain/upgrade-plainly.ts';
+import { runPlainWizard } from '../../../../source/commands/upgrade/plain/upgrade-plainly.ts';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../../source/domain/node.ts';
 import type { Check, UpgradeChoices } from '../../../../source/domain/preflight/plan.ts';
@@ -47,7 +47,7 @@ function start(options: Options = {}) {
   const refresh = vi.fn();
   const ended = vi.fn();
   const failed = vi.fn();
-  void upgradePlainly({
+  void runPlainWizard({
     isNamed: options.isNamed ?? false,
     dialogue: terminal.dialogue,
     upgrade: { ...planned, commandLine, run: { ...run, begin } },
