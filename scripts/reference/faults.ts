@@ -1,8 +1,8 @@
-import { faultDescriptions, faultNames, isOfCluster } from '../../source/simulator/practice.ts';
+import { faultDescriptions, faultNames, isClusterWideFault } from '../../source/simulator/practice.ts';
 
 const namesOf = (ofCluster: boolean): string =>
   faultNames
-    .filter((name) => isOfCluster(name) === ofCluster)
+    .filter((name) => isClusterWideFault(name) === ofCluster)
     .toSorted()
     .map((name) => `\`${name}\``)
     .join(', ');

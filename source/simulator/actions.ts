@@ -1,10 +1,16 @@
-import type { Configuration, ConfigureAction, Descent, DescentAction, LifeCycleMoment } from './bare/configure.ts';
+import type {
+  ConfigureAction,
+  LifeCycleAction,
+  PowerDownAction,
+  PowerDownKind,
+  SimulatedConfiguration,
+} from './bare/configure.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 
 export type ServiceVerb = 'start' | 'stop' | 'restart';
 
 /** Each action is one line of actions.jsonl. `at` is in ms since the epoch. */
-export type Action = FaultAction | NodeAction | SchematicAction;
+export type RecordedAction = FaultAction | NodeAction | SchematicAction;
 
 /** A schematic was posted to the Image Factory. */
 export interface SchematicAction {
@@ -18,7 +24,7 @@ export interface SchematicAction {
 export interface ApplyAction {
   readonly at: number;
   readonly node: string;
-  readonly applied: Configuration;
+  readonly applied: SimulatedConfiguration;
   /** `no-reboot` is saved and active at once, `staged` is active after the next boot, and `try` is temporary. */
   readonly mode: 'no-reboot' | 'staged' | 'try';
   /** This is how long a trial lasts, in ms. */
@@ -28,28 +34,28 @@ export interface ApplyAction {
 }
 
 /** Records that the configuration on trial stays active, and is not reverted before the next boot. */
-interface TrialEndAction {
+interface KeepTrialAction {
   readonly at: number;
   readonly node: string;
   readonly keepsTrial: true;
 }
 
-export type ConfigurationAction = ApplyAction | TrialEndAction;
+export type ConfigurationAction = ApplyAction | KeepTrialAction;
 
 /** Records what talosctl did to a machine. An action dated in the future is still in progress on the machine. */
 type NodeAction =
   | PullAction
   | InstallAction
   | RebootAction
-  | DescentAction
+  | PowerDownAction
   | EvictAction
   | EvictPodAction
-  | ForfeitAction
+  | ForfeitLeaderAction
   | ServiceAction
   | DefragmentAction
   | ConfigureAction
   | ConfigurationAction
-  | LifeCycleMoment;
+  | LifeCycleAction;
 
 /** The machine runs this image from its next boot on. Null means the image from before the last upgrade. */
 export interface InstallAction {
@@ -67,7 +73,7 @@ export interface RebootAction {
   readonly booting: number;
   readonly running: number;
   /** This is set if the machine goes down for something other than a reboot. */
-  readonly descent?: Descent;
+  readonly descent?: PowerDownKind;
 }
 
 /**
@@ -92,7 +98,7 @@ interface EvictPodAction {
 }
 
 /** Records that the machine's etcd member gave up its leadership. */
-export interface ForfeitAction {
+export interface ForfeitLeaderAction {
   readonly at: number;
   readonly node: string;
   readonly forfeit: true;
@@ -127,12 +133,12 @@ export interface PullAction {
   readonly node: string;
 }
 
-export function isPull(action: Action): action is PullAction {
+export function isPullAction(action: RecordedAction): action is PullAction {
   return 'image' in action;
 }
 
 /** Cordons and uncordons are fault actions too, like everything that the user breaks. */
-export function isOfFault(action: Action): action is FaultAction {
+export function isFaultAction(action: RecordedAction): action is FaultAction {
   return 'fault' in action || 'clear' in action;
 }
 
@@ -142,7 +148,7 @@ export type FaultAction =
   | { readonly at: number; readonly clear: FaultName | 'all'; readonly node: string | null };
 
 /** Describes one control plane's relation to the etcd cluster. */
-export interface Membership {
+export interface EtcdMembership {
   readonly address: string;
   /** This has 16 hexadecimal digits. In the state `waits`, it is the ID that the member will get. */
   readonly id: string;
@@ -158,17 +164,17 @@ export interface Membership {
 }
 
 /** The faults that are active between one action and the next. `at` is in ms since the epoch. */
-export interface Period {
+export interface FaultPeriod {
   readonly at: number;
   readonly faults: readonly ActiveFault[];
   /** The etcd membership of every control plane. */
-  readonly members: readonly Membership[];
+  readonly members: readonly EtcdMembership[];
   /** The address of the machine whose etcd member gave up leadership at the start of this period. */
   readonly forfeit?: string;
 }
 
 /** An interval in which a fault was active on a node, in ms since the epoch. */
-export interface Stretch {
+export interface TimeInterval {
   readonly from: number;
   /** This is Infinity while the fault is still active. */
   readonly to: number;

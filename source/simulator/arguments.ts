@@ -14,14 +14,14 @@ export interface PowerFlags {
   readonly insecure: boolean;
 }
 
-const powerFlagsWithValue: Readonly<Record<string, string>> = {
+const powerValueKeysByFlag: Readonly<Record<string, string>> = {
   '--mode': 'reboot-mode',
   '--system-labels-to-wipe': 'system-labels',
   '--wipe-mode': 'wipe-mode',
   '--user-disks-to-wipe': 'user-disks',
 };
 
-const powerSwitches: Readonly<Record<string, string>> = {
+const powerSwitchKeysByFlag: Readonly<Record<string, string>> = {
   '--graceful': 'graceful',
   '--graceful=true': 'graceful',
   '--graceful=false': 'no-graceful',
@@ -32,7 +32,7 @@ const powerSwitches: Readonly<Record<string, string>> = {
 };
 
 /** @param values - the values of each flag, by key, in the order given */
-function powerFlags(values: ReadonlyMap<string, readonly string[]>): PowerFlags {
+function parsePowerFlags(values: ReadonlyMap<string, readonly string[]>): PowerFlags {
   const list = (name: string) => (values.get(name) ?? []).flatMap((value) => value.split(','));
   return {
     mode: values.get('reboot-mode')?.at(-1) ?? 'default',
@@ -127,7 +127,7 @@ interface ApplyFlags {
   readonly fingerprints: readonly string[];
 }
 
-const withValue: Readonly<Record<string, string>> = {
+const valueKeysByFlag: Readonly<Record<string, string>> = {
   '-e': 'endpoints',
   '--endpoints': 'endpoints',
   '-n': 'nodes',
@@ -147,7 +147,7 @@ const withValue: Readonly<Record<string, string>> = {
   '--image': 'image',
   '--drain-timeout': 'drain-timeout',
   '--timeout': 'timeout',
-  ...powerFlagsWithValue,
+  ...powerValueKeysByFlag,
   '-d': 'depth',
   '--file': 'file',
   '--cert-fingerprint': 'fingerprints',
@@ -167,7 +167,7 @@ const withValue: Readonly<Record<string, string>> = {
   '--reboot-mode': 'reboot-mode',
 };
 
-const switches: Readonly<Record<string, string>> = {
+const switchKeysByFlag: Readonly<Record<string, string>> = {
   '--json': 'json',
   '--short': 'short',
   '--client': 'client',
@@ -187,7 +187,7 @@ const switches: Readonly<Record<string, string>> = {
   '--legacy': 'legacy',
   '--all': 'all',
   '--programs': 'programs',
-  ...powerSwitches,
+  ...powerSwitchKeysByFlag,
   '--dry-run': 'dry-run',
   '-l': 'long',
   // The following flags are accepted but have no effect here, since no disk is wiped.
@@ -204,33 +204,33 @@ const switches: Readonly<Record<string, string>> = {
   '--tail': 'onlyNew',
 };
 
-type Reading = { readonly words: string[]; readonly values: Map<string, string[]> };
+type ParserState = { readonly words: string[]; readonly values: Map<string, string[]> };
 
 /** Parses arguments as cobra does: flags anywhere, `--flag=value`, and comma-separated or repeated lists. */
-export function readArguments(argv: readonly string[]): CommandLine | { readonly problem: string } {
-  const reading: Reading = { words: [], values: new Map() };
+export function parseTalosctlArguments(argv: readonly string[]): CommandLine | { readonly problem: string } {
+  const parserState: ParserState = { words: [], values: new Map() };
   for (let at = 0; at < argv.length; ) {
-    const taken = readOne(argv, at, reading);
-    if (typeof taken === 'string') return { problem: taken };
-    at += taken;
+    const consumed = consumeArgument(argv, at, parserState);
+    if (typeof consumed === 'string') return { problem: consumed };
+    at += consumed;
   }
-  const { words, values } = reading;
+  const { words, values } = parserState;
   const list = (name: string) => (values.get(name) ?? []).flatMap((value) => value.split(','));
   const last = (name: string) => values.get(name)?.at(-1) ?? null;
   const tail = last('tail');
   if (tail !== null && !/^[+-]?\d+$/.test(tail)) {
-    return invalid('--tail', tail, `strconv.ParseInt: parsing ${JSON.stringify(tail)}: invalid syntax`);
+    return createInvalidFlagError('--tail', tail, `strconv.ParseInt: parsing ${JSON.stringify(tail)}: invalid syntax`);
   }
-  const spans = {
+  const durations = {
     duration: last('duration'),
     'wait-timeout': last('wait-timeout'),
     'drain-timeout': last('drain-timeout'),
     timeout: last('timeout'),
   };
   const choice = (name: string) => (values.has(`no-${name}`) ? false : values.has(name) || null);
-  for (const [flag, span] of Object.entries(spans)) {
-    if (span === null || milliseconds(span) !== null) continue;
-    return invalid(`--${flag}`, span, `time: invalid duration ${JSON.stringify(span)}`);
+  for (const [flag, durationText] of Object.entries(durations)) {
+    if (durationText === null || parseGoDuration(durationText) !== null) continue;
+    return createInvalidFlagError(`--${flag}`, durationText, `time: invalid duration ${JSON.stringify(durationText)}`);
   }
   return {
     words,
@@ -249,22 +249,22 @@ export function readArguments(argv: readonly string[]): CommandLine | { readonly
     apart: values.has('apart'),
     force: values.has('force'),
     tail: tail === null ? null : Number(tail),
-    duration: milliseconds(spans.duration),
-    waitTimeout: milliseconds(spans['wait-timeout']),
+    duration: parseGoDuration(durations.duration),
+    waitTimeout: parseGoDuration(durations['wait-timeout']),
     controlPlaneNodes: list('control-plane-nodes'),
     workerNodes: list('worker-nodes'),
     namespace: last('namespace'),
     archive: last('archive'),
     image: last('image'),
     drain: choice('drain'),
-    drainTimeout: milliseconds(spans['drain-timeout']),
+    drainTimeout: parseGoDuration(durations['drain-timeout']),
     wait: choice('wait'),
-    timeout: milliseconds(spans.timeout),
+    timeout: parseGoDuration(durations.timeout),
     legacy: values.has('legacy'),
     all: values.has('all'),
     programs: values.has('programs'),
     depth: last('depth') === null ? null : Number(last('depth')),
-    power: powerFlags(values),
+    power: parsePowerFlags(values),
     recoverFrom: last('recover-from'),
     skipsHashCheck: values.has('recover-skip-hash-check'),
     kubernetesUpgrade: {
@@ -282,59 +282,59 @@ export function readArguments(argv: readonly string[]): CommandLine | { readonly
   };
 }
 
-function invalid(flag: string, value: string, reason: string): { readonly problem: string } {
+function createInvalidFlagError(flag: string, value: string, reason: string): { readonly problem: string } {
   return { problem: `invalid argument ${JSON.stringify(value)} for "${flag}" flag: ${reason}` };
 }
 
-const units = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
+const msByUnit = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
 
 /** Parses a duration such as `1m30s` into ms. Returns null if it is invalid or missing. */
-function milliseconds(text: string | null): number | null {
+function parseGoDuration(text: string | null): number | null {
   if (text === null || !/^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text)) return null;
   const parts = text.matchAll(/([\d.]+)(ms|s|m|h)/g);
-  return [...parts].reduce((sum, [, count, unit]) => sum + Number(count) * units[unit as keyof typeof units], 0);
+  return [...parts].reduce((sum, [, count, unit]) => sum + Number(count) * msByUnit[unit as keyof typeof msByUnit], 0);
 }
 
-const isInsecure = (argv: readonly string[]): boolean =>
+const hasInsecureShorthand = (argv: readonly string[]): boolean =>
   ['apply-config', 'apply', 'get', 'version'].some((command) => argv.includes(command));
 
 /** Returns the key under which a flag's value is stored, or undefined if the flag takes no value. */
 function findValueKey(flag: string, argv: readonly string[]): string | undefined {
   // For these commands `-i` means `--insecure`. For `upgrade` it names the image.
-  if (flag === '-i' && isInsecure(argv)) return undefined;
+  if (flag === '-i' && hasInsecureShorthand(argv)) return undefined;
   // For other commands, `-f` means `--follow`.
   if (flag === '-f' && argv.includes('apply-config')) return 'file';
-  return flag === '--tail' && argv.includes('dmesg') ? undefined : withValue[flag];
+  return flag === '--tail' && argv.includes('dmesg') ? undefined : valueKeysByFlag[flag];
 }
 
 /** Returns how many arguments were consumed from position `at`, or an error message. */
-function readOne(argv: readonly string[], at: number, { words, values }: Reading): number | string {
+function consumeArgument(argv: readonly string[], at: number, { words, values }: ParserState): number | string {
   const word = argv[at] ?? '';
   const [flag = '', ...rest] = word.startsWith('--') ? word.split('=') : [word];
   const name = findValueKey(flag, argv);
   if (name) {
     const value = rest.length > 0 ? rest.join('=') : argv[at + 1];
-    if (value === undefined) return missingValue(flag);
+    if (value === undefined) return formatMissingValue(flag);
     values.set(name, [...(values.get(name) ?? []), value]);
     return rest.length > 0 ? 1 : 2;
   }
   const choice = findSwitchKey(word, argv);
   if (choice) values.set(choice, ['true']);
-  else if (word.startsWith('-') && word !== '-') return unknownFlag(word);
+  else if (word.startsWith('-') && word !== '-') return formatUnknownFlag(word);
   else words.push(word);
   return 1;
 }
 
 function findSwitchKey(word: string, argv: readonly string[]): string | undefined {
-  return word === '-i' && isInsecure(argv) ? 'insecure' : switches[word];
+  return word === '-i' && hasInsecureShorthand(argv) ? 'insecure' : switchKeysByFlag[word];
 }
 
-function missingValue(flag: string): string {
+function formatMissingValue(flag: string): string {
   if (flag.startsWith('--')) return `flag needs an argument: ${flag}`;
   return `flag needs an argument: '${flag.slice(1)}' in ${flag}`;
 }
 
-function unknownFlag(word: string): string {
+function formatUnknownFlag(word: string): string {
   if (word.startsWith('--')) return `unknown flag: ${word.split('=')[0]}`;
   return `unknown shorthand flag: '${word[1]}' in ${word}`;
 }

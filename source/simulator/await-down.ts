@@ -1,11 +1,18 @@
-import { type Call, dialEndpoint, passTime, reach, targets, withCurrentWorld } from './call.ts';
-import { lastPhase } from './down-lines.ts';
-import { holds } from './faults.ts';
-import { signalNotice } from './stream.ts';
-import type { NodeState } from './world-state.ts';
+import {
+  connectToNode,
+  dialEndpoint,
+  getTargetNodes,
+  pauseScaled,
+  type TalosctlCall,
+  withCurrentWorld,
+} from './call.ts';
+import { finalPhaseLine } from './down-lines.ts';
+import { isFaultActive } from './faults.ts';
+import { signalReceivedMessage } from './stream.ts';
+import type { SimulatedNodeState } from './world-state.ts';
 
 /** Prints talosctl's progress lines while it waits for a node. */
-export interface Tracker {
+export interface ProgressTracker {
   readonly say: (lines: readonly string[]) => void;
   /** Returns whether the timeout has expired. */
   readonly over: () => boolean;
@@ -14,25 +21,25 @@ export interface Tracker {
 }
 
 /** This is talosctl's own default. */
-const limit = 1_800_000;
+const defaultWaitTimeoutMs = 1_800_000;
 
 /** Prints the first lines of a wait. @param since - when the request was sent, in ms since the epoch */
-export function tracker(call: Call, target: string, since: number): Tracker {
+export function startProgressTracker(call: TalosctlCall, target: string, since: number): ProgressTracker {
   const print = (lines: readonly string[]) => call.stderr(lines.map((line) => `"${target}": ${line}\n`).join(''));
-  const timeout = (call.line.timeout ?? limit) * call.world.scenario.pace;
+  const timeout = (call.line.timeout ?? defaultWaitTimeoutMs) * call.world.scenario.pace;
   print(['waiting for actor ID', `actor ID: ${crypto.randomUUID()}`]);
   return {
     say: print,
     over: () => call.look().now - since >= timeout,
     ended: () => {
-      call.stderr(signalNotice.repeat(2));
+      call.stderr(signalReceivedMessage.repeat(2));
       return 'ended';
     },
   };
 }
 
 /** Returns the node's state as it was when the call started. */
-export function reachedBefore({ world }: Call, target: string): NodeState {
+export function getInitialNodeState({ world }: TalosctlCall, target: string): SimulatedNodeState {
   const state = world.byName.get(target);
   if (!state) throw new Error(`${target} was reached before`);
   return state;
@@ -51,9 +58,13 @@ interface ShutdownSequence {
 }
 
 /** Follows a shutdown or reset as talosctl does. Returns false on failure, timeout or a signal. */
-export async function awaitDown(call: Call, target: string, sequence: ShutdownSequence): Promise<boolean> {
-  const track = tracker(call, target, sequence.at);
-  const { say: print, over, ended } = track;
+export async function waitForNodeDown(
+  call: TalosctlCall,
+  target: string,
+  sequence: ShutdownSequence,
+): Promise<boolean> {
+  const progress = startProgressTracker(call, target, sequence.at);
+  const { say: print, over, ended } = progress;
   const step = Math.ceil(sequence.takes / (sequence.lines.length + 1));
   const reached = sequence.ending === 'hangs' ? sequence.lines.slice(0, -1) : sequence.lines;
   for (const lines of reached) {
@@ -66,22 +77,29 @@ export async function awaitDown(call: Call, target: string, sequence: ShutdownSe
   }
   while (sequence.ending === 'hangs') {
     if (over()) return false;
-    if (!(await passTime(call, 1000))) return ended() !== 'ended';
+    if (!(await pauseScaled(call, 1000))) return ended() !== 'ended';
   }
-  print([lastPhase, 'events check condition met']);
-  return sequence.returnPollIntervalMs === null || isBack(call, target, sequence.returnPollIntervalMs, track);
+  print([finalPhaseLine, 'events check condition met']);
+  return (
+    sequence.returnPollIntervalMs === null || waitUntilNodeIsBack(call, target, sequence.returnPollIntervalMs, progress)
+  );
 }
 
 /** talosctl first probes for maintenance mode without a certificate, and otherwise checks for a new boot. */
-async function isBack(call: Call, target: string, every: number, { say: print, over }: Tracker): Promise<boolean> {
+async function waitUntilNodeIsBack(
+  call: TalosctlCall,
+  target: string,
+  intervalMs: number,
+  { say: print, over }: ProgressTracker,
+): Promise<boolean> {
   const before = call.world.byName.get(target)?.bootedAt;
   for (;;) {
-    if (!(await call.pause(every))) {
-      call.stderr(signalNotice);
+    if (!(await call.pause(intervalMs))) {
+      call.stderr(signalReceivedMessage);
       return false;
     }
     const now = withCurrentWorld(call);
-    const state = reach(now.world, target);
+    const state = connectToNode(now.world, target);
     const isWaiting = now.world.byName.get(target)?.reachability === 'maintenance';
     const hasBooted = !('error' in state) && state.bootedAt !== before && (await dialEndpoint(now)) === null;
     if (isWaiting || hasBooted) {
@@ -94,19 +112,19 @@ async function isBack(call: Call, target: string, every: number, { say: print, o
 }
 
 /** This many characters of the reboot output are printed before the cut. */
-const kept = 1200;
+const outputCutLength = 1200;
 
 /** With the fault, talosctl's output stops mid-line while the node goes down. The command continues silently. */
-export function withCut(call: Call): Call {
-  const address = call.world.byName.get(targets(call)[0] ?? '')?.node.address ?? '';
-  if (!holds(call.world.faults, 'upgrade-output-cut', address)) return call;
-  let left = Number.POSITIVE_INFINITY;
+export function withTruncatedOutput(call: TalosctlCall): TalosctlCall {
+  const address = call.world.byName.get(getTargetNodes(call)[0] ?? '')?.node.address ?? '';
+  if (!isFaultActive(call.world.faults, 'upgrade-output-cut', address)) return call;
+  let remaining = Number.POSITIVE_INFINITY;
   return {
     ...call,
     stderr(text) {
-      if (text.includes('waiting for actor ID')) left = kept;
-      call.stderr(text.slice(0, left));
-      left = Math.max(0, left - text.length);
+      if (text.includes('waiting for actor ID')) remaining = outputCutLength;
+      call.stderr(text.slice(0, remaining));
+      remaining = Math.max(0, remaining - text.length);
     },
   };
 }

@@ -1,23 +1,27 @@
 import type { RebootAction, RebootOutcome } from './actions.ts';
-import { type Tracker, tracker } from './await-down.ts';
+import { type ProgressTracker, startProgressTracker } from './await-down.ts';
 import { bootLines } from './boot-lines.ts';
-import { type Call, dialEndpoint, passTime, reach, withCurrentWorld } from './call.ts';
-import { downLines } from './down-lines.ts';
-import { holds } from './faults.ts';
-import type { NodeState, World } from './world-state.ts';
+import { connectToNode, dialEndpoint, pauseScaled, type TalosctlCall, withCurrentWorld } from './call.ts';
+import { rebootSequenceLines } from './down-lines.ts';
+import { isFaultActive } from './faults.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** These count from the request. In an upgrade, the node drains and installs before it goes down. */
-const plain = { away: 3000, booting: 20_000, running: 32_000 } as const;
-const withUpgrade = { away: 13_000, booting: 30_000, running: 42_000 } as const;
+const rebootDelaysMs = { away: 3000, booting: 20_000, running: 32_000 } as const;
+const upgradeRebootDelaysMs = { away: 13_000, booting: 30_000, running: 42_000 } as const;
 
 /** As in the recordings, three attempts fail before the node responds again. */
-const retries = 4;
+const reconnectAttempts = 4;
 
 /** `upgrades` says whether this call (`here`) or an earlier one (`before`) installs a new version. */
-export function rebootAction(call: Call, state: NodeState, upgrades: 'here' | 'before' | null): RebootAction {
+export function buildRebootAction(
+  call: TalosctlCall,
+  state: SimulatedNodeState,
+  upgrades: 'here' | 'before' | null,
+): RebootAction {
   const { world } = withCurrentWorld(call);
   const { pace } = world.scenario;
-  const times = upgrades === 'here' ? withUpgrade : plain;
+  const times = upgrades === 'here' ? upgradeRebootDelaysMs : rebootDelaysMs;
   const paced = (time: number) => Math.round(time * pace);
   return {
     at: call.look().now,
@@ -30,87 +34,87 @@ export function rebootAction(call: Call, state: NodeState, upgrades: 'here' | 'b
 }
 
 /** With the `upgrade-other-dies` fault, another node dies during this reboot, once. */
-export function recordUpgrade(call: Call, action: RebootAction): void {
+export function recordUpgradeReboot(call: TalosctlCall, action: RebootAction): void {
   const { nodes, faults } = withCurrentWorld(call).world;
   call.record(action);
   const at = action.at + action.away;
   for (const { node } of nodes) {
     const { address } = node;
-    if (address === action.node || !holds(faults, 'upgrade-other-dies', address)) continue;
+    if (address === action.node || !isFaultActive(faults, 'upgrade-other-dies', address)) continue;
     call.record({ at, fault: 'node-down', node: address });
     call.record({ at, clear: 'upgrade-other-dies', node: address });
   }
 }
 
-function getRebootOutcome({ faults }: World, { node, releases }: NodeState, upgrades: boolean): RebootOutcome {
-  const has = (name: Parameters<typeof holds>[1]) => holds(faults, name, node.address);
-  if (has('upgrade-never-comes-back')) return 'never';
-  if (has('upgrade-rolls-back') && (upgrades || releases.next !== null)) return 'rolled back';
-  if (has('upgrade-panics') && upgrades) return 'old chosen';
-  if (has('upgrade-panics') && releases.next !== null) return 'never';
-  if (has('upgrade-not-ready-after')) return 'not ready';
-  return has('upgrade-etcd-lost') && node.etcdMemberId !== null ? 'etcd lost' : 'well';
+function getRebootOutcome({ faults }: World, { node, releases }: SimulatedNodeState, upgrades: boolean): RebootOutcome {
+  const hasFault = (name: Parameters<typeof isFaultActive>[1]) => isFaultActive(faults, name, node.address);
+  if (hasFault('upgrade-never-comes-back')) return 'never';
+  if (hasFault('upgrade-rolls-back') && (upgrades || releases.next !== null)) return 'rolled back';
+  if (hasFault('upgrade-panics') && upgrades) return 'old chosen';
+  if (hasFault('upgrade-panics') && releases.next !== null) return 'never';
+  if (hasFault('upgrade-not-ready-after')) return 'not ready';
+  return hasFault('upgrade-etcd-lost') && node.etcdMemberId !== null ? 'etcd lost' : 'well';
 }
 
 /**
  * Prints a reboot's progress as talosctl does, from shutdown to boot. Returns `not back` if it times out before the
  * node is ready, and `ended` on a signal.
  */
-export async function awaitReboot(
-  call: Call,
+export async function waitForReboot(
+  call: TalosctlCall,
   target: string,
   reboot: RebootAction,
   options: { readonly upgrades: boolean; readonly powerCycle?: boolean },
 ): Promise<'back' | 'not back' | 'ended'> {
-  const { say: print, over, ended } = tracker(call, target, reboot.at);
-  const down = downLines(call.world.scenario, options);
+  const { say: print, over, ended } = startProgressTracker(call, target, reboot.at);
+  const down = rebootSequenceLines(call.world.scenario, options);
   for (const lines of down) {
     print(lines);
     if (!(await call.pause(Math.ceil(reboot.away / down.length)))) return ended();
   }
-  const isHung = holds(withCurrentWorld(call).world.faults, 'upgrade-hangs', reboot.node);
-  const interval = Math.ceil((reboot.booting - reboot.away) / retries);
+  const isHung = isFaultActive(withCurrentWorld(call).world.faults, 'upgrade-hangs', reboot.node);
+  const interval = Math.ceil((reboot.booting - reboot.away) / reconnectAttempts);
   if (!isHung) print(['unavailable, retrying...']);
   for (;;) {
     if (!(await call.pause(interval))) return ended();
-    if (!isHung && (await isThere(call, target))) break;
+    if (!isHung && (await isNodeReachable(call, target))) break;
     if (over()) return 'not back';
     if (!isHung) print(['unavailable, retrying...']);
   }
-  return awaitBoot(call, { target, reboot, say: print, over, ended });
+  return waitForBoot(call, { target, reboot, say: print, over, ended });
 }
 
-interface Waiting extends Tracker {
+interface RebootWaitContext extends ProgressTracker {
   readonly target: string;
   readonly reboot: RebootAction;
 }
 
 /** Prints the node's boot messages and waits for it to become ready. */
-async function awaitBoot(call: Call, { target, reboot, say: print, over, ended }: Waiting) {
+async function waitForBoot(call: TalosctlCall, { target, reboot, say: print, over, ended }: RebootWaitContext) {
   const { world } = withCurrentWorld(call);
-  const state = reach(world, target);
-  const isWell = reboot.reboot !== 'not ready';
-  const lines = 'error' in state ? [] : bootLines(world, state, isWell);
+  const state = connectToNode(world, target);
+  const isHealthy = reboot.reboot !== 'not ready';
+  const lines = 'error' in state ? [] : bootLines(world, state, isHealthy);
   for (const group of lines) {
     print(group);
     if (!(await call.pause(Math.round((reboot.running - reboot.booting) / lines.length)))) return ended();
   }
-  while (!isReady(withCurrentWorld(call), target)) {
+  while (!isNodeReady(withCurrentWorld(call), target)) {
     if (over()) return 'not back' as const;
-    if (!(await passTime(call, readyEvery))) return ended();
+    if (!(await pauseScaled(call, readyPollIntervalMs))) return ended();
   }
   print(['events check condition met', 'post check passed']);
   return 'back' as const;
 }
 
-const readyEvery = 1000;
+const readyPollIntervalMs = 1000;
 
-async function isThere(call: Call, target: string): Promise<boolean> {
+async function isNodeReachable(call: TalosctlCall, target: string): Promise<boolean> {
   const now = withCurrentWorld(call);
-  return (await dialEndpoint(now)) === null && !('error' in reach(now.world, target));
+  return (await dialEndpoint(now)) === null && !('error' in connectToNode(now.world, target));
 }
 
-function isReady({ world }: Call, target: string): boolean {
-  const state = reach(world, target);
+function isNodeReady({ world }: TalosctlCall, target: string): boolean {
+  const state = connectToNode(world, target);
   return !('error' in state) && !state.booting && !state.kubeletFailed;
 }

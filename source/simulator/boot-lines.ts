@@ -1,19 +1,20 @@
-import { begins, ends, type Task } from './down-lines.ts';
-import { isTalosctlFrom } from './scenario.ts';
-import type { NodeState, World } from './world-state.ts';
+import { type SequenceTask, taskStartLines, taskStopLines } from './down-lines.ts';
+import { isTalosctlAtLeast } from './scenario.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
-const message = (id: string, text: string, healthy = false) => `service: ${id} message: ${text} healthy: ${healthy}`;
+const formatServiceEvent = (id: string, text: string, healthy = false) =>
+  `service: ${id} message: ${text} healthy: ${healthy}`;
 
-const isOfEtcd = (id: string) => ['etcd', 'trustd'].includes(id);
+const isControlPlaneService = (id: string) => ['etcd', 'trustd'].includes(id);
 
-const initialize: readonly Task[] = [
+const initializeTasks: readonly SequenceTask[] = [
   ['usb', 'waitForUSB'],
   ['meta', 'reloadMeta'],
   ['dashboard', 'startDashboard'],
   ['config', 'loadConfig'],
 ];
 
-const boot: readonly Task[] = [
+const bootTasks: readonly SequenceTask[] = [
   ['memorySizeCheck', 'memorySizeCheck'],
   ['diskSizeCheck', 'diskSizeCheck'],
   ['env', 'setUserEnvVars'],
@@ -24,13 +25,13 @@ const boot: readonly Task[] = [
   ['userSetup', 'writeUserFiles'],
 ];
 
-interface Service {
+interface BootService {
   readonly id: string;
   readonly waits: string | null;
   readonly started: string;
 }
 
-const early: readonly Service[] = [
+const earlyServices: readonly BootService[] = [
   { id: 'machined', waits: null, started: 'Service started as goroutine' },
   {
     id: 'udevd',
@@ -51,7 +52,7 @@ const early: readonly Service[] = [
   { id: 'syslogd', waits: null, started: 'Service started as goroutine' },
 ];
 
-const late: readonly Service[] = [
+const lateServices: readonly BootService[] = [
   { id: 'cri', waits: 'network', started: 'Process Process(["/usr/bin/containerd"]) started with PID 1311' },
   {
     id: 'trustd',
@@ -71,74 +72,78 @@ const late: readonly Service[] = [
 ];
 
 /** The machine status waits for these services, and lists them in this order. */
-const watched = ['machined', 'apid', 'trustd', 'etcd', 'kubelet'];
+const requiredServiceIds = ['machined', 'apid', 'trustd', 'etcd', 'kubelet'];
 
-const kubeletRefused =
+const kubeletRefusedMessage =
   'Health check failed: Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
 
 /** Returns the boot output in groups of lines. The last group shows whether the machine becomes ready. */
-export function bootLines(world: World, state: NodeState, isWell: boolean): readonly (readonly string[])[] {
+export function bootLines(world: World, state: SimulatedNodeState, isHealthy: boolean): readonly (readonly string[])[] {
   const isControlPlane = state.node.role === 'controlplane';
-  const here = (id: string) => isControlPlane || !isOfEtcd(id);
-  const stage = stageLines(world, state);
+  const runsHere = (id: string) => isControlPlane || !isControlPlaneService(id);
+  const stage = createStageFormatter(world, state);
   const up: string[] = [];
-  const start = ({ id, waits, started }: Service): readonly string[] => {
+  const start = ({ id, waits, started }: BootService): readonly string[] => {
     up.push(id);
-    const isWatched = watched.includes(id);
+    const isRequired = requiredServiceIds.includes(id);
     return [
-      message(id, 'Starting service'),
-      ...(waits === null ? [] : [message(id, `Waiting for ${waits}`)]),
-      message(id, 'Running pre state'),
-      message(id, 'Creating service runner'),
-      message(id, started),
-      ...(isWatched ? [stage('BOOTING', missing(up.slice()), true)] : []),
-      ...(id === 'kubelet' && !isWell
-        ? [message(id, kubeletRefused), stage('BOOTING', 'kubelet not healthy', true)]
-        : [message(id, 'Health check successful', true)]),
+      formatServiceEvent(id, 'Starting service'),
+      ...(waits === null ? [] : [formatServiceEvent(id, `Waiting for ${waits}`)]),
+      formatServiceEvent(id, 'Running pre state'),
+      formatServiceEvent(id, 'Creating service runner'),
+      formatServiceEvent(id, started),
+      ...(isRequired ? [stage('BOOTING', missing(up.slice()), true)] : []),
+      ...(id === 'kubelet' && !isHealthy
+        ? [formatServiceEvent(id, kubeletRefusedMessage), stage('BOOTING', 'kubelet not healthy', true)]
+        : [formatServiceEvent(id, 'Health check successful', true)]),
     ];
   };
   const missing = (running: readonly string[]) =>
-    watched
-      .filter((id) => here(id) && !running.includes(id))
+    requiredServiceIds
+      .filter((id) => runsHere(id) && !running.includes(id))
       .map((id) => `${id} not running`)
       .join(', ');
   const dashboard = [
-    message('dashboard', 'Starting service'),
-    message('dashboard', 'Running pre state'),
-    message('dashboard', 'Creating service runner'),
-    message('dashboard', 'Process Process(["/sbin/dashboard"]) started with PID 1533'),
+    formatServiceEvent('dashboard', 'Starting service'),
+    formatServiceEvent('dashboard', 'Running pre state'),
+    formatServiceEvent('dashboard', 'Creating service runner'),
+    formatServiceEvent('dashboard', 'Process Process(["/sbin/dashboard"]) started with PID 1533'),
   ];
-  const problem = isWell ? '' : 'kubelet not healthy';
+  const problem = isHealthy ? '' : 'kubelet not healthy';
   return [
     [
       'sequence: initialize action: START',
-      ...begins(['systemRequirements', 'enforceKSPPRequirements']),
-      ...ends(['systemRequirements', 'enforceKSPPRequirements']),
-      ...begins(['earlyServices', 'startUdevd']),
-      ...early.flatMap(start),
-      ...ends(['earlyServices', 'startUdevd']),
+      ...taskStartLines(['systemRequirements', 'enforceKSPPRequirements']),
+      ...taskStopLines(['systemRequirements', 'enforceKSPPRequirements']),
+      ...taskStartLines(['earlyServices', 'startUdevd']),
+      ...earlyServices.flatMap(start),
+      ...taskStopLines(['earlyServices', 'startUdevd']),
     ],
-    initialize.flatMap((task) => [...begins(task), ...(task[1] === 'startDashboard' ? dashboard : []), ...ends(task)]),
+    initializeTasks.flatMap((task) => [
+      ...taskStartLines(task),
+      ...(task[1] === 'startDashboard' ? dashboard : []),
+      ...taskStopLines(task),
+    ]),
     ['sequence: initialize action: STOP', 'sequence: boot action: START'],
-    boot.flatMap((task) => [...begins(task), ...ends(task)]),
-    begins(['startEverything', 'startAllServices']),
-    ...late.filter(({ id }) => here(id)).map(start),
+    bootTasks.flatMap((task) => [...taskStartLines(task), ...taskStopLines(task)]),
+    taskStartLines(['startEverything', 'startAllServices']),
+    ...lateServices.filter(({ id }) => runsHere(id)).map(start),
     [
-      ...(isWell ? [stage('BOOTING', '', false)] : []),
-      ...ends(['startEverything', 'startAllServices']),
+      ...(isHealthy ? [stage('BOOTING', '', false)] : []),
+      ...taskStopLines(['startEverything', 'startAllServices']),
       'sequence: boot action: STOP',
-      stage('RUNNING', problem, !isWell),
+      stage('RUNNING', problem, !isHealthy),
     ],
   ];
 }
 
 /** The result formats a stage with its unmet conditions: services, static pods if `hasPods`, and always the node. */
-function stageLines(
+function createStageFormatter(
   { scenario }: World,
-  { node, hostname }: NodeState,
+  { node, hostname }: SimulatedNodeState,
 ): (stage: string, services: string, hasPods: boolean) => string {
   // protojson varies its spacing by build. The recorded talosctl 1.13.3 prints two spaces.
-  const gap = isTalosctlFrom(13, scenario) ? '  ' : ' ';
+  const gap = isTalosctlAtLeast(13, scenario) ? '  ' : ' ';
   const unmet = (name: string, reason: string) => `name:"${name}"${gap}reason:${JSON.stringify(reason)}`;
   const pods = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']
     .map((pod) => `kube-system/${pod}-${hostname} not ready`)

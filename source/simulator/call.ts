@@ -1,16 +1,16 @@
-import type { Action } from './actions.ts';
+import type { RecordedAction } from './actions.ts';
 import type { CommandLine } from './arguments.ts';
 import { getNonMemberReachability } from './bare/standing.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import type { Reachability } from './faults.ts';
-import { multiError } from './go-format.ts';
-import { findNode, isTalosctlFrom, type Scenario } from './scenario.ts';
+import { formatMultiError } from './go-format.ts';
+import { findScenarioNode, isTalosctlAtLeast, type Scenario } from './scenario.ts';
 import { dayMs } from './units.ts';
-import { worldAt } from './world.ts';
-import type { NodeState, World } from './world-state.ts';
+import { getWorldAt } from './world.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** Gives the simulated talosctl access to its caller's files. */
-export interface Files {
+export interface CallerFileSystem {
   readonly has: (path: string) => boolean;
   /** Returns null if there is no such file. */
   readonly read: (path: string) => string | null;
@@ -23,14 +23,14 @@ export interface Files {
 }
 
 /** Holds the actions recorded so far, and the current time in ms since the epoch. */
-export interface Moment {
+export interface ActionLogSnapshot {
   /** This is the same array as in the previous snapshot if nothing has been recorded since. */
-  readonly actions: readonly Action[];
+  readonly actions: readonly RecordedAction[];
   readonly now: number;
 }
 
 /** Holds the inputs and outputs of one invocation of the simulated talosctl. */
-export interface Call {
+export interface TalosctlCall {
   readonly world: World;
   readonly line: CommandLine;
   /** Without the talosconfig file, there are no endpoints and no certificate. */
@@ -43,62 +43,66 @@ export interface Call {
   /** An infinite wait never ends, and ignores SIGTERM. */
   readonly wait: (milliseconds: number) => Promise<void>;
   /** Returns the recorded actions and the current time. Streaming commands call this repeatedly. */
-  readonly look: () => Moment;
+  readonly look: () => ActionLogSnapshot;
   /** Returns the kubeconfig that Talos hands out, or null if there is no Kubernetes API to connect to. */
   readonly kubeconfig: () => string | null;
-  readonly files: Files;
+  readonly files: CallerFileSystem;
   /** Resolves to true after the delay, or to false as soon as talosctl is told to exit. */
   readonly pause: (milliseconds: number) => Promise<boolean>;
   /** Forces exit code 1 whatever is printed, as talosctl does from 1.14 on if one of several nodes fails. */
   readonly failInPart: () => void;
   /** Records a change that the call made to the cluster. */
-  readonly record: (action: Action) => void;
+  readonly record: (action: RecordedAction) => void;
 }
 
 /** Prints one line to stderr and returns talosctl's exit code for failures. */
-export function fail(call: Call, message: string): number {
+export function failCall(call: TalosctlCall, message: string): number {
   call.stderr(`${message}\n`);
   return 1;
 }
 
-const dialErrors: Readonly<Record<Exclude<Reachability, 'answers' | 'maintenance' | 'stranger'>, string>> = {
-  'no-route': 'connect: no route to host',
-  refused: 'connect: connection refused',
-  blackholed: 'i/o timeout',
-};
+const dialErrorByReachability: Readonly<Record<Exclude<Reachability, 'answers' | 'maintenance' | 'stranger'>, string>> =
+  {
+    'no-route': 'connect: no route to host',
+    refused: 'connect: connection refused',
+    blackholed: 'i/o timeout',
+  };
 
-function unavailable(description: string): string {
+function formatUnavailableError(description: string): string {
   return `rpc error: code = Unavailable desc = connection error: desc = "${description}"`;
 }
 
 /** This was recorded from a machine that had been reset and had generated its own certificate. */
-const strangeCertificate =
+const unknownAuthorityMessage =
   'transport: authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by ' +
   String.raw`unknown authority (possibly because of \"x509: Ed25519 verification failure\" while trying to verify ` +
   String.raw`candidate authority certificate \"talos\")`;
 
-export function dialError(host: string, reachability: Exclude<Reachability, 'answers'>): string {
-  if (reachability === 'maintenance' || reachability === 'stranger') return unavailable(strangeCertificate);
-  return unavailable(`transport: Error while dialing: dial tcp ${host}:50000: ${dialErrors[reachability]}`);
+export function formatDialError(host: string, reachability: Exclude<Reachability, 'answers'>): string {
+  if (reachability === 'maintenance' || reachability === 'stranger')
+    return formatUnavailableError(unknownAuthorityMessage);
+  return formatUnavailableError(
+    `transport: Error while dialing: dial tcp ${host}:50000: ${dialErrorByReachability[reachability]}`,
+  );
 }
 
-export function withCurrentWorld(call: Call): Call {
+export function withCurrentWorld(call: TalosctlCall): TalosctlCall {
   const { actions, now } = call.look();
-  return { ...call, world: worldAt(call.world.scenario, actions, now) };
+  return { ...call, world: getWorldAt(call.world.scenario, actions, now) };
 }
 
 /** Works like `pause`, but scales the delay by the scenario's `pace`. */
-export function passTime(call: Call, milliseconds: number): Promise<boolean> {
+export function pauseScaled(call: TalosctlCall, milliseconds: number): Promise<boolean> {
   return call.pause(Math.round(milliseconds * call.world.scenario.pace));
 }
 
 /** Returns the nodes given with `-n`, or else those of the talosconfig. */
-export function targets(call: Call): readonly string[] {
+export function getTargetNodes(call: TalosctlCall): readonly string[] {
   return call.line.nodes.length > 0 ? call.line.nodes : call.world.scenario.nodes.map((node) => node.address);
 }
 
 /** Returns the error that stops talosctl from constructing its client, or null. */
-export function clientProblem({ line, world, hasTalosconfig }: Call): string | null {
+export function findClientError({ line, world, hasTalosconfig }: TalosctlCall): string | null {
   const reason = 'error constructing client: failed to';
   if (world.scenario.bare && !hasTalosconfig) {
     return `${reason} create client connection: ${reason.slice(reason.indexOf('failed'))} resolve configuration context: talos config file is empty`;
@@ -109,59 +113,63 @@ export function clientProblem({ line, world, hasTalosconfig }: Call): string | n
 }
 
 /** Dials the endpoints in turn. Returns null if one responds, and otherwise the last error message. */
-export async function dialEndpoint(call: Call): Promise<string | null> {
+export async function dialEndpoint(call: TalosctlCall): Promise<string | null> {
   const { world } = call;
   let problem: string | null = null;
-  for (const endpoint of endpoints(call)) {
-    const reachability = endpointReachability(world, endpoint);
-    if (reachability === 'answers') return handshakeProblem(call);
+  for (const endpoint of getEndpoints(call)) {
+    const reachability = getEndpointReachability(world, endpoint);
+    if (reachability === 'answers') return findHandshakeError(call);
     if (reachability === 'blackholed') await call.wait(world.scenario.dialTimeout);
-    problem = dialError(endpoint, reachability);
+    problem = formatDialError(endpoint, reachability);
   }
   return problem;
 }
 
-function endpoints({ line, world }: Call): readonly string[] {
+function getEndpoints({ line, world }: TalosctlCall): readonly string[] {
   return line.endpoints.length > 0 ? line.endpoints : world.scenario.endpoints;
 }
 
-export function endpointInUse(call: Call): string | null {
-  return endpoints(call).find((one) => endpointReachability(call.world, one) === 'answers') ?? null;
+export function findRespondingEndpoint(call: TalosctlCall): string | null {
+  return getEndpoints(call).find((one) => getEndpointReachability(call.world, one) === 'answers') ?? null;
 }
 
-export function endpointReachability(world: World, endpoint: string): Reachability {
-  const node = findNode(world.scenario, endpoint);
+export function getEndpointReachability(world: World, endpoint: string): Reachability {
+  const node = findScenarioNode(world.scenario, endpoint);
   const dead = world.faults.some(
     (fault) => fault.name === 'endpoint-dead' && (fault.node === null || fault.node === node?.address),
   );
   if (dead) return 'refused';
   if (node) return findNodeState(world, node.address)?.reachability ?? getNonMemberReachability(world, endpoint);
-  if (world.scenario.bare) return virtualReachability(world, endpoint);
+  if (world.scenario.bare) return getVipReachability(world, endpoint);
   return world.scenario.endpoints.includes(endpoint) ? 'answers' : 'refused';
 }
 
 /** No control plane holds the virtual IP address until etcd is running. */
-function virtualReachability({ nodes, scenario }: World, endpoint: string): Reachability {
+function getVipReachability({ nodes, scenario }: World, endpoint: string): Reachability {
   const isVirtual = nodes.some(({ installed }) => installed.virtualAddress === endpoint);
   return isVirtual && scenario.bootstrappedAt !== null ? 'answers' : 'no-route';
 }
 
-function handshakeProblem({ world, hasTalosconfig }: Call): string | null {
+function findHandshakeError({ world, hasTalosconfig }: TalosctlCall): string | null {
   if (!hasTalosconfig) {
     const reason = 'x509: certificate signed by unknown authority';
-    return unavailable(`transport: authentication handshake failed: tls: failed to verify certificate: ${reason}`);
+    return formatUnavailableError(
+      `transport: authentication handshake failed: tls: failed to verify certificate: ${reason}`,
+    );
   }
-  if (certificateExpiry(world) > world.now) return null;
-  return unavailable('error reading server preface: remote error: tls: expired certificate');
+  if (getCertificateExpiry(world) > world.now) return null;
+  return formatUnavailableError('error reading server preface: remote error: tls: expired certificate');
 }
 
 /** The result is in ms since the epoch. One fault moves it to yesterday, and another to the near future. */
-export function certificateExpiry({ scenario, faults, now }: World): number {
-  const holds = (name: FaultName): boolean => faults.some((fault) => fault.name === name);
-  if (holds('certificate-expired')) return Math.min(scenario.certificateExpiresAt, now - dayMs);
+export function getCertificateExpiry({ scenario, faults, now }: World): number {
+  const hasFault = (name: FaultName): boolean => faults.some((fault) => fault.name === name);
+  if (hasFault('certificate-expired')) return Math.min(scenario.certificateExpiresAt, now - dayMs);
   // This is based on the start time so that it stays fixed, like the date in a real certificate.
   const soon = scenario.startedAt + 12.5 * dayMs;
-  return holds('certificate-ends-soon') ? Math.min(scenario.certificateExpiresAt, soon) : scenario.certificateExpiresAt;
+  return hasFault('certificate-ends-soon')
+    ? Math.min(scenario.certificateExpiresAt, soon)
+    : scenario.certificateExpiresAt;
 }
 
 export function getClientRole({ faults, scenario }: World): Scenario['role'] {
@@ -169,40 +177,40 @@ export function getClientRole({ faults, scenario }: World): Scenario['role'] {
   return faults.some(({ name }) => name === 'role-operator') ? 'os:operator' : scenario.role;
 }
 
-export function findNodeState(world: World, name: string): NodeState | undefined {
+export function findNodeState(world: World, name: string): SimulatedNodeState | undefined {
   return world.byName.get(name);
 }
 
 /** Builds a node's refusal in gRPC's error format. */
-export function rpcError(code: string, description: string): { readonly error: string } {
+export function createRpcError(code: string, description: string): { readonly error: string } {
   return { error: `rpc error: code = ${code} desc = ${description}` };
 }
 
 /** A node returns this if the client's role lacks permission. */
-export const notAuthorized = rpcError('PermissionDenied', 'not authorized');
+export const notAuthorizedError = createRpcError('PermissionDenied', 'not authorized');
 
 /** Returns the node for one `-n` value, or the endpoint's error if the node cannot be reached. */
-export function reach(world: World, target: string): NodeState | { readonly error: string } {
+export function connectToNode(world: World, target: string): SimulatedNodeState | { readonly error: string } {
   const state = findNodeState(world, target);
-  if (!state) return { error: dialError(target, getNonMemberReachability(world, target)) };
-  return state.reachability === 'answers' ? state : { error: dialError(target, state.reachability) };
+  if (!state) return { error: formatDialError(target, getNonMemberReachability(world, target)) };
+  return state.reachability === 'answers' ? state : { error: formatDialError(target, state.reachability) };
 }
 
 /** Waits for the endpoint's dial timeout if any of the nodes is dropping packets. */
-export async function waitForDials(call: Call, nodes: readonly string[]): Promise<void> {
+export async function waitForDials(call: TalosctlCall, nodes: readonly string[]): Promise<void> {
   const stuck = nodes.some((target) => findNodeState(call.world, target)?.reachability === 'blackholed');
   if (stuck) await call.wait(call.world.scenario.dialTimeout);
 }
 
 /** From 1.14 on, each node's error is a line with its name. Older versions print `legacyText`. */
-export function nodeError({ world }: Call, target: string, error: string, older: string): string {
-  return isTalosctlFrom(14, world.scenario) ? `error from node ${target}: ${error}` : older;
+export function formatNodeError({ world }: TalosctlCall, target: string, error: string, legacyText: string): string {
+  return isTalosctlAtLeast(14, world.scenario) ? `error from node ${target}: ${error}` : legacyText;
 }
 
 export interface NodeResponse<T> {
   /** This is the value passed to `-n`, which the NODE column echoes. */
   readonly target: string;
-  readonly state: NodeState;
+  readonly state: SimulatedNodeState;
   readonly value: T;
 }
 
@@ -211,51 +219,54 @@ export interface NodeResponse<T> {
  * fail, or the endpoint does, the error goes to stderr after any `prefix` and the result is null.
  */
 export async function requestAllNodes<T>(
-  call: Call,
+  call: TalosctlCall,
   prefix: string,
-  respond: (state: NodeState) => T | { readonly error: string },
+  respond: (state: SimulatedNodeState) => T | { readonly error: string },
 ): Promise<readonly NodeResponse<T>[] | null> {
-  if (isTalosctlFrom(14, call.world.scenario)) return requestEachNode(call, prefix, respond);
-  const problem = clientProblem(call);
-  if (problem) return failed(call, problem);
+  if (isTalosctlAtLeast(14, call.world.scenario)) return requestEachNode(call, prefix, respond);
+  const problem = findClientError(call);
+  if (problem) return failWithNull(call, problem);
   const unreachable = await dialEndpoint(call);
-  const named = (message: string) => (prefix === '' ? message : `${prefix}: ${message}`);
-  if (unreachable) return failed(call, named(unreachable));
-  const answers: NodeResponse<T>[] = [];
+  const withPrefix = (message: string) => (prefix === '' ? message : `${prefix}: ${message}`);
+  if (unreachable) return failWithNull(call, withPrefix(unreachable));
+  const responses: NodeResponse<T>[] = [];
   const errors: string[] = [];
-  await waitForDials(call, targets(call));
-  for (const target of targets(call)) {
-    const state = reach(call.world, target);
+  await waitForDials(call, getTargetNodes(call));
+  for (const target of getTargetNodes(call)) {
+    const state = connectToNode(call.world, target);
     const value = 'error' in state ? state : respond(state);
     if ('error' in state || isError(value)) errors.push(`${target}: ${(value as { error: string }).error}`);
-    else answers.push({ target, state, value: value as T });
+    else responses.push({ target, state, value: value as T });
   }
-  if (answers.length === 0) return failed(call, named(multiError(errors)));
-  if (errors.length > 0) call.stderr(`WARNING: ${multiError(errors)}\n`);
-  return answers;
+  if (responses.length === 0) return failWithNull(call, withPrefix(formatMultiError(errors)));
+  if (errors.length > 0) call.stderr(`WARNING: ${formatMultiError(errors)}\n`);
+  return responses;
 }
 
-interface Reached {
+interface NodeConnection {
   readonly target: string;
-  readonly state: NodeState | { readonly error: string };
+  readonly state: SimulatedNodeState | { readonly error: string };
 }
 
 /** talosctl 1.14 contacts the nodes one by one. @param problem - an error that applies to all nodes, or null */
-export async function reachEach(call: Call, problem: string | null): Promise<readonly Reached[]> {
-  if (problem === null) await waitForDials(call, targets(call));
-  return targets(call).map((target) => ({
+export async function connectToEachNode(
+  call: TalosctlCall,
+  problem: string | null,
+): Promise<readonly NodeConnection[]> {
+  if (problem === null) await waitForDials(call, getTargetNodes(call));
+  return getTargetNodes(call).map((target) => ({
     target,
-    state: problem === null ? reach(call.world, target) : { error: problem },
+    state: problem === null ? connectToNode(call.world, target) : { error: problem },
   }));
 }
 
 /** talosctl 1.14 makes one request per node and prints one error per node. */
 async function requestEachNode<T>(
-  call: Call,
+  call: TalosctlCall,
   prefix: string,
-  respond: (state: NodeState) => T | { readonly error: string },
+  respond: (state: SimulatedNodeState) => T | { readonly error: string },
 ): Promise<readonly NodeResponse<T>[]> {
-  const reached = await reachEach(call, clientProblem(call) ?? (await dialEndpoint(call)));
+  const reached = await connectToEachNode(call, findClientError(call) ?? (await dialEndpoint(call)));
   return reached.flatMap(({ target, state }) => {
     const value = 'error' in state ? state : respond(state);
     if (!('error' in state) && !isError(value)) return [{ target, state, value }];
@@ -270,41 +281,42 @@ function isError(value: unknown): value is { readonly error: string } {
   return typeof value === 'object' && value !== null && 'error' in value;
 }
 
-function failed(call: Call, message: string): null {
-  fail(call, message);
+function failWithNull(call: TalosctlCall, message: string): null {
+  failCall(call, message);
   return null;
 }
 
 /** Prints the errors of individual nodes at the end of a command, and returns the exit code. */
-export function endWith(call: Call, errors: readonly string[]): number {
+export function exitWithNodeErrors(call: TalosctlCall, errors: readonly string[]): number {
   if (errors.length === 0) return 0;
-  if (isTalosctlFrom(14, call.world.scenario)) return fail(call, errors.join('\n'));
+  if (isTalosctlAtLeast(14, call.world.scenario)) return failCall(call, errors.join('\n'));
   const count = errors.length === 1 ? '1 error' : `${errors.length} errors`;
-  return fail(call, `${count} occurred:\n${errors.map((error) => ` ${error}`).join('\n')}`);
+  return failCall(call, `${count} occurred:\n${errors.map((error) => ` ${error}`).join('\n')}`);
 }
 
 /**
  * For commands that take exactly one node, this returns that node. `problem` means that talosctl refused to make the
  * call, and `error` that the RPC failed.
  */
-export async function reachOne(
-  call: Call,
+export async function connectToSingleNode(
+  call: TalosctlCall,
   command: string,
-): Promise<NodeState | { readonly problem: string } | { readonly error: string }> {
-  const [target = '', ...others] = targets(call);
+): Promise<SimulatedNodeState | { readonly problem: string } | { readonly error: string }> {
+  const [target = '', ...others] = getTargetNodes(call);
   if (others.length > 0) {
     return { problem: `command ${JSON.stringify(command)} is not supported with multiple nodes` };
   }
-  const problem = clientProblem(call);
+  const problem = findClientError(call);
   if (problem) return { problem };
   const unreachable = await dialEndpoint(call);
   if (unreachable) return { error: unreachable };
   await waitForDials(call, [target]);
-  return reach(call.world, target);
+  return connectToNode(call.world, target);
 }
 
-/** Holds everything that one invocation of the simulated talosctl reads and affects. See `Call`. */
-export interface Surroundings extends Omit<Call, 'world' | 'line' | 'hasTalosconfig' | 'talosconfig' | 'failInPart'> {
+/** Holds everything that one invocation of the simulated talosctl reads and affects. See `TalosctlCall`. */
+export interface SimulatorEnvironment
+  extends Omit<TalosctlCall, 'world' | 'line' | 'hasTalosconfig' | 'talosconfig' | 'failInPart'> {
   readonly scenario: Scenario;
   /** Returns the path of the talosconfig that the command line selects. */
   readonly talosconfigOf: (line: CommandLine) => string;

@@ -2,18 +2,18 @@ import { createRequire } from 'node:module';
 import type { SimulatedNode } from './scenario.ts';
 
 /** Few calls need crypto or zlib, and loading them would noticeably slow down all the others. */
-const load = createRequire(import.meta.url);
+const lazyRequire = createRequire(import.meta.url);
 
 export function sha256(data: string | Uint8Array): Buffer {
-  const { createHash } = load('node:crypto') as typeof import('node:crypto');
+  const { createHash } = lazyRequire('node:crypto') as typeof import('node:crypto');
   return createHash('sha256').update(data).digest();
 }
 
 function crc32(data: Uint8Array): number {
-  return (load('node:zlib') as typeof import('node:zlib')).crc32(data);
+  return (lazyRequire('node:zlib') as typeof import('node:zlib')).crc32(data);
 }
 
-export interface ZippedFile {
+export interface ZipInputFile {
   readonly name: string;
   readonly text: string;
 }
@@ -33,25 +33,25 @@ function buildZipHeaderFields(name: Buffer, content: Buffer): Buffer {
 }
 
 /** Stores small files uncompressed (PKWARE's APPNOTE.TXT, sections 4.3.7, 4.3.12 and 4.3.16). */
-export function createZipArchive(files: readonly ZippedFile[]): Uint8Array {
+export function createZipArchive(files: readonly ZipInputFile[]): Uint8Array {
   const bodies: Buffer[] = [];
   const directory: Buffer[] = [];
-  let at = 0;
+  let offset = 0;
   for (const { name, text } of files) {
     const [nameBytes, content] = [Buffer.from(name), Buffer.from(text)];
     const fields = buildZipHeaderFields(nameBytes, content);
     const body = Buffer.concat([Buffer.from('PK\u0003\u0004'), fields, nameBytes, content]);
-    const place = Buffer.alloc(14);
-    place.writeUInt32LE(at, 10);
-    directory.push(Buffer.from('PK\u0001\u0002\u0014\0'), fields, place, nameBytes);
+    const offsetFields = Buffer.alloc(14);
+    offsetFields.writeUInt32LE(offset, 10);
+    directory.push(Buffer.from('PK\u0001\u0002\u0014\0'), fields, offsetFields, nameBytes);
     bodies.push(body);
-    at += body.length;
+    offset += body.length;
   }
   const end = Buffer.alloc(18);
   end.writeUInt16LE(files.length, 4);
   end.writeUInt16LE(files.length, 6);
   end.writeUInt32LE(Buffer.concat(directory).length, 8);
-  end.writeUInt32LE(at, 12);
+  end.writeUInt32LE(offset, 12);
   return Buffer.concat([...bodies, ...directory, Buffer.from('PK\u0005\u0006'), end]);
 }
 

@@ -1,6 +1,6 @@
 import type { Fault } from './fault-catalogue.ts';
-import { emptySchematic, installation } from './installation.ts';
-import { homelab, type Scenario, type SimulatedNode } from './scenario.ts';
+import { createInstallation, emptySchematicId } from './installation.ts';
+import { createHomelabScenario, type Scenario, type SimulatedNode } from './scenario.ts';
 import { hourMs, minuteMs } from './units.ts';
 
 /* Defines the practice clusters other than the homelab, such as an outdated cluster and a large fleet. */
@@ -10,10 +10,10 @@ import { hourMs, minuteMs } from './units.ts';
  * talosctl, booted by GRUB. Two use Image Factory images and one the default image.
  * @param now - in ms since the epoch
  */
-export function agedScenario(now: number): Scenario {
-  const nodes = agedNodes(now);
+export function createAgedScenario(now: number): Scenario {
+  const nodes = createAgedNodes(now);
   return {
-    ...homelab(now),
+    ...createHomelabScenario(now),
     clusterName: 'aged',
     clusterId: '6b1f0d2c9e8a47358d40c7a1e5f2936b',
     clusterEndpoint: 'https://192.168.7.11:6443',
@@ -24,9 +24,9 @@ export function agedScenario(now: number): Scenario {
 }
 
 /** These nodes boot with GRUB, but Talos 1.6 does not report the bootloader. */
-const old = { bootedWithUki: null, bootVolumeBytes: 1_048_576_000 } as const;
+const grubInstallation = { bootedWithUki: null, bootVolumeBytes: 1_048_576_000 } as const;
 
-function agedNodes(now: number): readonly SimulatedNode[] {
+function createAgedNodes(now: number): readonly SimulatedNode[] {
   const common = {
     role: 'controlplane',
     architecture: 'amd64',
@@ -38,7 +38,7 @@ function agedNodes(now: number): readonly SimulatedNode[] {
   return [
     {
       ...common,
-      ...factory(storage, [
+      ...buildFactoryImageFields(storageSchematicId, [
         {
           name: 'iscsi-tools',
           version: 'v0.1.4',
@@ -56,7 +56,9 @@ function agedNodes(now: number): readonly SimulatedNode[] {
     },
     {
       ...common,
-      ...factory(microcode, [{ name: 'intel-ucode', version: '20231114', description: 'Intel microcode' }]),
+      ...buildFactoryImageFields(microcodeSchematicId, [
+        { name: 'intel-ucode', version: '20231114', description: 'Intel microcode' },
+      ]),
       address: '192.168.7.12',
       hostname: 'elm',
       load: 0.09,
@@ -68,7 +70,10 @@ function agedNodes(now: number): readonly SimulatedNode[] {
       ...common,
       schematic: null,
       extensions: [],
-      installation: installation('ghcr.io/siderolabs/installer:v1.6.0', { ...old, systemDisk: 'sda' }),
+      installation: createInstallation('ghcr.io/siderolabs/installer:v1.6.0', {
+        ...grubInstallation,
+        systemDisk: 'sda',
+      }),
       address: '192.168.7.13',
       hostname: 'ash',
       load: 0.15,
@@ -79,15 +84,15 @@ function agedNodes(now: number): readonly SimulatedNode[] {
   ];
 }
 
-const storage = 'c9078f9419961640c712a8bf2bb9174933dfcf1da383fd8ea2b7dc21493f8bac';
-const microcode = '19ff0c3dcd7f2a5e9f5f4f28b43f1b8b07b3a0f6fd0a4d0d20b2ab8bd41f2f6e';
+const storageSchematicId = 'c9078f9419961640c712a8bf2bb9174933dfcf1da383fd8ea2b7dc21493f8bac';
+const microcodeSchematicId = '19ff0c3dcd7f2a5e9f5f4f28b43f1b8b07b3a0f6fd0a4d0d20b2ab8bd41f2f6e';
 
-function factory(
+function buildFactoryImageFields(
   schematic: string,
   extensions: SimulatedNode['extensions'],
 ): Pick<SimulatedNode, 'schematic' | 'extensions' | 'installation'> {
   const image = `factory.talos.dev/installer/${schematic}:v1.6.0`;
-  return { schematic, extensions, installation: installation(image, old) };
+  return { schematic, extensions, installation: createInstallation(image, grubInstallation) };
 }
 
 /**
@@ -95,8 +100,8 @@ function factory(
  * section cannot be converted, because the new format has no setting for /etc/kubernetes/manifests.
  * @param now - in ms since the epoch
  */
-export function upgradedScenario(now: number): Scenario {
-  const scenario = homelab(now);
+export function createUpgradedScenario(now: number): Scenario {
+  const scenario = createHomelabScenario(now);
   return {
     ...scenario,
     talosctlVersion: '1.14.0-rc.1',
@@ -115,15 +120,15 @@ export function upgradedScenario(now: number): Scenario {
  * Creates `count` healthy nodes: three control planes, and workers. The same count gives the same nodes.
  * @param now - in ms since the epoch
  */
-export function fleetScenario(count: number, now: number): Scenario {
-  const nodes = Array.from({ length: count }, (_, index) => fleetNode(index, now));
+export function createFleetScenario(count: number, now: number): Scenario {
+  const nodes = Array.from({ length: count }, (_, index) => createFleetNode(index, now));
   return {
-    ...homelab(now),
+    ...createHomelabScenario(now),
     clusterName: 'fleet',
     clusterEndpoint: 'https://10.64.0.1:6443',
     nodes,
     sharesConfigurations: true,
-    endpoints: nodes.slice(0, controlPlanes).map((node) => node.address),
+    endpoints: nodes.slice(0, fleetControlPlaneCount).map((node) => node.address),
   };
 }
 
@@ -131,22 +136,22 @@ export function fleetScenario(count: number, now: number): Scenario {
  * Of these 500 nodes, a few are unhealthy, three are outdated and two were tuned by hand, so that there is something to
  * sort and search for.
  */
-export function livedInFleet(now: number): Scenario {
-  const plain = fleetScenario(500, now);
+export function createFleetWithFaults(now: number): Scenario {
+  const plain = createFleetScenario(500, now);
   return {
     ...plain,
     nodes: plain.nodes.map((node) => ({
       ...node,
-      ...(notUpgraded.includes(node.hostname) && { talosVersion: 'v1.13.0' }),
-      ...(tuned.includes(node.hostname) && { sysctls: { 'net.core.somaxconn': '65535' } }),
+      ...(outdatedHostnames.includes(node.hostname) && { talosVersion: 'v1.13.0' }),
+      ...(handTunedHostnames.includes(node.hostname) && { sysctls: { 'net.core.somaxconn': '65535' } }),
     })),
     faults: fleetFaults,
   };
 }
 
-const notUpgraded: readonly string[] = ['worker-061', 'worker-290', 'worker-345'];
+const outdatedHostnames: readonly string[] = ['worker-061', 'worker-290', 'worker-345'];
 
-const tuned: readonly string[] = ['worker-088', 'worker-311'];
+const handTunedHostnames: readonly string[] = ['worker-088', 'worker-311'];
 
 const fleetFaults: readonly Fault[] = [
   { name: 'cordoned', node: 'worker-042' },
@@ -155,26 +160,26 @@ const fleetFaults: readonly Fault[] = [
   { name: 'node-down', node: 'worker-404' },
 ];
 
-export function fleetName(index: number): string {
-  return index < controlPlanes
+export function getFleetHostname(index: number): string {
+  return index < fleetControlPlaneCount
     ? `control-${index + 1}`
-    : `worker-${String(index + 1 - controlPlanes).padStart(3, '0')}`;
+    : `worker-${String(index + 1 - fleetControlPlaneCount).padStart(3, '0')}`;
 }
 
-const controlPlanes = 3;
+const fleetControlPlaneCount = 3;
 
-function fleetNode(index: number, now: number): SimulatedNode {
-  const isControlPlane = index < controlPlanes;
+function createFleetNode(index: number, now: number): SimulatedNode {
+  const isControlPlane = index < fleetControlPlaneCount;
   return {
     address: `10.64.${Math.floor(index / 250)}.${(index % 250) + 1}`,
-    hostname: fleetName(index),
+    hostname: getFleetHostname(index),
     role: isControlPlane ? 'controlplane' : 'worker',
     architecture: 'amd64',
     talosVersion: 'v1.13.1',
     kubernetesVersion: 'v1.34.1',
-    schematic: emptySchematic,
+    schematic: emptySchematicId,
     extensions: [],
-    installation: installation(`factory.talos.dev/metal-installer/${emptySchematic}:v1.13.1`),
+    installation: createInstallation(`factory.talos.dev/metal-installer/${emptySchematicId}:v1.13.1`),
     cores: 8,
     memoryMegabytes: 32_768,
     load: 0.05 + (index % 50) / 100,
@@ -185,7 +190,7 @@ function fleetNode(index: number, now: number): SimulatedNode {
 }
 
 /** Overnight, intel went down for four minutes and m1mac's kernel killed a pod's process for lack of memory. */
-export function withNight(scenario: Scenario): Scenario {
+export function withOvernightIncidents(scenario: Scenario): Scenario {
   const { startedAt, nodes } = scenario;
   const back = startedAt - 5 * hourMs;
   const changes = ({ hostname, bootedAt }: SimulatedNode): Partial<SimulatedNode> => {

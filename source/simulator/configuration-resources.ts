@@ -1,9 +1,14 @@
-import { changeInUse, type Resource, type ResourcesByType, sinceBoot } from './resource-specs.ts';
-import { staticPods } from './static-pods.ts';
-import type { NodeState } from './world-state.ts';
+import {
+  findActiveConfigChange,
+  type ResourceBuildersByType,
+  resourceSinceBoot,
+  type SimulatedResource,
+} from './resource-specs.ts';
+import { buildStaticPodResources } from './static-pods.ts';
+import type { SimulatedNodeState } from './world-state.ts';
 
 /** Talos sets these by itself, as recorded. Each has its current value and the kernel's default. */
-const ownParameters: Readonly<Record<string, readonly [current: string, standard: string]>> = {
+const talosSysctls: Readonly<Record<string, readonly [current: string, standard: string]>> = {
   'kernel.kexec_load_disabled': ['1', '0'],
   'kernel.kptr_restrict': ['2', '0'],
   'kernel.panic': ['10', '0'],
@@ -14,7 +19,7 @@ const ownParameters: Readonly<Record<string, readonly [current: string, standard
   'vm.overcommit_memory': ['1', '0'],
 };
 
-const standards: Readonly<Record<string, string>> = {
+const kernelSysctlDefaults: Readonly<Record<string, string>> = {
   'fs.inotify.max_user_instances': '128',
   'fs.inotify.max_user_watches': '65536',
   'net.core.somaxconn': '4096',
@@ -22,49 +27,49 @@ const standards: Readonly<Record<string, string>> = {
   'vm.swappiness': '60',
 };
 
-function listKernelParamStatuses(state: NodeState): readonly Resource[] {
+function listKernelParamStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
   const { sysctls = {} } = state.node;
-  const names = [...new Set([...Object.keys(ownParameters), ...Object.keys(sysctls)])].toSorted();
+  const names = [...new Set([...Object.keys(talosSysctls), ...Object.keys(sysctls)])].toSorted();
   return names.map((name) => {
-    const [own = '0', standard = standards[name] ?? '0'] = ownParameters[name] ?? [];
-    const current = sysctls[name] ?? own;
+    const [talosValue = '0', kernelDefault = kernelSysctlDefaults[name] ?? '0'] = talosSysctls[name] ?? [];
+    const current = sysctls[name] ?? talosValue;
     return {
       id: `proc.sys.${name}`,
-      change: changeInUse(state, (node) => node.sysctls?.[name]),
-      spec: { current, default: standard, unsupported: false },
+      change: findActiveConfigChange(state, (node) => node.sysctls?.[name]),
+      spec: { current, default: kernelDefault, unsupported: false },
     };
   });
 }
 
-const parameterSpecs = (state: NodeState): readonly Resource[] =>
+const listKernelParamSpecs = (state: SimulatedNodeState): readonly SimulatedResource[] =>
   Object.entries(state.node.sysctls ?? {})
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => ({
       id: `proc.sys.${name}`,
-      change: changeInUse(state, (node) => node.sysctls?.[name]),
+      change: findActiveConfigChange(state, (node) => node.sysctls?.[name]),
       spec: { value, ignoreErrors: false },
     }));
 
-const nodeLabels = (state: NodeState): readonly Resource[] =>
+const listNodeLabelSpecs = (state: SimulatedNodeState): readonly SimulatedResource[] =>
   Object.entries(state.node.nodeLabels ?? {}).map(([key, value]) => ({
     id: key,
-    change: changeInUse(state, (node) => node.nodeLabels?.[key]),
+    change: findActiveConfigChange(state, (node) => node.nodeLabels?.[key]),
     spec: { key, value },
     cells: [value],
   }));
 
 /** A status holds only the file's version, never its content. */
-function etcFiles(state: NodeState): readonly Resource[] {
-  const others = ['machine-id', 'resolv.conf'].map((id) => sinceBoot(state, id, { specVersion: '1' }));
-  const change = changeInUse(state, ({ hostname }) => hostname);
+function listEtcFileStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
+  const others = ['machine-id', 'resolv.conf'].map((id) => resourceSinceBoot(state, id, { specVersion: '1' }));
+  const change = findActiveConfigChange(state, ({ hostname }) => hostname);
   return [{ id: 'hosts', change, spec: { specVersion: String(change.version) } }, ...others];
 }
 
 /** These resources derive from the active configuration, so they can be compared before and after a change. */
-export const configurationResources: ResourcesByType = {
+export const configurationResources: ResourceBuildersByType = {
   kernelparamstatuses: listKernelParamStatuses,
-  kernelparamspecs: parameterSpecs,
-  nodelabelspecs: nodeLabels,
-  staticpods: staticPods,
-  etcfilestatuses: etcFiles,
+  kernelparamspecs: listKernelParamSpecs,
+  nodelabelspecs: listNodeLabelSpecs,
+  staticpods: buildStaticPodResources,
+  etcfilestatuses: listEtcFileStatuses,
 };

@@ -1,4 +1,4 @@
-import type { Action, ApplyAction, ConfigurationAction } from './actions.ts';
+import type { ApplyAction, ConfigurationAction, RecordedAction } from './actions.ts';
 import type { ConfigureAction } from './bare/configure.ts';
 import type { SimulatedNode } from './scenario.ts';
 
@@ -9,73 +9,73 @@ export interface NodeConfigurationState {
   readonly disk: ApplyAction | null;
 }
 
-interface Trial {
+interface RunningTrial {
   readonly ends: number;
   /** This configuration was active before the trial, and may itself have been a trial. */
   readonly before: ApplyAction | null;
 }
 
-const fromStart: NodeConfigurationState = { at: 0, active: null, disk: null };
+const initialConfigurationState: NodeConfigurationState = { at: 0, active: null, disk: null };
 
 interface ConfigurationHistory {
   readonly configHistory: readonly [NodeConfigurationState, ...NodeConfigurationState[]];
   /** This is the trial that is waiting to be reverted, if any. */
-  readonly trial: Trial | null;
+  readonly trial: RunningTrial | null;
 }
 
-type Event = ConfigurationAction | ConfigureAction | { readonly at: number; readonly boots: true };
+type ConfigurationEvent = ConfigurationAction | ConfigureAction | { readonly at: number; readonly boots: true };
 
 /** Returns a node's past and future configuration states, oldest first. @param boots - its boot times */
 export function listConfigurationStates(
   address: string,
-  actions: readonly Action[],
+  actions: readonly RecordedAction[],
   boots: readonly number[],
 ): ConfigurationHistory['configHistory'] {
-  const own = actions.filter((action) => action.node === address);
-  if (!own.some(isOfConfiguration)) return [fromStart];
-  const events: readonly Event[] = [
-    ...own.filter((action) => isOfConfiguration(action) || 'configured' in action),
+  const nodeActions = actions.filter((action) => action.node === address);
+  if (!nodeActions.some(isConfigurationAction)) return [initialConfigurationState];
+  const events: readonly ConfigurationEvent[] = [
+    ...nodeActions.filter((action) => isConfigurationAction(action) || 'configured' in action),
     ...boots.map((at) => ({ at, boots: true }) as const),
   ];
-  const begin: ConfigurationHistory = { configHistory: [fromStart], trial: null };
+  const initial: ConfigurationHistory = { configHistory: [initialConfigurationState], trial: null };
   const history = events
     .toSorted((a, b) => a.at - b.at)
-    .reduce((before, event) => after(reverted(before, event.at), event), begin);
-  return reverted(history, Number.POSITIVE_INFINITY).configHistory;
+    .reduce((before, event) => applyEvent(revertExpiredTrial(before, event.at), event), initial);
+  return revertExpiredTrial(history, Number.POSITIVE_INFINITY).configHistory;
 }
 
-const isOfConfiguration = (action: Action): action is ConfigurationAction =>
+const isConfigurationAction = (action: RecordedAction): action is ConfigurationAction =>
   'applied' in action || 'keepsTrial' in action;
 
-function reverted(history: ConfigurationHistory, until: number): ConfigurationHistory {
+function revertExpiredTrial(history: ConfigurationHistory, until: number): ConfigurationHistory {
   const { trial } = history;
-  return trial && trial.ends <= until ? changed(history, trial.ends, { active: trial.before }) : history;
+  return trial && trial.ends <= until ? appendState(history, trial.ends, { active: trial.before }) : history;
 }
 
-function after(history: ConfigurationHistory, event: Event): ConfigurationHistory {
+function applyEvent(history: ConfigurationHistory, event: ConfigurationEvent): ConfigurationHistory {
   const { at } = event;
-  const { active, disk } = latest(history.configHistory);
-  if ('boots' in event) return changed(history, at, { active: disk });
-  if ('configured' in event) return changed(history, at, { active: null, disk: null });
+  const { active, disk } = getLatestState(history.configHistory);
+  if ('boots' in event) return appendState(history, at, { active: disk });
+  if ('configured' in event) return appendState(history, at, { active: null, disk: null });
   if ('keepsTrial' in event) return { ...history, trial: null };
-  if (event.mode === 'staged') return changed(history, at, { disk: event });
-  if (event.mode === 'no-reboot') return changed(history, at, { active: event, disk: event });
+  if (event.mode === 'staged') return appendState(history, at, { disk: event });
+  if (event.mode === 'no-reboot') return appendState(history, at, { active: event, disk: event });
   const trial = { ends: at + (event.lasts ?? 0), before: active };
-  return { ...changed(history, at, { active: event }), trial };
+  return { ...appendState(history, at, { active: event }), trial };
 }
 
-function changed(
-  { configHistory: standings }: ConfigurationHistory,
+function appendState(
+  { configHistory }: ConfigurationHistory,
   at: number,
   changes: Partial<NodeConfigurationState>,
 ): ConfigurationHistory {
-  return { configHistory: [...standings, { ...latest(standings), ...changes, at }], trial: null };
+  return { configHistory: [...configHistory, { ...getLatestState(configHistory), ...changes, at }], trial: null };
 }
 
-const latest = (standings: ConfigurationHistory['configHistory']): NodeConfigurationState =>
-  standings.at(-1) ?? standings[0];
+const getLatestState = (states: ConfigurationHistory['configHistory']): NodeConfigurationState =>
+  states.at(-1) ?? states[0];
 
-export function configuredWith(node: SimulatedNode, active: ApplyAction | null): SimulatedNode {
+export function withActiveConfiguration(node: SimulatedNode, active: ApplyAction | null): SimulatedNode {
   if (active === null) return node;
   const { hostname, kubernetesVersion, sysctls, nodeLabels, components, text } = active.applied;
   const { installImage, virtualAddress } = active.applied;
@@ -92,5 +92,5 @@ export function configuredWith(node: SimulatedNode, active: ApplyAction | null):
 }
 
 /** Returns true if the configuration has static addresses and none of them is the node's current one. */
-export const cutsOff = ({ applied, node }: ApplyAction): boolean =>
+export const makesNodeUnreachable = ({ applied, node }: ApplyAction): boolean =>
   applied.staticAddresses.length > 0 && !applied.staticAddresses.includes(node);

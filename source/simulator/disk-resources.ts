@@ -1,27 +1,27 @@
 import { getPartitionDevice, listSimulatedDisks, listSystemPartitions, listUserDisks } from './disks.ts';
-import { humanBytes } from './go-format.ts';
-import { type Resource, type ResourcesByType, sinceBoot } from './resource-specs.ts';
-import type { AttachedDisk, Disk } from './scenario.ts';
-import type { NodeState } from './world-state.ts';
+import { humanizeBytes } from './go-format.ts';
+import { type ResourceBuildersByType, resourceSinceBoot, type SimulatedResource } from './resource-specs.ts';
+import type { AttachedDisk, SimulatedDisk } from './scenario.ts';
+import type { SimulatedNodeState } from './world-state.ts';
 
-export const diskResources: ResourcesByType = {
-  disks: (state) => listSimulatedDisks(state).map((disk) => diskResource(state, disk)),
+export const diskResourcesByType: ResourceBuildersByType = {
+  disks: (state) => listSimulatedDisks(state).map((disk) => toDiskResource(state, disk)),
   systemdisks: (state) => {
-    const diskID = systemDiskName(state);
-    return diskID === '' ? [] : [sinceBoot(state, 'system-disk', { devPath: `/dev/${diskID}`, diskID })];
+    const diskID = findSystemDiskName(state);
+    return diskID === '' ? [] : [resourceSinceBoot(state, 'system-disk', { devPath: `/dev/${diskID}`, diskID })];
   },
-  volumestatuses: volumeStatuses,
-  discoveredvolumes: discoveredVolumes,
-  mountstatuses: mountStatuses,
+  volumestatuses: listVolumeStatuses,
+  discoveredvolumes: listDiscoveredVolumes,
+  mountstatuses: listMountStatuses,
 };
 
 /** Talos identifies the system disk by its META partition, even one left from an old installation. */
-function systemDiskName({ node, installed }: NodeState): string {
+function findSystemDiskName({ node, installed }: SimulatedNodeState): string {
   if (installed.systemDisk !== '' || !node.hardware) return installed.systemDisk;
   return node.hardware.disks.find(({ partitions }) => partitions.some(({ name }) => name === 'META'))?.id ?? '';
 }
 
-function diskResource(state: NodeState, disk: Disk): Resource {
+function toDiskResource(state: SimulatedNodeState, disk: SimulatedDisk): SimulatedResource {
   const { id, bytes, isReadOnly, isRotational, busPath, model, serial, wwid, transport } = disk;
   const knownFields = Object.entries({ model, serial, transport, wwid }).filter(([, value]) => value !== '');
   const spec = {
@@ -29,7 +29,7 @@ function diskResource(state: NodeState, disk: Disk): Resource {
     cdrom: false,
     dev_path: `/dev/${id}`,
     io_size: 512,
-    pretty_size: humanBytes(bytes),
+    pretty_size: humanizeBytes(bytes),
     readonly: isReadOnly,
     sector_size: 512,
     size: bytes,
@@ -37,15 +37,15 @@ function diskResource(state: NodeState, disk: Disk): Resource {
     ...(isRotational ? { rotational: true } : {}),
     ...Object.fromEntries(knownFields),
   };
-  return sinceBoot(state, id, spec);
+  return resourceSinceBoot(state, id, spec);
 }
 
 /** The volumes are sorted by name. A bootloader's own partitions are not Talos volumes. */
-function volumeStatuses(state: NodeState): readonly Resource[] {
+function listVolumeStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
   const { installed } = state;
   if (installed.systemDisk === '') return [];
   const volumes = ['EFI', 'EPHEMERAL', 'META', 'STATE'];
-  const own = listSystemPartitions(installed)
+  const systemVolumes = listSystemPartitions(installed)
     .filter(({ label }) => volumes.includes(label))
     .toSorted((a, b) => (a.label < b.label ? -1 : 1))
     .map((partition) => {
@@ -57,29 +57,32 @@ function volumeStatuses(state: NodeState): readonly Resource[] {
         parentLocation: `/dev/${installed.systemDisk}`,
         partitionIndex: index,
         phase: 'ready',
-        prettySize: humanBytes(bytes),
+        prettySize: humanizeBytes(bytes),
         size: bytes,
         type: 'partition',
       };
-      return sinceBoot(state, label, spec);
+      return resourceSinceBoot(state, label, spec);
     });
-  if (!state.has('volume-failed')) return own;
+  if (!state.has('volume-failed')) return systemVolumes;
   const errorMessage =
     'no disks matched for volume (1 matched selector): 1 have not enough space, 0 have wrong format, 0 have other issues';
-  return [...own, sinceBoot(state, 'u-data', { errorMessage, phase: 'failed', type: 'partition' })];
+  return [...systemVolumes, resourceSinceBoot(state, 'u-data', { errorMessage, phase: 'failed', type: 'partition' })];
 }
 
 /** The result is empty for an unencrypted volume, and always in the recordings. */
-function getEncryptionFields({ life, installed }: NodeState, label: string): Readonly<Record<string, unknown>> {
+function getEncryptionFields(
+  { life, installed }: SimulatedNodeState,
+  label: string,
+): Readonly<Record<string, unknown>> {
   const isEncrypted = life && installed.encryptionKey && (label === 'STATE' || label === 'EPHEMERAL');
   return isEncrypted ? { configuredEncryptionKeys: [installed.encryptionKey], encryptionProvider: 'luks2' } : {};
 }
 
-function discoveredVolumes(state: NodeState): readonly Resource[] {
+function listDiscoveredVolumes(state: SimulatedNodeState): readonly SimulatedResource[] {
   const { installed, node } = state;
   const disk = installed.systemDisk;
   const attached = (node.hardware?.disks ?? []).filter(({ id }) => id !== disk);
-  if (disk === '') return attached.flatMap((one) => attachedVolumes(state, one));
+  if (disk === '') return attached.flatMap((one) => listAttachedVolumes(state, one));
   const partitions = listSystemPartitions(installed).map((partition) => {
     const { index, label, content, bytes } = partition;
     const rest = {
@@ -88,22 +91,22 @@ function discoveredVolumes(state: NodeState): readonly Resource[] {
       partition_index: index,
       partition_label: label,
     };
-    return discoveredVolume(state, { id: getPartitionDevice(installed, partition), content, bytes }, rest);
+    return toDiscoveredVolume(state, { id: getPartitionDevice(installed, partition), content, bytes }, rest);
   });
-  if (node.hardware) return [...partitions, ...attached.flatMap((one) => attachedVolumes(state, one))];
-  const whole = listUserDisks(state).map(({ id, bytes }) =>
-    discoveredVolume(state, { id, content: 'bluestore', bytes }, null),
+  if (node.hardware) return [...partitions, ...attached.flatMap((one) => listAttachedVolumes(state, one))];
+  const wholeDisks = listUserDisks(state).map(({ id, bytes }) =>
+    toDiscoveredVolume(state, { id, content: 'bluestore', bytes }, null),
   );
-  return [...partitions, ...whole];
+  return [...partitions, ...wholeDisks];
 }
 
 /** Lists the contents of a disk that the current Talos installation did not write. */
-function attachedVolumes(state: NodeState, { id, bytes, content, partitions }: AttachedDisk) {
+function listAttachedVolumes(state: SimulatedNodeState, { id, bytes, content, partitions }: AttachedDisk) {
   return [
-    discoveredVolume(state, { id, content, bytes }, null),
+    toDiscoveredVolume(state, { id, content, bytes }, null),
     ...partitions.map(({ name, label, ...partition }, at) => {
       const device = /\d$/.test(id) ? `${id}p${at + 1}` : `${id}${at + 1}`;
-      return discoveredVolume(
+      return toDiscoveredVolume(
         state,
         { id: device, ...partition, ...(label !== undefined && { label }) },
         {
@@ -127,11 +130,11 @@ interface VolumeInfo {
 }
 
 /** @param partition - the partition's parent, index and label, or null for a whole disk */
-function discoveredVolume(
-  state: NodeState,
+function toDiscoveredVolume(
+  state: SimulatedNodeState,
   { id, content, bytes, label }: VolumeInfo,
   partition: Readonly<Record<string, string | number>> | null,
-): Resource {
+): SimulatedResource {
   const type = partition === null ? 'disk' : 'partition';
   const spec = {
     dev_path: `/dev/${id}`,
@@ -139,7 +142,7 @@ function discoveredVolume(
     io_size: 512,
     name: content,
     offset: 0,
-    pretty_size: humanBytes(bytes),
+    pretty_size: humanizeBytes(bytes),
     probed_size: bytes,
     sector_size: 512,
     size: bytes,
@@ -147,14 +150,14 @@ function discoveredVolume(
     ...(label === undefined ? {} : { label }),
     ...partition,
   };
-  return sinceBoot(state, id, spec);
+  return resourceSinceBoot(state, id, spec);
 }
 
-function mountStatuses(state: NodeState): readonly Resource[] {
-  const places = { EPHEMERAL: '/var', STATE: '/system/state' };
-  return Object.entries(places).map(([label, target]) => {
+function listMountStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
+  const mountPoints = { EPHEMERAL: '/var', STATE: '/system/state' };
+  return Object.entries(mountPoints).map(([label, target]) => {
     const partition = listSystemPartitions(state.installed).find((one) => one.label === label);
     const source = partition ? `/dev/${getPartitionDevice(state.installed, partition)}` : '';
-    return sinceBoot(state, label, { encrypted: false, filesystemType: 'xfs', options: [], source, target });
+    return resourceSinceBoot(state, label, { encrypted: false, filesystemType: 'xfs', options: [], source, target });
   });
 }

@@ -1,9 +1,9 @@
-import type { Installed } from './installed.ts';
-import type { AttachedDisk, Disk } from './scenario.ts';
-import { seeded } from './seeded.ts';
-import type { NodeState } from './world-state.ts';
+import type { EffectiveInstallation } from './installed.ts';
+import type { AttachedDisk, SimulatedDisk } from './scenario.ts';
+import { seededRandom } from './seeded.ts';
+import type { SimulatedNodeState } from './world-state.ts';
 
-export interface Partition {
+export interface SystemPartition {
   /** The index starts at 1. */
   readonly index: number;
   /** This is a label such as "EPHEMERAL". */
@@ -16,7 +16,11 @@ export interface Partition {
 const mebibyte = 1_048_576;
 
 /** Returns the partitions that the Talos installer creates, for GRUB or for a UKI. */
-export function listSystemPartitions({ bootedWithUki, bootVolumeBytes, ephemeral }: Installed): readonly Partition[] {
+export function listSystemPartitions({
+  bootedWithUki,
+  bootVolumeBytes,
+  ephemeral,
+}: EffectiveInstallation): readonly SystemPartition[] {
   const efi = (bytes: number) => ({ label: 'EFI', content: 'vfat', bytes });
   const boot = bootedWithUki
     ? [efi(bootVolumeBytes)]
@@ -34,31 +38,33 @@ export function listSystemPartitions({ bootedWithUki, bootVolumeBytes, ephemeral
 }
 
 /** Returns a device name such as "nvme0n1p4" or "sda4". */
-export function getPartitionDevice({ systemDisk }: Installed, { index }: Partition): string {
+export function getPartitionDevice({ systemDisk }: EffectiveInstallation, { index }: SystemPartition): string {
   return /\d$/.test(systemDisk) ? `${systemDisk}p${index}` : `${systemDisk}${index}`;
 }
 
-const models = {
+const diskModelsByPrefix = {
   nvme: { model: 'Samsung SSD 980 PRO 1TB', bytes: 1_000_204_886_016, transport: 'nvme' },
   sd: { model: 'CT500MX500SSD1', bytes: 500_107_862_016, transport: 'sata' },
   vd: { model: '', bytes: 274_877_906_944, transport: 'virtio' },
 } as const;
 
 /** This is the total size of all partitions except EPHEMERAL. */
-const reserved = 2_400_000_000;
+const systemPartitionBytes = 2_400_000_000;
 
-const image = { bytes: 78_643_200, isReadOnly: true, busPath: '/virtual' } as const;
-const untold = { model: '', serial: '', wwid: '', transport: '' } as const;
+const loopDeviceFields = { bytes: 78_643_200, isReadOnly: true, busPath: '/virtual' } as const;
+const emptyDiskIdentity = { model: '', serial: '', wwid: '', transport: '' } as const;
 
 /** Lists the mounted images first, then the system disk, then the user's disks. */
-export function listSimulatedDisks(state: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly Disk[] {
-  const images = ['loop0', 'loop1', 'loop2'].map((id) => ({ id, ...image, ...untold }));
+export function listSimulatedDisks(
+  state: Pick<SimulatedNodeState, 'node' | 'installed' | 'life'>,
+): readonly SimulatedDisk[] {
+  const images = ['loop0', 'loop1', 'loop2'].map((id) => ({ id, ...loopDeviceFields, ...emptyDiskIdentity }));
   const attached = state.node.hardware?.disks;
   if (attached) return [...images, ...attached.map(toSimulatedDisk)];
   return [...images, getSimulatedSystemDisk(state), ...listUserDisks(state)];
 }
 
-function toSimulatedDisk({ content: _, partitions: __, ...disk }: AttachedDisk): Disk {
+function toSimulatedDisk({ content: _, partitions: __, ...disk }: AttachedDisk): SimulatedDisk {
   return { isReadOnly: false, ...disk };
 }
 
@@ -67,7 +73,7 @@ export function listUserDisks({
   node,
   installed,
   life,
-}: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly Disk[] {
+}: Pick<SimulatedNodeState, 'node' | 'installed' | 'life'>): readonly SimulatedDisk[] {
   if (node.hardware) return node.hardware.disks.filter(({ id }) => id !== installed.systemDisk).map(toSimulatedDisk);
   return (life ? (installed.userDisks ?? []) : []).map((id) => ({
     id,
@@ -77,21 +83,28 @@ export function listUserDisks({
     isReadOnly: false,
     isRotational: true,
     busPath: '/pci0000:00/0000:00:17.0/ata3/host2/target2:0:0/2:0:0:0',
-    serial: `WD-${seeded(node.address, id).toString(36).toUpperCase()}`,
-    wwid: `naa.50014ee2${seeded(node.address, id, 'wwid').toString(16).padStart(8, '0')}`,
+    serial: `WD-${seededRandom(node.address, id).toString(36).toUpperCase()}`,
+    wwid: `naa.50014ee2${seededRandom(node.address, id, 'wwid').toString(16).padStart(8, '0')}`,
   }));
 }
 
-export function getSimulatedSystemDisk({ node, installed }: Pick<NodeState, 'node' | 'installed'>): Disk {
+export function getSimulatedSystemDisk({
+  node,
+  installed,
+}: Pick<SimulatedNodeState, 'node' | 'installed'>): SimulatedDisk {
   const { systemDisk: id, ephemeral } = installed;
   const attached = node.hardware?.disks.find((disk) => disk.id === id);
   if (attached) return toSimulatedDisk(attached);
-  const kind = id.startsWith('nvme') ? models.nvme : id.startsWith('vd') ? models.vd : models.sd;
-  const digits = (what: string) => seeded(node.address, what).toString(16).padStart(8, '0');
+  const kind = id.startsWith('nvme')
+    ? diskModelsByPrefix.nvme
+    : id.startsWith('vd')
+      ? diskModelsByPrefix.vd
+      : diskModelsByPrefix.sd;
+  const digits = (field: string) => seededRandom(node.address, field).toString(16).padStart(8, '0');
   return {
     ...kind,
     id,
-    bytes: Math.max(kind.bytes, ephemeral.totalBytes + reserved),
+    bytes: Math.max(kind.bytes, ephemeral.totalBytes + systemPartitionBytes),
     isReadOnly: false,
     busPath: '/pci0000:00/0000:00:01.2/0000:02:00.0',
     serial: `${digits('serial')}${digits('number').slice(0, 2)}`.toUpperCase(),

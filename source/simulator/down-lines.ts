@@ -1,15 +1,21 @@
-import { isTalosctlFrom, type Scenario } from './scenario.ts';
+import { isTalosctlAtLeast, type Scenario } from './scenario.ts';
 
 /** Builds the lines that talosctl prints while a node goes down, with the wording of the recordings. */
 
-export type Task = readonly [phase: string, task: string];
+export type SequenceTask = readonly [phase: string, task: string];
 
-export const begins = ([phase, task]: Task) => [`phase: ${phase} action: START`, `task: ${task} action: START`];
-export const ends = ([phase, task]: Task) => [`task: ${task} action: STOP`, `phase: ${phase} action: STOP`];
+export const taskStartLines = ([phase, task]: SequenceTask) => [
+  `phase: ${phase} action: START`,
+  `task: ${task} action: START`,
+];
+export const taskStopLines = ([phase, task]: SequenceTask) => [
+  `task: ${task} action: STOP`,
+  `phase: ${phase} action: STOP`,
+];
 
-const dbus: Task = ['dbus', 'stopDBus'];
+const stopDbusTask: SequenceTask = ['dbus', 'stopDBus'];
 
-const unmounting: readonly Task[] = [
+const unmountTasks: readonly SequenceTask[] = [
   ['stopServices', 'stopServicesForUpgrade'],
   ['umount', 'unmountPodMounts'],
   ['unmountBind', 'unmountSystemDiskBindMounts'],
@@ -17,46 +23,46 @@ const unmounting: readonly Task[] = [
   ['volumeFinalize', 'teardownLifecycle'],
 ];
 
-const stopping: readonly Task[] = [['cleanup', 'stopAllPods'], dbus, ...unmounting];
+const stopTasks: readonly SequenceTask[] = [['cleanup', 'stopAllPods'], stopDbusTask, ...unmountTasks];
 
-const drain: Task = ['drain', 'cordonAndDrainNode'];
+const drainTask: SequenceTask = ['drain', 'cordonAndDrainNode'];
 
-const kexec: Task = ['kexec', 'kexecPrepare'];
+const kexecTask: SequenceTask = ['kexec', 'kexecPrepare'];
 
-const ofUpgrade: readonly Task[] = [
+const upgradeTasks: readonly SequenceTask[] = [
   ['upgrade', 'upgrade'],
   ['meta', 'reloadMeta'],
 ];
 
-interface DownOptions {
+interface RebootLineOptions {
   /** If true, the node installs before it goes down, as it does up to Talos 1.12. */
   readonly upgrades: boolean;
   readonly powerCycle?: boolean;
 }
 
 /** Returns one group of lines for each task. */
-export function downLines(
+export function rebootSequenceLines(
   scenario: Scenario,
-  { upgrades, powerCycle = false }: DownOptions,
+  { upgrades, powerCycle = false }: RebootLineOptions,
 ): readonly (readonly string[])[] {
   const tasks = [
-    ...(upgrades ? [drain] : []),
-    ...stopping,
-    ...(upgrades ? ofUpgrade : []),
-    ...(powerCycle ? [] : [kexec]),
+    ...(upgrades ? [drainTask] : []),
+    ...stopTasks,
+    ...(upgrades ? upgradeTasks : []),
+    ...(powerCycle ? [] : [kexecTask]),
   ];
-  const [first = [], ...rest] = taskLines(upgrades ? 'upgrade' : 'reboot', tasks);
+  const [first = [], ...rest] = sequenceTaskLines(upgrades ? 'upgrade' : 'reboot', tasks);
   // From 1.12 on talosctl subscribes again when a reboot starts, and so misses the start of the first task.
-  const resubscribes = !upgrades && isTalosctlFrom(12, scenario);
+  const resubscribes = !upgrades && isTalosctlAtLeast(12, scenario);
   return [
     resubscribes ? first.toSpliced(1, 2, 'error: reboot sequence completed') : first,
     ...rest,
-    [...begins(['stopEverything', 'stopAllServices']), 'error: stopAllServices task completed'],
+    [...taskStartLines(['stopEverything', 'stopAllServices']), 'error: stopAllServices task completed'],
   ];
 }
 
-export function shutdownTasks({ drains }: { readonly drains: boolean }): readonly Task[] {
-  return [['storeShutdown', 'storeShutdownEmergency'], ...(drains ? [drain] : []), ...stopping];
+export function listShutdownTasks({ drains }: { readonly drains: boolean }): readonly SequenceTask[] {
+  return [['storeShutdown', 'storeShutdownEmergency'], ...(drains ? [drainTask] : []), ...stopTasks];
 }
 
 export interface ResetSequenceOptions {
@@ -68,37 +74,37 @@ export interface ResetSequenceOptions {
   readonly userDisks: boolean;
 }
 
-export function resetTasks({ graceful, leaves, system, userDisks }: ResetSequenceOptions): readonly Task[] {
-  const onlyWhere = (condition: boolean, ...task: Task): readonly Task[] => (condition ? [task] : []);
+export function listResetTasks({ graceful, leaves, system, userDisks }: ResetSequenceOptions): readonly SequenceTask[] {
+  const onlyIf = (condition: boolean, ...task: SequenceTask): readonly SequenceTask[] => (condition ? [task] : []);
   return [
-    ...(graceful ? [drain] : []),
+    ...(graceful ? [drainTask] : []),
     ['cleanup', graceful ? 'removeAllPods' : 'stopAllPods'],
-    dbus,
-    ...onlyWhere(leaves, 'leave', 'leaveEtcd'),
+    stopDbusTask,
+    ...onlyIf(leaves, 'leave', 'leaveEtcd'),
     ['preReset', 'sendResetSignal'],
-    ...unmounting,
-    ...onlyWhere(system === 'disk', 'reset', 'resetSystemDisk'),
-    ...onlyWhere(system === 'partitions', 'resetSpec', 'resetSystemDiskSpec'),
-    ...onlyWhere(userDisks, 'resetUserDisks', 'resetUserDisks'),
+    ...unmountTasks,
+    ...onlyIf(system === 'disk', 'reset', 'resetSystemDisk'),
+    ...onlyIf(system === 'partitions', 'resetSpec', 'resetSystemDiskSpec'),
+    ...onlyIf(userDisks, 'resetUserDisks', 'resetUserDisks'),
   ];
 }
 
 /** Returns one group of lines for each task. */
-export function taskLines(sequence: string, tasks: readonly Task[]): readonly (readonly string[])[] {
+export function sequenceTaskLines(sequence: string, tasks: readonly SequenceTask[]): readonly (readonly string[])[] {
   return tasks.map((task, at) => [
     ...(at === 0 ? [`sequence: ${sequence} action: START`] : []),
-    ...begins(task),
-    ...ends(task),
+    ...taskStartLines(task),
+    ...taskStopLines(task),
   ]);
 }
 
 /** This is the last event that a machine sends, from which talosctl knows that it is going down. */
-export const lastPhase = 'phase: stopEverything action: START';
+export const finalPhaseLine = 'phase: stopEverything action: START';
 
 /** When a task fails, the sequence ends and the machine stays as it is (v1alpha1_controller.go, Run). */
-export function failureLines(
+export function sequenceFailureLines(
   sequence: 'reset' | 'shutdown',
-  tasks: readonly Task[],
+  tasks: readonly SequenceTask[],
   failing: string,
   reason: string,
 ): readonly string[] {

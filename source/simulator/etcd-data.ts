@@ -1,10 +1,10 @@
-import type { Action, Stretch } from './actions.ts';
+import type { RecordedAction, TimeInterval } from './actions.ts';
 import { sha256 } from './checksums.ts';
 import type { Scenario } from './scenario.ts';
-import type { NodeState, World } from './world-state.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** Holds only the etcd data whose restore has a visible effect in Kubernetes. */
-export interface EtcdData {
+export interface SimulatedEtcdData {
   /** This is when the data was captured, in ms since the epoch. */
   readonly at: number;
   readonly revision: number;
@@ -17,43 +17,46 @@ export interface EtcdData {
 }
 
 /** This value comes from the recordings. */
-const firstRevision = 1199;
+const initialRevision = 1199;
 
 /** With `life` on, the cluster gets a new revision at this interval. */
-const changes = 5000;
+const revisionIntervalMs = 5000;
 
 /** A member that is far behind lacks this many revisions. */
-const farBehind = 400;
+const laggingRevisionCount = 400;
 
-const isChange = (action: Action): boolean =>
+const isEtcdWrite = (action: RecordedAction): boolean =>
   'nodeDeleted' in action ||
   'evicted' in action ||
   ('fault' in action && action.fault === 'cordoned') ||
   ('clear' in action && action.clear === 'cordoned');
 
 /** Revisions only grow, and only with a leader. A restored etcd continues from its snapshot, a new one from 1. */
-export function revisionAt(
+export function getRevisionAt(
   { startedAt, life }: Scenario,
-  actions: readonly Action[],
-  leaderless: readonly Stretch[],
+  actions: readonly RecordedAction[],
+  leaderless: readonly TimeInterval[],
   now: number,
 ): number {
   const first = actions.findLast((action) => 'bootstrapped' in action && action.at <= now);
   const since = first?.at ?? startedAt;
-  const from = first && 'bootstrapped' in first ? (first.restored ?? 1) : firstRevision;
-  const made = actions.filter((action) => isChange(action) && action.at > since && action.at <= now).length;
+  const from = first && 'bootstrapped' in first ? (first.restored ?? 1) : initialRevision;
+  const writeCount = actions.filter((action) => isEtcdWrite(action) && action.at > since && action.at <= now).length;
   const idle = leaderless.map(({ from: start, to }) => Math.min(to, now) - Math.max(start, since));
-  const led = now - since - idle.reduce((sum, one) => sum + Math.max(0, one), 0);
-  return from + made + (life ? Math.floor(led / changes) : 0);
+  const msWithLeader = now - since - idle.reduce((sum, one) => sum + Math.max(0, one), 0);
+  return from + writeCount + (life ? Math.floor(msWithLeader / revisionIntervalMs) : 0);
 }
 
-export function getMemberEtcdData({ nodes, now, etcd, scenario, actions }: World, { raftLag }: NodeState): EtcdData {
-  const revision = revisionAt(scenario, actions, etcd.leaderless, now);
-  const addresses = (which: (state: NodeState) => boolean): readonly string[] =>
-    nodes.filter(which).map(({ node }) => node.address);
+export function getMemberEtcdData(
+  { nodes, now, etcd, scenario, actions }: World,
+  { raftLag }: SimulatedNodeState,
+): SimulatedEtcdData {
+  const revision = getRevisionAt(scenario, actions, etcd.leaderless, now);
+  const addresses = (predicate: (state: SimulatedNodeState) => boolean): readonly string[] =>
+    nodes.filter(predicate).map(({ node }) => node.address);
   return {
     at: now,
-    revision: raftLag === 0 ? revision : Math.max(1, revision - farBehind),
+    revision: raftLag === 0 ? revision : Math.max(1, revision - laggingRevisionCount),
     cordoned: addresses(({ cordoned }) => cordoned),
     deleted: addresses(({ nodeDeleted }) => nodeDeleted),
     hostnames: nodes.map(({ node }) => node.hostname),
@@ -65,15 +68,15 @@ const snapshotBytes = 65_568;
 const checksumBytes = 32;
 
 /** This marks a file as a bbolt database. The simulator stores its own data at `payloadOffset`. */
-const magic = { at: 16, bytes: Buffer.from('edda0ced', 'hex') } as const;
-const dataAt = 4096;
+const boltMagic = { at: 16, bytes: Buffer.from('edda0ced', 'hex') } as const;
+const payloadOffset = 4096;
 
 const pageBytes = 4096;
 /** `parts` is the page with the bucket names, and `changes` is the page with the newest change. */
-const pages = { parts: 14, changes: 15 } as const;
+const boltPageIds = { parts: 14, changes: 15 } as const;
 
 /** Writes a bbolt page that has a single key. */
-function writeLeaf(database: Buffer, id: number, key: Buffer, value: Buffer): void {
+function writeLeafPage(database: Buffer, id: number, key: Buffer, value: Buffer): void {
   const head = Buffer.alloc(32);
   head.writeUInt32LE(id);
   head.writeUInt16LE(2, 8);
@@ -85,64 +88,65 @@ function writeLeaf(database: Buffer, id: number, key: Buffer, value: Buffer): vo
 }
 
 /** Writes just enough for a bbolt reader to find the database size and the newest revision. */
-function writePages(database: Buffer, revision: number): void {
+function writeBoltPages(database: Buffer, revision: number): void {
   database.fill(0, 0, 80);
-  magic.bytes.copy(database, magic.at);
+  boltMagic.bytes.copy(database, boltMagic.at);
   database.writeUInt32LE(pageBytes, 24);
-  database.writeUInt32LE(pages.parts, 32);
+  database.writeUInt32LE(boltPageIds.parts, 32);
   database.writeUInt32LE(database.length / pageBytes, 56);
   // The checksum of the meta page is FNV-1a.
   let sum = 0xcbf29ce484222325n;
-  for (const byte of database.subarray(magic.at, 72)) sum = BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n);
+  for (const byte of database.subarray(boltMagic.at, 72))
+    sum = BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n);
   database.writeBigUInt64LE(sum, 72);
   const bucket = Buffer.alloc(16);
-  bucket.writeUInt32LE(pages.changes);
-  writeLeaf(database, pages.parts, Buffer.from('key'), bucket);
+  bucket.writeUInt32LE(boltPageIds.changes);
+  writeLeafPage(database, boltPageIds.parts, Buffer.from('key'), bucket);
   const key = Buffer.alloc(17);
   key.writeBigUInt64BE(BigInt(revision));
-  writeLeaf(database, pages.changes, key, Buffer.from('{}'));
+  writeLeafPage(database, boltPageIds.changes, key, Buffer.from('{}'));
 }
 
 /** Builds the file that `etcd snapshot` writes. A real etcd could not read it. */
-export function buildSnapshotFile(data: EtcdData): Buffer {
+export function buildSnapshotFile(data: SimulatedEtcdData): Buffer {
   const database = Buffer.alloc(snapshotBytes - checksumBytes, '.');
-  writePages(database, data.revision);
+  writeBoltPages(database, data.revision);
   // Kubernetes stores its nodes under such keys.
   const keys = data.hostnames.map((name) => `/registry/minions/${name}\n`);
-  database.write([`${JSON.stringify(data)}\n`, ...keys].join(''), dataAt);
+  database.write([`${JSON.stringify(data)}\n`, ...keys].join(''), payloadOffset);
   return Buffer.concat([database, sha256(database)]);
 }
 
 /** This is the recorded hash of the initial revision. */
-const firstHash = 'c608b7a3';
+const initialSnapshotHash = 'c608b7a3';
 
-function getSnapshotHash({ at: _, hostnames: __, ...data }: EtcdData): string {
-  const isFirst = data.revision === firstRevision && data.cordoned.length + data.deleted.length === 0;
-  return isFirst ? firstHash : sha256(JSON.stringify(data)).toString('hex', 0, 4);
+function getSnapshotHash({ at: _, hostnames: __, ...data }: SimulatedEtcdData): string {
+  const isFirst = data.revision === initialRevision && data.cordoned.length + data.deleted.length === 0;
+  return isFirst ? initialSnapshotHash : sha256(JSON.stringify(data)).toString('hex', 0, 4);
 }
 
-export const formatSnapshotInfo = (data: EtcdData, keys = 201): string =>
+export const formatSnapshotInfo = (data: SimulatedEtcdData, keys = 201): string =>
   `hash ${getSnapshotHash(data)}, revision ${data.revision}, total keys ${keys}, total size 45056`;
 
 /**
  * A snapshot of a real cluster gives empty data, because nothing in it concerns the simulator.
  * @returns talosctl's error if the file is not an etcd database, e.g. because it is encrypted
  */
-export function readSnapshot(file: Buffer): EtcdData | { readonly error: string } {
-  if (file.length > 0 && file.length < dataAt * 2) return { error: `file size too small ${file.length}` };
-  if (!file.subarray(magic.at, magic.at + magic.bytes.length).equals(magic.bytes)) {
+export function parseSimulatedSnapshot(file: Buffer): SimulatedEtcdData | { readonly error: string } {
+  if (file.length > 0 && file.length < payloadOffset * 2) return { error: `file size too small ${file.length}` };
+  if (!file.subarray(boltMagic.at, boltMagic.at + boltMagic.bytes.length).equals(boltMagic.bytes)) {
     return { error: 'invalid database' };
   }
   try {
-    const text = file.toString('latin1', dataAt, file.indexOf('\n', dataAt));
-    return JSON.parse(text) as EtcdData;
+    const text = file.toString('latin1', payloadOffset, file.indexOf('\n', payloadOffset));
+    return JSON.parse(text) as SimulatedEtcdData;
   } catch {
-    return { at: 0, revision: firstRevision, cordoned: [], deleted: [], hostnames: [] };
+    return { at: 0, revision: initialRevision, cordoned: [], deleted: [], hostnames: [] };
   }
 }
 
 /** Only the node checks this, not talosctl. A database copied from a disk has no checksum. */
-export function isSound(file: Buffer): boolean {
+export function hasValidChecksum(file: Buffer): boolean {
   const end = file.length - checksumBytes;
   return sha256(file.subarray(0, end)).equals(file.subarray(end));
 }

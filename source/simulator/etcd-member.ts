@@ -1,9 +1,9 @@
-import { getClientRole, notAuthorized } from './call.ts';
+import { getClientRole, notAuthorizedError } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
-import type { NodeState, World } from './world-state.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
-export type Refusal = { readonly error: string };
-export type Member = SimulatedNode & { readonly etcdMemberId: string };
+export type RpcFailure = { readonly error: string };
+export type EtcdMemberNode = SimulatedNode & { readonly etcdMemberId: string };
 
 /** Returns the node's etcd member, or the RPC error if there is none that can respond. */
 export function connectToEtcdMember({
@@ -13,7 +13,7 @@ export function connectToEtcdMember({
   etcdStranded,
   goingDown,
   has,
-}: NodeState): Member | Refusal {
+}: SimulatedNodeState): EtcdMemberNode | RpcFailure {
   if (node.etcdMemberId === null) {
     return { error: 'rpc error: code = Unknown desc = etcd is only available on control plane nodes' };
   }
@@ -25,24 +25,30 @@ export function connectToEtcdMember({
 }
 
 /** Returns an error if the role may not change etcd. Talos lets os:operator defragment and disarm alarms. */
-export function changeRefusal(world: World, { byOperator }: { readonly byOperator: boolean }): Refusal | null {
+export function checkEtcdWriteAccess(
+  world: World,
+  { byOperator }: { readonly byOperator: boolean },
+): RpcFailure | null {
   const role = getClientRole(world);
-  return role === 'os:admin' || (byOperator && role === 'os:operator') ? null : notAuthorized;
+  return role === 'os:admin' || (byOperator && role === 'os:operator') ? null : notAuthorizedError;
 }
 
 /** Describes one member as `etcd members` lists it. */
-interface ListedMember {
+interface MemberListEntry {
   readonly id: string;
-  readonly state: NodeState;
+  readonly state: SimulatedNodeState;
   readonly isRun: boolean;
 }
 
 /** Includes members that are down, and stale members that no machine runs any more. */
-export function listedMembers({ nodes }: World): readonly ListedMember[] {
+export function listAllEtcdMembers({ nodes }: World): readonly MemberListEntry[] {
   return nodes.flatMap((state) => {
     const { etcdLost, staleMembers, node, reachability, booting, goingDown } = state;
-    const own = node.etcdMemberId !== null && !etcdLost ? [node.etcdMemberId] : [];
-    const isRun = reachability === 'answers' && !booting && goingDown === null;
-    return [...staleMembers.map((id) => ({ id, state, isRun: false })), ...own.map((id) => ({ id, state, isRun }))];
+    const ownIds = node.etcdMemberId !== null && !etcdLost ? [node.etcdMemberId] : [];
+    const isRunning = reachability === 'answers' && !booting && goingDown === null;
+    return [
+      ...staleMembers.map((id) => ({ id, state, isRun: false })),
+      ...ownIds.map((id) => ({ id, state, isRun: isRunning })),
+    ];
   });
 }

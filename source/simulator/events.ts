@@ -1,17 +1,17 @@
 import { restartDelaysMs } from './life.ts';
-import { stretches, without } from './periods.ts';
-import { seeded } from './seeded.ts';
+import { findFaultIntervals, subtractIntervals } from './periods.ts';
+import { seededRandom } from './seeded.ts';
 import {
-  bootEvents,
-  crashLoop,
   healthyMessage,
-  quorumEvents,
-  recoveryEvents,
-  restartEvents,
-  serviceIds,
+  listAutoRestartEvents,
+  listKubeletCrashEvents,
+  listKubeletRecoveryEvents,
+  listQuorumEvents,
+  listServiceBootEvents,
+  listServiceIds,
 } from './services.ts';
-import { podsReadyAt } from './world.ts';
-import type { NodeState, ServiceEvent, ServiceTransition, World } from './world-state.ts';
+import { getStaticPodsReadyTime } from './world.ts';
+import type { ServiceEvent, ServiceTransition, SimulatedNodeState, World } from './world-state.ts';
 
 /** Describes one event of a machine, as `talosctl events` shows it. */
 export interface RuntimeEvent {
@@ -25,50 +25,50 @@ export interface RuntimeEvent {
   readonly message: string;
 }
 
-type Happening = Omit<RuntimeEvent, 'bootedAt'>;
+type EventWithoutBoot = Omit<RuntimeEvent, 'bootedAt'>;
 
 /**
  * Returns a machine's events since its last boot before the scenario started, oldest first. It includes the future
  * events of a boot in progress, assuming that nothing else happens.
  */
-export function listRuntimeEvents(world: World, state: NodeState): readonly RuntimeEvent[] {
+export function listRuntimeEvents(world: World, state: SimulatedNodeState): readonly RuntimeEvent[] {
   const { history } = world;
   const { address, bootedAt } = state.node;
-  const boots = stretches(history, 'booting', address).map(({ from }) => from);
-  const between = happened(world, state);
+  const boots = findFaultIntervals(history, 'booting', address).map(({ from }) => from);
+  const between = listEventsWhileRunning(world, state);
   const all: RuntimeEvent[] = [bootedAt, ...boots].flatMap((boot, index) => {
     const next = boots[index] ?? Number.POSITIVE_INFINITY;
     const during = between.filter(({ at }) => at > boot && at <= next);
-    return [...bootedOnce(world, state, boot), ...during].map((one) => ({ ...one, bootedAt: boot }));
+    return [...listEventsForBoot(world, state, boot), ...during].map((one) => ({ ...one, bootedAt: boot }));
   });
   return all.toSorted((a, b) => a.at - b.at);
 }
 
 /** An ID has 20 letters and digits and starts with the event's time, like those of rs/xid. */
-export function eventId(address: string, { at, type, subject, message }: RuntimeEvent): string {
+export function buildEventId(address: string, { at, type, subject, message }: RuntimeEvent): string {
   const bytes = new Uint8Array(12);
   const view = new DataView(bytes.buffer);
   view.setUint32(0, Math.floor(at / 1000));
-  view.setUint32(4, seeded(address));
-  view.setUint32(8, seeded(address, at, type, subject, message));
-  return base32(bytes);
+  view.setUint32(4, seededRandom(address));
+  view.setUint32(8, seededRandom(address, at, type, subject, message));
+  return encodeBase32Hex(bytes);
 }
 
 /** The output is in lower case, and the last character holds the leftover bit. */
-function base32(bytes: Uint8Array): string {
+function encodeBase32Hex(bytes: Uint8Array): string {
   let bits = '';
   for (const byte of bytes) bits += byte.toString(2).padStart(8, '0');
   return (bits.match(/.{1,5}/g) ?? []).map((five) => Number.parseInt(five.padEnd(5, '0'), 2).toString(32)).join('');
 }
 
-const sequence = (subject: string, message: 'START' | 'STOP', at: number): Happening => ({
+const createSequenceEvent = (subject: string, message: 'START' | 'STOP', at: number): EventWithoutBoot => ({
   at,
   type: 'SequenceEvent',
   subject,
   message,
 });
 
-const ofService = (id: string, { state, message, at }: ServiceEvent): Happening => ({
+const createServiceEvent = (id: string, { state, message, at }: ServiceEvent): EventWithoutBoot => ({
   at,
   type: 'ServiceStateEvent',
   subject: id,
@@ -76,7 +76,7 @@ const ofService = (id: string, { state, message, at }: ServiceEvent): Happening 
 });
 
 /** talosctl prints only the names of the unmet conditions. */
-const machineStatus = (stage: string, unmet: readonly string[], at: number): Happening => ({
+const createStatusEvent = (stage: string, unmet: readonly string[], at: number): EventWithoutBoot => ({
   at,
   type: 'MachineStatusEvent',
   subject: stage,
@@ -84,34 +84,34 @@ const machineStatus = (stage: string, unmet: readonly string[], at: number): Hap
 });
 
 /** Everything but the kubelet is up this long after the boot. */
-const mostlyUp = 8000;
+const servicesUpDelayMs = 8000;
 
 /** As in the recordings, the kubelet's start and the machine status come last. */
-function bootedOnce(world: World, state: NodeState, boot: number): readonly Happening[] {
+function listEventsForBoot(world: World, state: SimulatedNodeState, boot: number): readonly EventWithoutBoot[] {
   const { node } = state;
-  const watched = stretches(world.history, 'booting', node.address).find(({ from }) => from === boot);
-  const finishedAt = watched?.to ?? null;
+  const bootPeriod = findFaultIntervals(world.history, 'booting', node.address).find(({ from }) => from === boot);
+  const finishedAt = bootPeriod?.to ?? null;
   const booting = finishedAt === Number.POSITIVE_INFINITY;
-  const then = { ...state, bootedAt: boot, booting, bootFinishedAt: booting ? null : finishedAt };
-  const started = (id: string) => bootEvents(then, id).toReversed();
-  const others = serviceIds(node).filter((id) => id !== 'kubelet');
-  const upAt = Math.max(boot + mostlyUp, then.bootFinishedAt ?? 0);
+  const stateAtBoot = { ...state, bootedAt: boot, booting, bootFinishedAt: booting ? null : finishedAt };
+  const started = (id: string) => listServiceBootEvents(stateAtBoot, id).toReversed();
+  const others = listServiceIds(node).filter((id) => id !== 'kubelet');
+  const upAt = Math.max(boot + servicesUpDelayMs, stateAtBoot.bootFinishedAt ?? 0);
   const kubelet = started('kubelet').map((event) =>
     ['Starting', 'Waiting'].includes(event.state) ? event : { ...event, at: Math.max(event.at, upAt) },
   );
-  const runsAt = Math.max(boot + mostlyUp + 2000, upAt);
-  const podsAt = podsReadyAt(state, world.scenario, then.bootFinishedAt);
+  const runsAt = Math.max(boot + servicesUpDelayMs + 2000, upAt);
+  const podsAt = getStaticPodsReadyTime(state, world.scenario, stateAtBoot.bootFinishedAt);
   return [
-    sequence('initialize', 'START', boot),
-    sequence('initialize', 'STOP', boot),
-    sequence('boot', 'START', boot),
-    machineStatus('BOOTING', ['services'], boot),
+    createSequenceEvent('initialize', 'START', boot),
+    createSequenceEvent('initialize', 'STOP', boot),
+    createSequenceEvent('boot', 'START', boot),
+    createStatusEvent('BOOTING', ['services'], boot),
     { at: boot + 2000, type: 'AddressEvent', subject: node.hostname, message: `ADDRESSES: ${node.address}` },
-    ...others.flatMap((id) => started(id).map((event) => ofService(id, event))),
-    ...(booting ? [] : [sequence('boot', 'STOP', upAt)]),
-    ...kubelet.map((event) => ofService('kubelet', event)),
-    ...(booting || podsAt === null ? [] : [machineStatus('RUNNING', ['staticPods'], runsAt)]),
-    ...(booting ? [] : [machineStatus('RUNNING', [], Math.max(runsAt, podsAt ?? 0))]),
+    ...others.flatMap((id) => started(id).map((event) => createServiceEvent(id, event))),
+    ...(booting ? [] : [createSequenceEvent('boot', 'STOP', upAt)]),
+    ...kubelet.map((event) => createServiceEvent('kubelet', event)),
+    ...(booting || podsAt === null ? [] : [createStatusEvent('RUNNING', ['staticPods'], runsAt)]),
+    ...(booting ? [] : [createStatusEvent('RUNNING', [], Math.max(runsAt, podsAt ?? 0))]),
   ];
 }
 
@@ -121,18 +121,18 @@ interface ShutdownInfo {
   readonly stage: string;
 }
 
-const waysDown = [
+const shutdownKinds = [
   { fault: 'rebooting', sequence: 'reboot', stage: 'REBOOTING' },
   { fault: 'shutting-down', sequence: 'shutdown', stage: 'SHUTTING_DOWN' },
   { fault: 'resetting', sequence: 'reset', stage: 'RESETTING' },
 ] as const;
 
 /** A shutdown comes from one of the `shutdownKinds` faults. A boot without one implies a reboot just before it. */
-function shutdowns({ history }: World, address: string): readonly ShutdownInfo[] {
-  const requested = waysDown.flatMap(({ fault, ...shutdownInfo }) =>
-    stretches(history, fault, address).map((stretch) => ({ ...shutdownInfo, ...stretch })),
+function listShutdowns({ history }: World, address: string): readonly ShutdownInfo[] {
+  const requested = shutdownKinds.flatMap(({ fault, ...shutdownInfo }) =>
+    findFaultIntervals(history, fault, address).map((stretch) => ({ ...shutdownInfo, ...stretch })),
   );
-  const sudden = stretches(history, 'booting', address).filter(
+  const sudden = findFaultIntervals(history, 'booting', address).filter(
     ({ from }) => !requested.some((stretch) => stretch.from < from && from < stretch.to),
   );
   return [
@@ -141,57 +141,67 @@ function shutdowns({ history }: World, address: string): readonly ShutdownInfo[]
   ];
 }
 
-function shutdown({ node }: NodeState, { at, ...shutdownInfo }: ShutdownInfo): readonly Happening[] {
+function listShutdownEvents(
+  { node }: SimulatedNodeState,
+  { at, ...shutdownInfo }: ShutdownInfo,
+): readonly EventWithoutBoot[] {
   const stopping = ['kubelet', ...(node.role === 'controlplane' ? ['etcd'] : [])].flatMap((id) => [
-    ofService(id, { state: 'Stopping', message: `Sending SIGTERM to task ${id}`, at }),
-    ofService(id, { state: 'Finished', message: 'Service finished successfully', at }),
+    createServiceEvent(id, { state: 'Stopping', message: `Sending SIGTERM to task ${id}`, at }),
+    createServiceEvent(id, { state: 'Finished', message: 'Service finished successfully', at }),
   ]);
-  return [sequence(shutdownInfo.sequence, 'START', at), machineStatus(shutdownInfo.stage, [], at), ...stopping];
+  return [
+    createSequenceEvent(shutdownInfo.sequence, 'START', at),
+    createStatusEvent(shutdownInfo.stage, [], at),
+    ...stopping,
+  ];
 }
 
 /** If the kubelet fails after the command, the fault supplies the final events. */
-function commandedOnce(sequence: ServiceTransition): readonly Happening[] {
+function listServiceCommandEvents(sequence: ServiceTransition): readonly EventWithoutBoot[] {
   const { service, at, settledAt, phase, events, coming } = sequence;
-  const [first, ...rest] = [...events, ...coming].map((event) => ofService(service, event));
+  const [first, ...rest] = [...events, ...coming].map((event) => createServiceEvent(service, event));
   if (!first) return [];
-  const isWell = phase === 'runs' || coming.some(({ message }) => message === healthyMessage);
-  const unready = machineStatus('RUNNING', ['services'], at);
-  return [first, unready, ...rest, ...(isWell ? [machineStatus('RUNNING', [], settledAt)] : [])];
+  const isHealthy = phase === 'runs' || coming.some(({ message }) => message === healthyMessage);
+  const unready = createStatusEvent('RUNNING', ['services'], at);
+  return [first, unready, ...rest, ...(isHealthy ? [createStatusEvent('RUNNING', [], settledAt)] : [])];
 }
 
 /** A stream knows crash loop events this far ahead. With `life` on, the world changes sooner than that. */
-const foreseen = 15 * 60_000;
+const crashLoopLookaheadMs = 15 * 60_000;
 
-function happened(world: World, state: NodeState): readonly Happening[] {
+function listEventsWhileRunning(world: World, state: SimulatedNodeState): readonly EventWithoutBoot[] {
   const { address, role } = state.node;
   const unmet = role === 'worker' ? ['services'] : ['services', 'staticPods'];
-  const held = stretches(world.history, 'service-failed', address);
-  const booting = stretches(world.history, 'booting', address);
-  const failed = without(held, booting);
+  const held = findFaultIntervals(world.history, 'service-failed', address);
+  const booting = findFaultIntervals(world.history, 'booting', address);
+  const failed = subtractIntervals(held, booting);
   const failures = failed.flatMap(({ from, to }) => {
-    const crashes = crashLoop(state, from, Math.min(to - 1, world.now + foreseen), 256);
-    const gone = [...crashes.map((event) => ofService('kubelet', event)), machineStatus('RUNNING', unmet, from)];
-    if (!held.some((stretch) => stretch.to === to) || !Number.isFinite(to)) return gone;
+    const crashes = listKubeletCrashEvents(state, from, Math.min(to - 1, world.now + crashLoopLookaheadMs), 256);
+    const failureEvents = [
+      ...crashes.map((event) => createServiceEvent('kubelet', event)),
+      createStatusEvent('RUNNING', unmet, from),
+    ];
+    if (!held.some((stretch) => stretch.to === to) || !Number.isFinite(to)) return failureEvents;
     // A command restarted the kubelet, and produces its own events.
-    if (state.serviceTransitions.some(({ service, at }) => service === 'kubelet' && at === to)) return gone;
-    const back = recoveryEvents(to).map((event) => ofService('kubelet', event));
-    return [...gone, ...back, machineStatus('RUNNING', [], to)];
+    if (state.serviceTransitions.some(({ service, at }) => service === 'kubelet' && at === to)) return failureEvents;
+    const recovery = listKubeletRecoveryEvents(to).map((event) => createServiceEvent('kubelet', event));
+    return [...failureEvents, ...recovery, createStatusEvent('RUNNING', [], to)];
   });
   const restarted = world.restarts
     .filter((restart) => restart.address === address)
     .flatMap(({ service, at }) => {
-      const events = restartEvents(state, service, at).map((event) => ofService(service, event));
-      const ready = machineStatus('RUNNING', [], at + restartDelaysMs.healthy);
-      return [...events.slice(0, 1), machineStatus('RUNNING', ['services'], at), ...events.slice(1), ready];
+      const events = listAutoRestartEvents(state, service, at).map((event) => createServiceEvent(service, event));
+      const ready = createStatusEvent('RUNNING', [], at + restartDelaysMs.healthy);
+      return [...events.slice(0, 1), createStatusEvent('RUNNING', ['services'], at), ...events.slice(1), ready];
     });
   // Restart events are dropped if they fall within a failure, a boot or a reboot.
-  const worse = [...failed, ...booting, ...stretches(world.history, 'rebooting', address)];
+  const worse = [...failed, ...booting, ...findFaultIntervals(world.history, 'rebooting', address)];
   const completed = restarted.filter(({ at }) => !worse.some(({ from, to }) => at >= from && at < to));
-  const commanded = state.serviceTransitions.flatMap(commandedOnce);
-  const ofQuorum = quorumEvents(state).flatMap((event) => [
-    ofService('etcd', event),
-    machineStatus('RUNNING', event.message === healthyMessage ? [] : ['services', 'staticPods'], event.at),
+  const commanded = state.serviceTransitions.flatMap(listServiceCommandEvents);
+  const quorumChanges = listQuorumEvents(state).flatMap((event) => [
+    createServiceEvent('etcd', event),
+    createStatusEvent('RUNNING', event.message === healthyMessage ? [] : ['services', 'staticPods'], event.at),
   ]);
-  const stopped = shutdowns(world, address).flatMap((shutdownInfo) => shutdown(state, shutdownInfo));
-  return [...failures, ...completed, ...commanded, ...ofQuorum, ...stopped];
+  const stopped = listShutdowns(world, address).flatMap((shutdownInfo) => listShutdownEvents(state, shutdownInfo));
+  return [...failures, ...completed, ...commanded, ...quorumChanges, ...stopped];
 }

@@ -1,5 +1,5 @@
 import { appendAction } from './folder.ts';
-import { hashSchematic, officialExtensions } from './schematics.ts';
+import { hashSchematic, practiceFactoryExtensions } from './schematics.ts';
 
 /** Responds like an Image Factory, without a network. The nodes can then install any posted schematic. */
 export function simulateImageFactory(
@@ -8,7 +8,7 @@ export function simulateImageFactory(
   body?: string,
 ): { readonly text: string } | { readonly problem: string } {
   if (url.endsWith('/extensions/official')) {
-    const list = officialExtensions.map(({ name, description }) => ({
+    const list = practiceFactoryExtensions.map(({ name, description }) => ({
       name: `siderolabs/${name}`,
       description,
     }));

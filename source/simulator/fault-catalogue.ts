@@ -1,4 +1,4 @@
-const ofStorage = {
+const storageFaultsByName = {
   'last-replica': { where: 'node', seen: 'The node has the only good replica of a Longhorn volume.' },
   'volume-faulted': { where: 'cluster', seen: 'A Longhorn volume has no good replica.' },
   'rebuild-hangs': { where: 'either', seen: 'Longhorn never finishes rebuilding a replica on the node.' },
@@ -18,7 +18,7 @@ const ofStorage = {
  * `where` is the scope: one `node` (by default the scenario's last), the whole `cluster`, or `either` (by default the
  * cluster). `seen` is one sentence that describes what the user will see.
  */
-export const catalogue = {
+export const faultsByName = {
   'node-down': { where: 'node', seen: 'The node cannot be reached: no route to host.' },
   'node-refused': { where: 'node', seen: 'The node refuses connections.' },
   'node-blackholed': { where: 'node', seen: 'The node swallows packets: every call to it times out.' },
@@ -178,24 +178,24 @@ export const catalogue = {
     seen: 'It restarts after the first order to restore etcd, and forgets it.',
   },
   'etcd-stays': { where: 'node', seen: 'A graceful reset leaves the etcd member behind.' },
-  ...ofStorage,
+  ...storageFaultsByName,
 } as const satisfies Record<string, { where: 'node' | 'cluster' | 'either'; seen: string }>;
 
-export type FaultName = keyof typeof catalogue;
+export type FaultName = keyof typeof faultsByName;
 
-export const faultNames = Object.keys(catalogue) as readonly FaultName[];
+export const faultNames = Object.keys(faultsByName) as readonly FaultName[];
 
 /** Each description is one short sentence about what the user will see. */
-export const faultDescriptions = Object.fromEntries(faultNames.map((name) => [name, catalogue[name].seen])) as Readonly<
-  Record<FaultName, string>
->;
+export const faultDescriptions = Object.fromEntries(
+  faultNames.map((name) => [name, faultsByName[name].seen]),
+) as Readonly<Record<FaultName, string>>;
 
 /** Such a fault never names a node. */
-export function isOfCluster(name: FaultName): boolean {
-  return catalogue[name].where === 'cluster';
+export function isClusterWideFault(name: FaultName): boolean {
+  return faultsByName[name].where === 'cluster';
 }
 
-export const isOfStorage = (name: FaultName): boolean => Object.hasOwn(ofStorage, name);
+export const isStorageFault = (name: FaultName): boolean => Object.hasOwn(storageFaultsByName, name);
 
 export interface Fault {
   readonly name: FaultName;

@@ -1,10 +1,10 @@
-import { type ActiveFault, catalogue, type Fault, type FaultName } from './fault-catalogue.ts';
-import { findNode, type Scenario } from './scenario.ts';
+import { type ActiveFault, type Fault, type FaultName, faultsByName } from './fault-catalogue.ts';
+import { findScenarioNode, type Scenario } from './scenario.ts';
 
 /** Parses text such as `node-down:m1mac` or `half`. The node is checked later, against a scenario. */
-export function readFault(text: string): Fault | { readonly problem: string } {
+export function parseFaultSpec(text: string): Fault | { readonly problem: string } {
   const [name = '', ...rest] = text.split(':');
-  if (!Object.hasOwn(catalogue, name)) return { problem: `unknown fault ${JSON.stringify(name)}` };
+  if (!Object.hasOwn(faultsByName, name)) return { problem: `unknown fault ${JSON.stringify(name)}` };
   if (rest.length > 0 && rest.join(':') === '') return { problem: `${text} names no node` };
   return { name: name as FaultName, node: rest.join(':') || null };
 }
@@ -12,12 +12,12 @@ export function readFault(text: string): Fault | { readonly problem: string } {
 /** Resolves the fault's node to an address, or explains why the scenario cannot have this fault. */
 export function resolveFault(scenario: Scenario, fault: Fault): ActiveFault | { readonly problem: string } {
   const { name } = fault;
-  const { where } = catalogue[name];
+  const { where } = faultsByName[name];
   if (fault.node === null) {
-    return { name, node: where === 'node' ? lastNode(scenario) : null };
+    return { name, node: where === 'node' ? getDefaultFaultNode(scenario) : null };
   }
   if (where === 'cluster') return { problem: `${name} breaks the whole cluster: it takes no node` };
-  const node = findNode(scenario, fault.node);
+  const node = findScenarioNode(scenario, fault.node);
   if (node) return { name, node: node.address };
   const names = scenario.bare?.map((machine) => machine.name) ?? scenario.nodes.map(({ hostname }) => hostname);
   const known = names.length > 10 ? `${names.length} others` : names.join(', ');
@@ -25,7 +25,7 @@ export function resolveFault(scenario: Scenario, fault: Fault): ActiveFault | { 
 }
 
 /** With bare machines, this is the last one that is waiting for a configuration. */
-function lastNode({ nodes, bare = [] }: Scenario): string | null {
+function getDefaultFaultNode({ nodes, bare = [] }: Scenario): string | null {
   const waiting = bare.findLast(({ kind }) => kind === 'waiting')?.node;
   return (waiting ?? nodes.at(-1))?.address ?? null;
 }
@@ -34,19 +34,19 @@ function lastNode({ nodes, bare = [] }: Scenario): string | null {
 type FaultIndex = ReadonlyMap<FaultName, ReadonlySet<string | null>>;
 
 /** Faults are looked up dozens of times per node, which adds up in a large cluster. */
-const indexes = new WeakMap<readonly ActiveFault[], FaultIndex>();
+const faultIndexCache = new WeakMap<readonly ActiveFault[], FaultIndex>();
 
 function getFaultIndex(faults: readonly ActiveFault[]): FaultIndex {
-  const known = indexes.get(faults);
+  const known = faultIndexCache.get(faults);
   if (known) return known;
   const index = new Map<FaultName, Set<string | null>>();
   for (const { name, node } of faults) index.set(name, (index.get(name) ?? new Set()).add(node));
-  indexes.set(faults, index);
+  faultIndexCache.set(faults, index);
   return index;
 }
 
 /** A fault applies to a node if it names that node or the whole cluster. */
-export function holds(faults: readonly ActiveFault[], name: FaultName, address: string): boolean {
+export function isFaultActive(faults: readonly ActiveFault[], name: FaultName, address: string): boolean {
   const nodes = getFaultIndex(faults).get(name);
   return nodes !== undefined && (nodes.has(address) || nodes.has(null));
 }
@@ -57,10 +57,10 @@ export function holds(faults: readonly ActiveFault[], name: FaultName, address: 
  */
 export type Reachability = 'answers' | 'no-route' | 'refused' | 'blackholed' | 'maintenance' | 'stranger';
 
-export function reachability(faults: readonly ActiveFault[], address: string): Reachability {
-  if (holds(faults, 'node-blackholed', address)) return 'blackholed';
-  if (holds(faults, 'node-down', address) || holds(faults, 'powered-off', address)) return 'no-route';
-  if (holds(faults, 'node-refused', address)) return 'refused';
-  if (holds(faults, 'other-cluster', address)) return 'stranger';
-  return holds(faults, 'maintenance', address) ? 'maintenance' : 'answers';
+export function getReachability(faults: readonly ActiveFault[], address: string): Reachability {
+  if (isFaultActive(faults, 'node-blackholed', address)) return 'blackholed';
+  if (isFaultActive(faults, 'node-down', address) || isFaultActive(faults, 'powered-off', address)) return 'no-route';
+  if (isFaultActive(faults, 'node-refused', address)) return 'refused';
+  if (isFaultActive(faults, 'other-cluster', address)) return 'stranger';
+  return isFaultActive(faults, 'maintenance', address) ? 'maintenance' : 'answers';
 }

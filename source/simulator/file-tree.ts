@@ -1,14 +1,14 @@
 import { posix } from 'node:path';
 import { listSimulatedContainers, type SimulatedContainer } from './containers.ts';
 import { getFakeImageDigest, listSimulatedImages } from './images.ts';
-import { keptKernelLog } from './kept-kernel-log.ts';
-import { simulatedPodUid } from './kernel-lines.ts';
-import { getSimulatedContainerLog, keptLines } from './logs.ts';
-import { machineConfiguration } from './machine-configuration.ts';
+import { buildKernelLogFile } from './kept-kernel-log.ts';
+import { getSimulatedPodUid } from './kernel-lines.ts';
+import { getSimulatedContainerLog, maxRetainedLogLines } from './logs.ts';
+import { getNodeConfigurationText } from './machine-configuration.ts';
 import { listSensorChips } from './meters/sensors.ts';
 import { parseMinorVersion } from './scenario.ts';
-import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world-state.ts';
+import { seededRandom } from './seeded.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** Describes a file, folder or link on a simulated machine. */
 export interface SimulatedFile {
@@ -29,7 +29,7 @@ export interface SimulatedFile {
 }
 
 /** Builds files that share one modification time and SELinux label. */
-interface Builder {
+interface FileTreeBuilder {
   folder(name: string, ...entries: readonly SimulatedFile[]): SimulatedFile;
   file(name: string, bytes: number, text?: () => string): SimulatedFile;
   /** Creates a text file whose size follows from its content. */
@@ -37,9 +37,9 @@ interface Builder {
   link(name: string, target: string): SimulatedFile;
 }
 
-const byName = (a: SimulatedFile, b: SimulatedFile): number => (a.name < b.name ? -1 : 1);
+const compareByName = (a: SimulatedFile, b: SimulatedFile): number => (a.name < b.name ? -1 : 1);
 
-function createBuilder(modifiedAt: number, label: string): Builder {
+function createFileTreeBuilder(modifiedAt: number, label: string): FileTreeBuilder {
   const common = { modifiedAt, label };
   return {
     folder: (name, ...entries) => ({
@@ -47,7 +47,7 @@ function createBuilder(modifiedAt: number, label: string): Builder {
       name,
       mode: 'drwxr-xr-x',
       bytes: 4096,
-      entries: entries.toSorted(byName),
+      entries: entries.toSorted(compareByName),
     }),
     file: (name, bytes, text) => ({
       ...common,
@@ -82,7 +82,7 @@ export function getTotalBytes({ bytes, entries = [] }: SimulatedFile): number {
 const maxSymlinkDepth = 20;
 
 /** Follows links, and returns the target under its own name. Returns null if nothing is at the path. */
-export function findFile(root: SimulatedFile, path: string, links = maxSymlinkDepth): SimulatedFile | null {
+export function findSimulatedFile(root: SimulatedFile, path: string, links = maxSymlinkDepth): SimulatedFile | null {
   const names = path.split('/').filter((name) => name !== '' && name !== '.');
   let current = root;
   for (const [at, name] of names.entries()) {
@@ -90,81 +90,99 @@ export function findFile(root: SimulatedFile, path: string, links = maxSymlinkDe
     if (!entry || links === 0) return null;
     if (entry.target !== undefined) {
       const before = entry.target.startsWith('/') ? [] : names.slice(0, at);
-      return findFile(root, posix.join('/', ...before, entry.target, ...names.slice(at + 1)), links - 1);
+      return findSimulatedFile(root, posix.join('/', ...before, entry.target, ...names.slice(at + 1)), links - 1);
     }
     current = entry;
   }
   return current;
 }
 
-const label = 'system_u:object_r:ephemeral_t:s0';
+const ephemeralSelinuxLabel = 'system_u:object_r:ephemeral_t:s0';
 
 /** These are shares of the used space that nothing else accounts for. Image layers take the rest. */
-const shares = { log: 0.24, data: 0.1 } as const;
-const layers = 24;
+const diskUsageShares = { log: 0.24, data: 0.1 } as const;
+const imageLayerCount = 24;
 
 /** At most this much of a log is printed. The text is repeated to reach its size. */
 const maxLogTextBytes = 20 * 1024 * 1024;
 
-function logText(world: World, state: NodeState, { id }: SimulatedContainer, bytes: number): string {
+function buildPodLogText(world: World, state: SimulatedNodeState, { id }: SimulatedContainer, bytes: number): string {
   const log = getSimulatedContainerLog(world, state, id);
-  const text = (log?.tail(keptLines, world.now) ?? []).map((line) => line.text).join('\n');
+  const text = (log?.tail(maxRetainedLogLines, world.now) ?? []).map((line) => line.text).join('\n');
   const times = Math.ceil(Math.min(bytes, maxLogTextBytes) / Math.max(1, text.length));
   return Array.from({ length: Math.max(1, times) }, () => text).join('\n');
 }
 
-const podFolder = ({ pod }: SimulatedContainer, { node }: NodeState): string =>
-  `${pod.replace('/', '_')}_${simulatedPodUid(node, pod)}`;
+const getPodFolderName = ({ pod }: SimulatedContainer, { node }: SimulatedNodeState): string =>
+  `${pod.replace('/', '_')}_${getSimulatedPodUid(node, pod)}`;
 
 /** The web server's log grows without limit. The kubelet rotates the others. */
-function logBytes(container: SimulatedContainer, { bootedAt, life }: NodeState, now: number, rest: number) {
-  if (container.pod.startsWith('default/web')) return Math.round(rest * shares.log);
+function getPodLogBytes(
+  container: SimulatedContainer,
+  { bootedAt, life }: SimulatedNodeState,
+  now: number,
+  fillBytes: number,
+) {
+  if (container.pod.startsWith('default/web')) return Math.round(fillBytes * diskUsageShares.log);
   const written = life ? Math.round((now - bootedAt) / 10) : 4_200_000;
   return 200_000 + (written % 10_000_000);
 }
 
-function logs(make: Builder, world: World, state: NodeState, rest: number): SimulatedFile {
+function buildLogFolder(
+  make: FileTreeBuilder,
+  world: World,
+  state: SimulatedNodeState,
+  fillBytes: number,
+): SimulatedFile {
   const containers = listSimulatedContainers(world, state);
   const getContainerName = (one: SimulatedContainer): string => one.id.split(':')[1] ?? '';
   const pods = containers.map((one) => {
-    const bytes = logBytes(one, state, world.now, rest);
-    const log = make.file('0.log', bytes, () => logText(world, state, one, bytes));
-    return make.folder(podFolder(one, state), make.folder(getContainerName(one), log));
+    const bytes = getPodLogBytes(one, state, world.now, fillBytes);
+    const log = make.file('0.log', bytes, () => buildPodLogText(world, state, one, bytes));
+    return make.folder(getPodFolderName(one, state), make.folder(getContainerName(one), log));
   });
   const links = containers.map((one) =>
     make.link(
       `${one.id.replace(/^(.*)\/(.*):(.*):(.*)$/, '$2_$1_$3-$4')}.log`,
-      `/var/log/pods/${podFolder(one, state)}/${getContainerName(one)}/0.log`,
+      `/var/log/pods/${getPodFolderName(one, state)}/${getContainerName(one)}/0.log`,
     ),
   );
   const audit = make.folder(
     'kube',
-    make.file('kube-apiserver.log', 104_857_600, () => auditLine),
+    make.file('kube-apiserver.log', 104_857_600, () => sampleAuditLogLine),
   );
   return make.folder(
     'log',
     ...(state.node.role === 'controlplane' ? [make.folder('audit', audit)] : []),
     make.folder('containers', ...links),
     ...(parseMinorVersion(state.node.talosVersion) >= 12
-      ? [make.file('kernel.log', 18_400, () => keptKernelLog(world, state))]
+      ? [make.file('kernel.log', 18_400, () => buildKernelLogFile(world, state))]
       : []),
     make.folder('pods', ...pods),
   );
 }
 
-const auditLine =
+const sampleAuditLogLine =
   '{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"Metadata","verb":"get","requestURI":"/readyz"}';
 
-function containerd(make: Builder, world: World, state: NodeState, rest: number): SimulatedFile {
+function buildContainerdFolder(
+  make: FileTreeBuilder,
+  world: World,
+  state: SimulatedNodeState,
+  fillBytes: number,
+): SimulatedFile {
   const images = [...listSimulatedImages(world, state, 'cri'), ...listSimulatedImages(world, state, 'system')];
   const names = new Set(images.map(({ name }) => name));
   const blobs = [...names].map((name) =>
-    make.file(getFakeImageDigest(name).replace('sha256:', ''), 20_000_000 + (seeded(name) % 90_000_000)),
+    make.file(getFakeImageDigest(name).replace('sha256:', ''), 20_000_000 + (seededRandom(name) % 90_000_000)),
   );
-  const weights = Array.from({ length: layers }, (_, at) => 1 + (seeded(state.node.nodeId, 'layer', at) % 40));
+  const weights = Array.from(
+    { length: imageLayerCount },
+    (_, at) => 1 + (seededRandom(state.node.nodeId, 'layer', at) % 40),
+  );
   const all = weights.reduce((sum, weight) => sum + weight, 0);
   const snapshots = weights.map((weight, at) => {
-    const bytes = Math.round((rest * (1 - shares.log - shares.data) * weight) / all);
+    const bytes = Math.round((fillBytes * (1 - diskUsageShares.log - diskUsageShares.data) * weight) / all);
     return make.folder(String(at + 1), make.folder('fs', make.folder('usr', make.file('layer', bytes))));
   });
   return make.folder(
@@ -179,7 +197,7 @@ function containerd(make: Builder, world: World, state: NodeState, rest: number)
   );
 }
 
-function kubelet(make: Builder): SimulatedFile {
+function buildKubeletFolder(make: FileTreeBuilder): SimulatedFile {
   const key = 'kubelet-client-2026-11-20-08-15-02.pem';
   return make.folder(
     'kubelet',
@@ -195,7 +213,7 @@ function kubelet(make: Builder): SimulatedFile {
   );
 }
 
-function etcd(make: Builder): SimulatedFile {
+function buildEtcdFolder(make: FileTreeBuilder): SimulatedFile {
   const wal = make.file('0000000000000004-0000000000021ff2.wal', 64_000_000);
   return make.folder(
     'etcd',
@@ -204,13 +222,13 @@ function etcd(make: Builder): SimulatedFile {
 }
 
 /** Simulates a user's own volume, with all kinds of awkward file names. */
-function data(make: Builder, rest: number): SimulatedFile {
+function buildUserDataFolder(make: FileTreeBuilder, fillBytes: number): SimulatedFile {
   return make.folder(
     'mnt',
     make.folder(
       'data',
       make.file('-rf', 12),
-      make.folder('Photos of 2026', make.file('summer.tar', Math.round(rest * shares.data))),
+      make.folder('Photos of 2026', make.file('summer.tar', Math.round(fillBytes * diskUsageShares.data))),
       make.text('two  blanks.txt', 'There are two blanks in the name.'),
       make.text('東京の地図.txt', '渋谷 新宿 上野'),
       make.link('gone', '/var/mnt/nowhere'),
@@ -219,30 +237,30 @@ function data(make: Builder, rest: number): SimulatedFile {
 }
 
 /** /var is as full as `mounts` reports, mostly with images and one log that is never rotated. */
-function varFiles(world: World, state: NodeState): SimulatedFile {
+function buildVarFolder(world: World, state: SimulatedNodeState): SimulatedFile {
   const { totalBytes, availableBytes } = state.installed.ephemeral;
-  const make = createBuilder(state.life ? world.now - 40_000 : state.bootedAt, label);
-  const build = (rest: number): SimulatedFile =>
+  const make = createFileTreeBuilder(state.life ? world.now - 40_000 : state.bootedAt, ephemeralSelinuxLabel);
+  const build = (fillBytes: number): SimulatedFile =>
     make.folder(
       'var',
       make.folder(
         'lib',
         make.folder('cni'),
-        containerd(make, world, state, rest),
-        ...(state.node.role === 'controlplane' ? [etcd(make)] : []),
-        kubelet(make),
+        buildContainerdFolder(make, world, state, fillBytes),
+        ...(state.node.role === 'controlplane' ? [buildEtcdFolder(make)] : []),
+        buildKubeletFolder(make),
       ),
-      logs(make, world, state, rest),
-      data(make, rest),
+      buildLogFolder(make, world, state, fillBytes),
+      buildUserDataFolder(make, fillBytes),
       make.link('run', '/run'),
     );
   return build(Math.max(0, totalBytes - availableBytes - getTotalBytes(build(0))));
 }
 
-const secret = (name: string): string => `FAKE-SECRET-${name}-of-the-practice-cluster`;
+const formatFakeSecret = (name: string): string => `FAKE-SECRET-${name}-of-the-practice-cluster`;
 
-function etc({ node, bootedAt }: NodeState): SimulatedFile {
-  const make = createBuilder(bootedAt, 'system_u:object_r:etc_t:s0');
+function buildEtcFolder({ node, bootedAt }: SimulatedNodeState): SimulatedFile {
+  const make = createFileTreeBuilder(bootedAt, 'system_u:object_r:etc_t:s0');
   const release = [
     'NAME="Talos"',
     'ID=talos',
@@ -257,8 +275,8 @@ function etc({ node, bootedAt }: NodeState): SimulatedFile {
     make.text('hosts', `127.0.0.1 localhost\n${node.address} ${node.hostname}\n::1 localhost ip6-localhost`),
     make.folder(
       'kubernetes',
-      make.text('bootstrap-kubeconfig', secret('bootstrap-kubeconfig')),
-      make.text('kubeconfig-kubelet', secret('kubeconfig-kubelet')),
+      make.text('bootstrap-kubeconfig', formatFakeSecret('bootstrap-kubeconfig')),
+      make.text('kubeconfig-kubelet', formatFakeSecret('kubeconfig-kubelet')),
       make.text('kubelet.yaml', 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration'),
     ),
     make.link('localtime', '/usr/share/zoneinfo/Etc/UTC'),
@@ -268,14 +286,14 @@ function etc({ node, bootedAt }: NodeState): SimulatedFile {
   );
 }
 
-function system(world: World, state: NodeState): SimulatedFile {
-  const make = createBuilder(state.bootedAt, 'system_u:object_r:system_state_t:s0');
+function buildSystemFolder(world: World, state: SimulatedNodeState): SimulatedFile {
+  const make = createFileTreeBuilder(state.bootedAt, 'system_u:object_r:system_state_t:s0');
   return make.folder(
     'system',
-    make.folder('secrets', make.folder('kubelet', make.text('kubelet.key', secret('kubelet-key')))),
+    make.folder('secrets', make.folder('kubelet', make.text('kubelet.key', formatFakeSecret('kubelet-key')))),
     make.folder(
       'state',
-      make.text('config.yaml', machineConfiguration(world, state, 'disk').trimEnd()),
+      make.text('config.yaml', getNodeConfigurationText(world, state, 'disk').trimEnd()),
       make.text('node-identity.yaml', `nodeId: ${state.node.nodeId}`),
       make.text('platform-network.yaml', 'addresses: []'),
     ),
@@ -283,38 +301,38 @@ function system(world: World, state: NodeState): SimulatedFile {
 }
 
 /** Only sensors are simulated. Each chip is in its device's folder, and its class has a link to it. */
-function sys({ now }: World, state: NodeState): SimulatedFile {
-  const make = createBuilder(state.bootedAt, 'system_u:object_r:sysfs_t:s0');
+function buildSysFolder({ now }: World, state: SimulatedNodeState): SimulatedFile {
+  const make = createFileTreeBuilder(state.bootedAt, 'system_u:object_r:sysfs_t:s0');
   const chips = listSensorChips(state, now);
-  const below = (some: typeof chips, depth: number): readonly SimulatedFile[] =>
+  const buildSubtree = (some: typeof chips, depth: number): readonly SimulatedFile[] =>
     [...Map.groupBy(some, ({ path }) => path[depth])].flatMap(([name, same]) =>
       name === undefined
         ? Object.entries(same[0]?.files ?? {}).map(([file, value]) => make.text(file, String(value)))
-        : [make.folder(name, ...below(same, depth + 1))],
+        : [make.folder(name, ...buildSubtree(same, depth + 1))],
     );
   const links = chips.map(({ path }) => make.link(path.at(-1) ?? '', `../../devices/${path.join('/')}`));
   return make.folder(
     'sys',
     make.folder('class', make.folder('hwmon', ...links)),
-    make.folder('devices', ...below(chips, 0)),
+    make.folder('devices', ...buildSubtree(chips, 0)),
   );
 }
 
 /** The kernel generates /proc and /sys, so `read` knows more files there than this tree has. */
-export function rootFiles(world: World, state: NodeState): SimulatedFile {
-  const make = createBuilder(state.bootedAt, 'system_u:object_r:rootfs_t:s0');
+export function buildRootFolder(world: World, state: SimulatedNodeState): SimulatedFile {
+  const make = createFileTreeBuilder(state.bootedAt, 'system_u:object_r:rootfs_t:s0');
   return make.folder(
     '/',
     make.link('bin', 'usr/bin'),
     make.folder('dev', { ...make.file('null', 0), mode: 'Dcrw-rw-rw-' }),
-    etc(state),
+    buildEtcFolder(state),
     make.folder('opt'),
     make.folder('proc', make.text('cmdline', ''), make.text('loadavg', ''), make.text('uptime', '')),
     make.folder('run', { ...make.file('machined.sock', 0), mode: 'Srwxr-xr-x' }),
-    sys(world, state),
-    system(world, state),
+    buildSysFolder(world, state),
+    buildSystemFolder(world, state),
     make.folder('tmp'),
     make.folder('usr', make.folder('bin'), make.folder('share', make.folder('zoneinfo', make.folder('Etc')))),
-    varFiles(world, state),
+    buildVarFolder(world, state),
   );
 }

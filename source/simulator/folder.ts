@@ -10,16 +10,16 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Action } from './actions.ts';
+import type { RecordedAction } from './actions.ts';
 import type { CommandLine } from './arguments.ts';
-import type { Moment, Surroundings } from './call.ts';
+import type { ActionLogSnapshot, SimulatorEnvironment } from './call.ts';
 import type { Scenario } from './scenario.ts';
 
 /** This environment variable holds the path of the practice folder. */
-export const folderVariable = 'TALOS_TUI_PRACTICE';
+export const practiceFolderEnvName = 'TALOS_TUI_PRACTICE';
 
 /** All the files have mode 0600. */
-interface FolderFiles {
+interface PracticeFolderPaths {
   readonly scenario: string;
   readonly actions: string;
   readonly talosconfig: string;
@@ -31,7 +31,7 @@ interface FolderFiles {
   readonly configuration: string;
 }
 
-export function folderFiles(directory: string): FolderFiles {
+export function getPracticePaths(directory: string): PracticeFolderPaths {
   return {
     scenario: join(directory, 'scenario.json'),
     actions: join(directory, 'actions.jsonl'),
@@ -44,27 +44,27 @@ export function folderFiles(directory: string): FolderFiles {
 
 /** @throws if the folder is gone */
 export function readScenario(directory: string): Scenario {
-  return JSON.parse(readFileSync(folderFiles(directory).scenario, 'utf8')) as Scenario;
+  return JSON.parse(readFileSync(getPracticePaths(directory).scenario, 'utf8')) as Scenario;
 }
 
 /** The reader returns the same array until a new action is recorded, and its last result if the folder is gone. */
-export function actionReader(directory: string): () => readonly Action[] {
-  const { actions: file } = folderFiles(directory);
+export function createActionReader(directory: string): () => readonly RecordedAction[] {
+  const { actions: file } = getPracticePaths(directory);
   let size = 0;
-  let actions: readonly Action[] = [];
+  let actions: readonly RecordedAction[] = [];
   return () => {
     const current = statSync(file, { throwIfNoEntry: false })?.size ?? size;
     if (current === size) return actions;
     const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
     size = current;
-    actions = lines.map((line) => JSON.parse(line) as Action);
+    actions = lines.map((line) => JSON.parse(line) as RecordedAction);
     return actions;
   };
 }
 
 /** A single small write in append mode keeps the lines of concurrent writers from mixing. */
-export function appendAction(directory: string, action: Action): void {
-  appendFileSync(folderFiles(directory).actions, `${JSON.stringify(action)}\n`, { mode: 0o600 });
+export function appendAction(directory: string, action: RecordedAction): void {
+  appendFileSync(getPracticePaths(directory).actions, `${JSON.stringify(action)}\n`, { mode: 0o600 });
 }
 
 /**
@@ -72,22 +72,29 @@ export function appendAction(directory: string, action: Action): void {
  * is moved to just after that poll, so that a stream misses nothing.
  * @param read - returns all actions, as the same array until there is a new one
  */
-export function createActionObserver(read: () => readonly Action[], clock: () => number): () => Moment {
-  let before: readonly Action[] | null = null;
-  let last: Moment | null = null;
+export function createActionObserver(
+  read: () => readonly RecordedAction[],
+  clock: () => number,
+): () => ActionLogSnapshot {
+  let before: readonly RecordedAction[] | null = null;
+  let last: ActionLogSnapshot | null = null;
   return () => {
     const actions = read();
     const now = clock();
-    const known = last;
-    if (!known) last = { actions, now };
-    else if (actions === before) last = { ...known, now };
-    else last = { actions: [...known.actions, ...late(actions.slice(known.actions.length), known.now)], now };
+    const previous = last;
+    if (!previous) last = { actions, now };
+    else if (actions === before) last = { ...previous, now };
+    else
+      last = {
+        actions: [...previous.actions, ...postponeLateActions(actions.slice(previous.actions.length), previous.now)],
+        now,
+      };
     before = actions;
     return last;
   };
 }
 
-function late(actions: readonly Action[], after: number): readonly Action[] {
+function postponeLateActions(actions: readonly RecordedAction[], after: number): readonly RecordedAction[] {
   return actions.map((action) => (action.at > after ? action : { ...action, at: after + 1 }));
 }
 
@@ -95,17 +102,17 @@ function late(actions: readonly Action[], after: number): readonly Action[] {
  * Connects one invocation of the simulated talosctl to the files of its practice folder.
  * @param talosconfig - the file named in the environment, or undefined for the practice cluster's own
  */
-export function inFolder(
+export function openPracticeEnvironment(
   directory: string,
   scenario: Scenario,
   talosconfig: string | undefined,
-): Omit<Surroundings, 'stdout' | 'stderr' | 'wait' | 'pause'> {
-  const { kubeconfig, talosconfig: own } = folderFiles(directory);
-  const talosconfigOf = (line: CommandLine): string => line.talosconfig ?? talosconfig ?? own;
+): Omit<SimulatorEnvironment, 'stdout' | 'stderr' | 'wait' | 'pause'> {
+  const { kubeconfig, talosconfig: defaultTalosconfig } = getPracticePaths(directory);
+  const talosconfigOf = (line: CommandLine): string => line.talosconfig ?? talosconfig ?? defaultTalosconfig;
   return {
     scenario,
     talosconfigOf,
-    look: createActionObserver(actionReader(directory), Date.now),
+    look: createActionObserver(createActionReader(directory), Date.now),
     hasTalosconfig: (line) => existsSync(talosconfigOf(line)),
     kubeconfig: () => (existsSync(kubeconfig) ? readFileSync(kubeconfig, 'utf8') : null),
     files: {
@@ -120,22 +127,22 @@ export function inFolder(
 }
 
 /** Turns lone surrogates into the raw bytes that they stand for (see `Call.stdout`). */
-export function encoded(text: string): Buffer {
+export function encodeOutputBytes(text: string): Buffer {
   if (text.isWellFormed()) return Buffer.from(text);
   return Buffer.concat(
-    [...text].map((letter) => {
-      const code = letter.codePointAt(0) ?? 0;
-      return code >= 0xdc80 && code <= 0xdcff ? Buffer.of(code & 0xff) : Buffer.from(letter);
+    [...text].map((character) => {
+      const code = character.codePointAt(0) ?? 0;
+      return code >= 0xdc80 && code <= 0xdcff ? Buffer.of(code & 0xff) : Buffer.from(character);
     }),
   );
 }
 
-const name = /^talos-tui-practice-(\d+)-/;
+const folderNamePattern = /^talos-tui-practice-(\d+)-/;
 
 /** The prefix contains the owner's PID, so that a later start can find abandoned folders. */
-export const folderPrefix = `talos-tui-practice-${process.pid}-`;
+export const practiceFolderPrefix = `talos-tui-practice-${process.pid}-`;
 
-function isRunning(pid: number): boolean {
+function isProcessRunning(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch (error) {
@@ -145,10 +152,10 @@ function isRunning(pid: number): boolean {
 }
 
 /** Removes the practice folders of processes that were killed before they could clean up. */
-export function removeLeftovers(parent = tmpdir()): void {
+export function removeStalePracticeFolders(parent = tmpdir()): void {
   for (const entry of readdirSync(parent)) {
-    const pid = Number(name.exec(entry)?.[1] ?? Number.NaN);
-    if (Number.isNaN(pid) || isRunning(pid)) continue;
+    const pid = Number(folderNamePattern.exec(entry)?.[1] ?? Number.NaN);
+    if (Number.isNaN(pid) || isProcessRunning(pid)) continue;
     try {
       rmSync(join(parent, entry), { recursive: true, force: true });
     } catch {

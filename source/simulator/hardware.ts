@@ -1,18 +1,18 @@
-import { type Resource, type ResourcesByType, sinceBoot } from './resource-specs.ts';
-import type { Board, PciDevice } from './scenario.ts';
-import { pick, seeded } from './seeded.ts';
-import type { NodeState } from './world-state.ts';
+import { type ResourceBuildersByType, resourceSinceBoot, type SimulatedResource } from './resource-specs.ts';
+import type { PciDevice, SmbiosBoardInfo } from './scenario.ts';
+import { pickBySeed, seededRandom } from './seeded.ts';
+import type { SimulatedNodeState } from './world-state.ts';
 
 /** Splits text such as "0x1002 AMD" at the first space. */
-function idAndName(text: string): readonly [id: string, name: string] {
+function splitIdAndName(text: string): readonly [id: string, name: string] {
   const at = text.indexOf(' ');
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)];
 }
 
-type Machine = Pick<Board, 'manufacturer' | 'productName' | 'processor' | 'serialnumber' | 'uuid'>;
+type SystemInformation = Pick<SmbiosBoardInfo, 'manufacturer' | 'productName' | 'processor' | 'serialnumber' | 'uuid'>;
 
 /** These values come from the recordings. */
-const ryzen: Machine = {
+const ryzenSystemInformation: SystemInformation = {
   manufacturer: 'ASUS',
   productName: 'System Product Name',
   processor: 'AMD Ryzen 9 5950X 16-Core Processor',
@@ -20,23 +20,23 @@ const ryzen: Machine = {
   uuid: 'aee8ee48-1e46-49d7-ab7f-c57d09a3d5a6',
 };
 
-const others: readonly (readonly [manufacturer: string, productName: string, processor: string])[] = [
+const otherMachineModels: readonly (readonly [manufacturer: string, productName: string, processor: string])[] = [
   ['Intel(R) Client Systems', 'NUC13ANHi7', '13th Gen Intel(R) Core(TM) i7-1360P'],
   ['Dell Inc.', 'PowerEdge R650', 'Intel(R) Xeon(R) Gold 6330 CPU @ 2.00GHz'],
   ['Supermicro', 'AS -1114S-WN10RT', 'AMD EPYC 7232P 8-Core Processor'],
 ];
 
-export function getSystemInformation({ node }: NodeState): Machine {
+export function getSystemInformation({ node }: SimulatedNodeState): SystemInformation {
   if (node.hardware) {
     const { manufacturer, productName, processor, serialnumber, uuid } = node.hardware.board;
     return { manufacturer, productName, processor, serialnumber, uuid };
   }
-  if (node.address === '192.168.1.101') return ryzen;
-  const hex = (part: number): string => seeded(node.nodeId, 'machine', part).toString(16).padStart(8, '0');
+  if (node.address === '192.168.1.101') return ryzenSystemInformation;
+  const hex = (part: number): string => seededRandom(node.nodeId, 'machine', part).toString(16).padStart(8, '0');
   const [manufacturer, productName, processor] =
     node.architecture === 'arm64'
       ? (['Apple', 'Mac mini (M1, 2020)', 'Apple M1'] as const)
-      : (pick(others, seeded(node.nodeId, 'make')) as (typeof others)[number]);
+      : (pickBySeed(otherMachineModels, seededRandom(node.nodeId, 'make')) as (typeof otherMachineModels)[number]);
   const all = [0, 1, 2, 3].map(hex).join('');
   return {
     manufacturer,
@@ -47,7 +47,7 @@ export function getSystemInformation({ node }: NodeState): Machine {
   };
 }
 
-function getProcessorDetails({ node }: NodeState, processor: string) {
+function getProcessorDetails({ node }: SimulatedNodeState, processor: string) {
   const { cores, architecture, hardware } = node;
   if (hardware) {
     const { board } = hardware;
@@ -57,11 +57,11 @@ function getProcessorDetails({ node }: NodeState, processor: string) {
   return { cores, threads, manufacturer: processor.split(' ')[0] ?? '' };
 }
 
-function pciDevice(state: NodeState, device: PciDevice): Resource {
-  const [classId, name] = idAndName(device.class);
-  const [subclassId, subclass] = idAndName(device.subclass);
-  const [vendorId, vendor] = idAndName(device.vendor);
-  const [productId, product] = idAndName(device.product);
+function toPciDeviceResource(state: SimulatedNodeState, device: PciDevice): SimulatedResource {
+  const [classId, name] = splitIdAndName(device.class);
+  const [subclassId, subclass] = splitIdAndName(device.subclass);
+  const [vendorId, vendor] = splitIdAndName(device.vendor);
+  const [productId, product] = splitIdAndName(device.product);
   const spec = {
     class: name,
     class_id: classId,
@@ -73,10 +73,10 @@ function pciDevice(state: NodeState, device: PciDevice): Resource {
     product_id: productId,
     ...(device.driver === undefined ? {} : { driver: device.driver }),
   };
-  return sinceBoot(state, device.id, spec);
+  return resourceSinceBoot(state, device.id, spec);
 }
 
-function modules(state: NodeState): readonly Resource[] {
+function listMemoryModules(state: SimulatedNodeState): readonly SimulatedResource[] {
   const isRyzen = state.node.address === '192.168.1.101';
   const sizeMiB = isRyzen ? 32_768 : Math.floor(state.node.memoryMegabytes / 2);
   return ['DIMM_A1', 'DIMM_B1'].map((deviceLocator) => {
@@ -87,15 +87,15 @@ function modules(state: NodeState): readonly Resource[] {
       sizeMiB,
       speed: isRyzen ? 3600 : 3200,
     };
-    return sinceBoot(state, deviceLocator, spec);
+    return resourceSinceBoot(state, deviceLocator, spec);
   });
 }
 
-export const hardwareResources: ResourcesByType = {
+export const hardwareResourcesByType: ResourceBuildersByType = {
   systeminformations: (state) => {
     const { processor: _, ...machine } = getSystemInformation(state);
     const spec = { ...machine, version: '1.0', wakeUpType: 'Power Switch' };
-    return [sinceBoot(state, 'systeminformation', spec)];
+    return [resourceSinceBoot(state, 'systeminformation', spec)];
   },
   processors: (state) => {
     const { processor } = getSystemInformation(state);
@@ -109,8 +109,8 @@ export const hardwareResources: ResourcesByType = {
       socket: 'CPU-0',
       threadCount: threads,
     };
-    return [sinceBoot(state, 'CPU-0', spec)];
+    return [resourceSinceBoot(state, 'CPU-0', spec)];
   },
-  pcidevices: (state) => (state.node.hardware?.devices ?? []).map((device) => pciDevice(state, device)),
-  memorymodules: modules,
+  pcidevices: (state) => (state.node.hardware?.devices ?? []).map((device) => toPciDeviceResource(state, device)),
+  memorymodules: listMemoryModules,
 };

@@ -1,11 +1,19 @@
-import { type Call, fail, getClientRole, notAuthorized, reachOne, requestAllNodes, targets } from './call.ts';
+import {
+  connectToSingleNode,
+  failCall,
+  getClientRole,
+  getTargetNodes,
+  notAuthorizedError,
+  requestAllNodes,
+  type TalosctlCall,
+} from './call.ts';
 import { sha256 } from './checksums.ts';
 import { listSimulatedContainers } from './containers.ts';
-import { holds } from './faults.ts';
-import { humanBytes, table, timestamp } from './go-format.ts';
-import { isTalosctlFrom, parseMinorVersion } from './scenario.ts';
-import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world-state.ts';
+import { isFaultActive } from './faults.ts';
+import { formatGoTable, formatResourceTimestamp, humanizeBytes } from './go-format.ts';
+import { isTalosctlAtLeast, parseMinorVersion } from './scenario.ts';
+import { seededRandom } from './seeded.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 type ImageNamespace = 'cri' | 'system';
 
@@ -19,17 +27,17 @@ interface SimulatedImage {
 }
 
 /** A machine's initial images are dated this long before its boot. */
-const pulledBeforeBoot = 4000;
+const initialPullLeadMs = 4000;
 
 /** Talos deletes an unused system image after this long (constants.ImageGCGracePeriod). */
-const unusedFor = 3_600_000;
+const maxUnusedImageAgeMs = 3_600_000;
 
 /** In the recordings all images have the same size. With `life` on, each has its own. */
-const getImageBytes = (name: string, { life }: NodeState): number =>
-  life ? 8_000_000 + (seeded(name, 'bytes') % 140_000_000) : 54_000_000;
+const getImageBytes = (name: string, { life }: SimulatedNodeState): number =>
+  life ? 8_000_000 + (seededRandom(name, 'bytes') % 140_000_000) : 54_000_000;
 
 /** With `life` on, a node also has the images of its containers, and leftovers from earlier ones. */
-function pulledByLife(world: World, state: NodeState): readonly string[] {
+function listWorkloadImages(world: World, state: SimulatedNodeState): readonly string[] {
   if (!state.life) return [];
   const running = new Set(listSimulatedContainers(world, state).map(({ image }) => image));
   return [...running, 'registry.k8s.io/web:v0', 'registry.k8s.io/coredns/coredns:v1.11.1'];
@@ -42,7 +50,7 @@ export function getFakeImageDigest(name: string): string {
 /** The `cri` namespace has the Kubernetes images, and `system` has Talos's own. Both include pulled images. */
 export function listSimulatedImages(
   world: World,
-  state: NodeState,
+  state: SimulatedNodeState,
   namespace: ImageNamespace,
 ): readonly SimulatedImage[] {
   const { role, kubernetesVersion, address } = state.node;
@@ -53,14 +61,16 @@ export function listSimulatedImages(
       ...(isControlPlane ? [`registry.k8s.io/kube-apiserver:${kubernetesVersion}`] : []),
       kubelet,
       'registry.k8s.io/pause:3.10',
-      ...pulledByLife(world, state),
+      ...listWorkloadImages(world, state),
     ],
-    system: [...(isControlPlane ? [etcdImage(state)] : []), kubelet],
+    system: [...(isControlPlane ? [getEtcdImage(state)] : []), kubelet],
   }[namespace];
-  const isKept = (at: number): boolean => namespace === 'cri' || world.now - at < unusedFor;
-  const pulled = world.pulled.filter((one) => one.node === address && one.namespace === namespace && isKept(one.at));
+  const isRetained = (at: number): boolean => namespace === 'cri' || world.now - at < maxUnusedImageAgeMs;
+  const pulled = world.pulled.filter(
+    (one) => one.node === address && one.namespace === namespace && isRetained(one.at),
+  );
   const dated = [
-    ...names.map((name) => ({ name, createdAt: state.bootedAt - pulledBeforeBoot })),
+    ...names.map((name) => ({ name, createdAt: state.bootedAt - initialPullLeadMs })),
     ...pulled.map(({ image, at }) => ({ name: image, createdAt: at })),
   ];
   return dated.map((image) => ({
@@ -70,27 +80,27 @@ export function listSimulatedImages(
   }));
 }
 
-function etcdImage({ node }: NodeState): string {
+function getEtcdImage({ node }: SimulatedNodeState): string {
   const minor = parseMinorVersion(node.talosVersion);
   return `gcr.io/etcd-development/etcd:${minor < 11 ? 'v3.5.11' : 'v3.6.5'}`;
 }
 
 /** Returns containerd's error message, or null if the machine can pull the image. */
-export function pullProblem(world: World, state: NodeState, image: string): string | null {
+export function findImagePullError(world: World, state: SimulatedNodeState, image: string): string | null {
   const unresolved = `failed to resolve reference "${image}"`;
-  if (holds(world.faults, 'pull-fails', state.node.address)) {
+  if (isFaultActive(world.faults, 'pull-fails', state.node.address)) {
     const [registry = ''] = image.split('/');
     return `${unresolved}: failed to do request: Head "https://${registry}/v2/": dial tcp: lookup ${registry}: no such host`;
   }
   const isMissing =
-    holds(world.faults, 'kubernetes-unpublished', state.node.address) &&
+    isFaultActive(world.faults, 'kubernetes-unpublished', state.node.address) &&
     /\bkube/.test(image) &&
     !image.includes(state.node.kubernetesVersion);
-  return isPublished(image) && !isMissing ? null : `${unresolved}: ${image}: not found`;
+  return isImagePublished(image) && !isMissing ? null : `${unresolved}: ${image}: not found`;
 }
 
 /** Accepts any tag that is not a version, and any plausible Talos or Kubernetes version (so not v9.9.9). */
-function isPublished(image: string): boolean {
+function isImagePublished(image: string): boolean {
   const tag = /:(v\d[^/@]*)$/.exec(image)?.[1];
   if (tag === undefined) return true;
   const [, minor = '99', patch = '99'] = /^v1\.(\d+)\.(\d+)(?:-[\w.]+)?$/.exec(tag) ?? [];
@@ -99,66 +109,72 @@ function isPublished(image: string): boolean {
 }
 
 /** Simulates `image list` and `image pull IMAGE`, both with `--namespace`. */
-export async function image(call: Call): Promise<number> {
+export async function simulateImage(call: TalosctlCall): Promise<number> {
   const [, subcommand = '', reference, ...rest] = call.line.words;
   const namespace = call.line.namespace ?? 'cri';
   if (namespace !== 'cri' && namespace !== 'system') {
-    return fail(call, `unsupported namespace ${JSON.stringify(namespace)}`);
+    return failCall(call, `unsupported namespace ${JSON.stringify(namespace)}`);
   }
-  if (subcommand === 'list' && reference === undefined) return list(call, namespace);
+  if (subcommand === 'list' && reference === undefined) return simulateImageList(call, namespace);
   if (subcommand !== 'pull') {
-    return fail(call, `unknown command ${JSON.stringify(subcommand)} for "talosctl image"`);
+    return failCall(call, `unknown command ${JSON.stringify(subcommand)} for "talosctl image"`);
   }
-  if (reference !== undefined && rest.length === 0) return pull(call, namespace, reference);
-  return fail(call, `accepts 1 arg(s), received ${call.line.words.length - 2}`);
+  if (reference !== undefined && rest.length === 0) return simulateImagePull(call, namespace, reference);
+  return failCall(call, `accepts 1 arg(s), received ${call.line.words.length - 2}`);
 }
 
-async function list(call: Call, namespace: ImageNamespace): Promise<number> {
-  const answers = await requestAllNodes(call, 'error listing images', (state) =>
+async function simulateImageList(call: TalosctlCall, namespace: ImageNamespace): Promise<number> {
+  const responses = await requestAllNodes(call, 'error listing images', (state) =>
     listSimulatedImages(call.world, state, namespace),
   );
-  if (!answers) return 1;
-  const hasLabels = isModern(call);
+  if (!responses) return 1;
+  const hasLabels = isTalosctl13OrLater(call);
   const header = ['NODE', 'IMAGE', 'DIGEST', 'SIZE', ...(hasLabels ? ['LABELS'] : []), 'CREATED'];
-  const rows = answers.flatMap(({ target, value }) =>
+  const rows = responses.flatMap(({ target, value }) =>
     value.map(({ name, digest, createdAt, bytes }) => [
       target,
       name,
       digest,
-      humanBytes(bytes),
+      humanizeBytes(bytes),
       ...(hasLabels ? [''] : []),
-      timestamp(createdAt),
+      formatResourceTimestamp(createdAt),
     ]),
   );
-  call.stdout(table([header, ...rows]));
+  call.stdout(formatGoTable([header, ...rows]));
   return 0;
 }
 
-const isModern = ({ world }: Call) => isTalosctlFrom(13, world.scenario);
+const isTalosctl13OrLater = ({ world }: TalosctlCall) => isTalosctlAtLeast(13, world.scenario);
 
 /** talosctl 1.13 uses a new RPC for this, and falls back to the old one for Talos before 1.13. */
-async function pull(call: Call, namespace: ImageNamespace, reference: string): Promise<number> {
-  const state = await reachOne(call, 'image pull');
-  if ('problem' in state) return fail(call, state.problem);
-  const target = targets(call)[0] ?? '';
-  const isNewCall = isModern(call) && ('error' in state || parseMinorVersion(state.node.talosVersion) >= 13);
-  const because = isNewCall ? `error from node ${target}` : 'error pulling image';
-  if ('error' in state) return fail(call, `${because}: ${state.error}`);
+async function simulateImagePull(call: TalosctlCall, namespace: ImageNamespace, reference: string): Promise<number> {
+  const state = await connectToSingleNode(call, 'image pull');
+  if ('problem' in state) return failCall(call, state.problem);
+  const target = getTargetNodes(call)[0] ?? '';
+  const isNewCall = isTalosctl13OrLater(call) && ('error' in state || parseMinorVersion(state.node.talosVersion) >= 13);
+  const errorPrefix = isNewCall ? `error from node ${target}` : 'error pulling image';
+  if ('error' in state) return failCall(call, `${errorPrefix}: ${state.error}`);
   const problem = findPullRpcError(call, state, reference, isNewCall);
-  if (problem !== null) return fail(call, `${because}: ${problem}`);
+  if (problem !== null) return failCall(call, `${errorPrefix}: ${problem}`);
   const { address } = state.node;
-  if (call.world.scenario.life) await call.wait(takes.min + (seeded(address, reference) % takes.spread));
+  if (call.world.scenario.life)
+    await call.wait(pullDurationMs.min + (seededRandom(address, reference) % pullDurationMs.spread));
   call.record({ at: call.look().now, image: reference, namespace, node: address });
   if (isNewCall) call.stderr(`${target}: pulled image ${reference}@${getFakeImageDigest(reference)}\n`);
   return 0;
 }
 
 /** A pull takes this long only with `life` on. */
-const takes = { min: 1500, spread: 2500 } as const;
+const pullDurationMs = { min: 1500, spread: 2500 } as const;
 
-function findPullRpcError({ world }: Call, state: NodeState, reference: string, isNewCall: boolean): string | null {
-  if (getClientRole(world) !== 'os:admin') return notAuthorized.error;
-  const problem = pullProblem(world, state, reference);
+function findPullRpcError(
+  { world }: TalosctlCall,
+  state: SimulatedNodeState,
+  reference: string,
+  isNewCall: boolean,
+): string | null {
+  if (getClientRole(world) !== 'os:admin') return notAuthorizedError.error;
+  const problem = findImagePullError(world, state, reference);
   if (problem === null) return null;
   const message = isNewCall ? problem : `1 error(s) occurred:\n\t${problem}`;
   return `rpc error: code = Unknown desc = failed to pull image "${reference}": ${message}`;

@@ -1,5 +1,5 @@
 /** This is the schematic of the plain ISO, which has no extensions. */
-export const emptySchematic = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
+export const emptySchematicId = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 
 /** Describes how a machine was installed and how it boots, which is what an upgrade depends on. */
 export interface SimulatedInstallation {
@@ -27,7 +27,7 @@ export interface SimulatedInstallation {
 }
 
 /** By default, the machine boots a UKI without secure boot. */
-export function installation(
+export function createInstallation(
   installImage: string | null,
   changes: Partial<SimulatedInstallation> = {},
 ): SimulatedInstallation {

@@ -1,46 +1,46 @@
 import { listSimulatedContainers } from './containers.ts';
 import type { SimulatedNode } from './scenario.ts';
-import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world-state.ts';
+import { seededRandom } from './seeded.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** @param pod - the pod's name in the form `NAMESPACE/POD` */
-export function simulatedPodUid({ nodeId }: SimulatedNode, pod: string): string {
-  const digits = [0, 1, 2, 3].map((part) => seeded(nodeId, pod, part).toString(16).padStart(8, '0')).join('');
+export function getSimulatedPodUid({ nodeId }: SimulatedNode, pod: string): string {
+  const digits = [0, 1, 2, 3].map((part) => seededRandom(nodeId, pod, part).toString(16).padStart(8, '0')).join('');
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12})$/, '$1-$2-4$3-a$4-$5');
 }
 
-export interface LogLine {
+export interface SimulatedLogLine {
   /** This is in ms since the epoch. */
   readonly at: number;
   readonly text: string;
 }
 
 /** `dmesg` and Talos's kernel log file use the same format. */
-export function dmesgLine(
+export function createDmesgLine(
   at: number,
   origin: 'kern: info' | 'kern: notice' | 'kern: err' | 'talos',
   message: string,
-): LogLine {
+): SimulatedLogLine {
   const time = `[${new Date(at).toISOString()}]`;
   if (origin === 'talos') return { at, text: `user: warning: ${time}: [talos] ${message}` };
   return { at, text: `kern: ${origin.slice('kern: '.length).padStart(7)}: ${time}: ${message}` };
 }
 
 /** The kernel logs these lines when the web server reaches its memory limit (mm/oom_kill.c). */
-export function memoryKillLines(world: World, state: NodeState): readonly LogLine[] {
+export function oomKillLogLines(world: World, state: SimulatedNodeState): readonly SimulatedLogLine[] {
   const at = state.node.memoryKillAt;
   if (at === undefined) return [];
   const web = listSimulatedContainers(world, { ...state, drained: false }).find(({ pod }) =>
     pod.startsWith('default/web'),
   );
-  const group = `/kubepods/burstable/pod${simulatedPodUid(state.node, web?.pod ?? '')}`;
+  const group = `/kubepods/burstable/pod${getSimulatedPodUid(state.node, web?.pod ?? '')}`;
   return [
-    dmesgLine(
+    createDmesgLine(
       at,
       'kern: info',
       `oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),mems_allowed=0,oom_memcg=${group},task_memcg=${group}/5d1e,task=nginx,pid=48211,uid=101`,
     ),
-    dmesgLine(
+    createDmesgLine(
       at,
       'kern: err',
       'Memory cgroup out of memory: Killed process 48211 (nginx) total-vm:548212kB, anon-rss:521340kB, file-rss:4096kB, UID:101',

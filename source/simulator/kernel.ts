@@ -1,34 +1,34 @@
-import { busySeconds, memoryShare } from './meters/load.ts';
-import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world-state.ts';
+import { getBusySeconds, getUsedMemoryShare } from './meters/load.ts';
+import { seededRandom } from './seeded.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
-const ofTalos =
+const defaultKernelArguments =
   'console=tty0 init_on_alloc=1 slab_nomerge= pti=on consoleblank=0 nvme_core.io_timeout=4294967295 ' +
   'printk.devkmsg=on selinux=1 module.sig_enforce=1';
 
 /** The result has no trailing newline. */
-export function kernelCommandLine({ scenario }: World, { installed }: NodeState): string {
+export function formatProcCmdline({ scenario }: World, { installed }: SimulatedNodeState): string {
   const { bootedWithUki, board, extraKernelArguments } = installed;
   return [
     ...(bootedWithUki ? [] : ['BOOT_IMAGE=/A/vmlinuz']),
     `talos.platform=${scenario.platform}`,
     ...(board === null ? [] : [`talos.board=${board}`]),
-    ofTalos,
+    defaultKernelArguments,
     // A UKI has its own command line, so the configured extra arguments apply only to GRUB.
     ...(bootedWithUki ? [] : extraKernelArguments),
   ].join(' ');
 }
 
 /** Returns a version 4 UUID that changes with every boot. */
-export function bootId({ node, bootedAt }: NodeState): string {
+export function getSimulatedBootId({ node, bootedAt }: SimulatedNodeState): string {
   const digits = [0, 1, 2, 3]
-    .map((part) => seeded(node.address, bootedAt, part).toString(16).padStart(8, '0'))
+    .map((part) => seededRandom(node.address, bootedAt, part).toString(16).padStart(8, '0'))
     .join('');
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12})$/, '$1-$2-4$3-a$4-$5');
 }
 
 /** The load average fluctuates only with `life` on. */
-export function loadAverage({ now }: World, { node, life, bootedAt }: NodeState): string {
+export function formatProcLoadavg({ now }: World, { node, life, bootedAt }: SimulatedNodeState): string {
   const minutes = (now - bootedAt) / 60_000;
   const swing = (period: number): number => (life ? 0.4 * Math.sin((2 * Math.PI * minutes) / period) : 0);
   const average = (period: number): string => (node.cores * node.load * (1 + swing(period))).toFixed(2);
@@ -36,12 +36,15 @@ export function loadAverage({ now }: World, { node, life, bootedAt }: NodeState)
 }
 
 /** Talos samples CPU and memory at this interval. */
-const interval = 30_000;
+const statsIntervalMs = 30_000;
 
 /** Returns the latest sample at `now`. `version` counts from 1 at boot, and `at` is in ms since the epoch. */
-export function reading(state: NodeState, now: number): { readonly version: number; readonly at: number } {
-  const count = Math.max(0, Math.floor((now - state.bootedAt) / interval));
-  return { version: count + 1, at: state.bootedAt + count * interval };
+export function getStatsSample(
+  state: SimulatedNodeState,
+  now: number,
+): { readonly version: number; readonly at: number } {
+  const count = Math.max(0, Math.floor((now - state.bootedAt) / statsIntervalMs));
+  return { version: count + 1, at: state.bootedAt + count * statsIntervalMs };
 }
 
 interface ProcessorTime {
@@ -53,16 +56,16 @@ interface ProcessorTime {
 }
 
 /** The load is constant unless `life` is on. */
-export function processorTime({ node, bootedAt, life }: NodeState, now: number): ProcessorTime {
+export function getProcessorTime({ node, bootedAt, life }: SimulatedNodeState, now: number): ProcessorTime {
   const { cores, load } = node;
   const uptime = Math.max(0, (now - bootedAt) / 1000);
-  const busy = life ? cores * busySeconds(node, bootedAt, bootedAt + 1000 * uptime) : cores * load * uptime;
+  const busy = life ? cores * getBusySeconds(node, bootedAt, bootedAt + 1000 * uptime) : cores * load * uptime;
   return { user: busy * 0.75, system: busy * 0.25, idle: cores * uptime - busy, uptime };
 }
 
 /** Returns the first lines of /proc/stat. CPU times are in hundredths of a second. */
-export function kernelStatistics({ now }: World, state: NodeState): string {
-  const { user, system, idle } = processorTime(state, now);
+export function formatProcStat({ now }: World, state: SimulatedNodeState): string {
+  const { user, system, idle } = getProcessorTime(state, now);
   const times = (cores: number): string =>
     [user, 0, system, idle, 0, 0, 0, 0, 0, 0].map((part) => Math.floor((100 * part) / cores)).join(' ');
   const { cores } = state.node;
@@ -70,7 +73,7 @@ export function kernelStatistics({ now }: World, state: NodeState): string {
   return [`cpu  ${times(1)}`, ...each, `btime ${Math.floor(state.bootedAt / 1000)}`].join('\n');
 }
 
-interface MemoryUse {
+interface MemoryUsageKilobytes {
   readonly total: number;
   readonly free: number;
   readonly shared: number;
@@ -80,9 +83,9 @@ interface MemoryUse {
 }
 
 /** About a third of the memory is in use. */
-export function memoryUse(state: NodeState, now: number): MemoryUse {
+export function getSimulatedMemoryUsage(state: SimulatedNodeState, now: number): MemoryUsageKilobytes {
   const total = state.node.memoryMegabytes * 1024;
-  const share = state.life ? memoryShare(state.node, now - state.bootedAt, now) : 0.35;
+  const share = state.life ? getUsedMemoryShare(state.node, now - state.bootedAt, now) : 0.35;
   const available = Math.floor(total * (1 - share));
   return {
     total,

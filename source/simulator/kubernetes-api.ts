@@ -3,16 +3,16 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { stringify } from 'yaml';
-import type { Action } from './actions.ts';
-import { actionReader, appendAction, folderFiles, readScenario } from './folder.ts';
-import { evictablePods, nodeObject, objectsAt } from './kubernetes-objects.ts';
-import { servesKubernetes } from './static-pods.ts';
-import { customObjects, storageApis } from './storage/objects.ts';
-import { worldAt } from './world.ts';
-import type { NodeState, World } from './world-state.ts';
+import type { RecordedAction } from './actions.ts';
+import { appendAction, createActionReader, getPracticePaths, readScenario } from './folder.ts';
+import { buildNodeObject, listEvictablePods, objectListersByPath } from './kubernetes-objects.ts';
+import { isApiServerServing } from './static-pods.ts';
+import { listCustomObjects, listStorageApis } from './storage/objects.ts';
+import { getWorldAt } from './world.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** The simulated Kubernetes API runs inside this process. */
-export interface KubernetesApi {
+export interface SimulatedKubernetesApi {
   /** Stops the API and deletes its kubeconfig from the folder. */
   readonly stop: () => void;
 }
@@ -22,23 +22,26 @@ export interface KubernetesApi {
  * does not keep the process alive.
  * @throws a system error if listening is not allowed on this machine
  */
-export async function startKubernetesApi(directory: string): Promise<KubernetesApi> {
+export async function startKubernetesApi(directory: string): Promise<SimulatedKubernetesApi> {
   const scenario = readScenario(directory);
-  const readActions = actionReader(directory);
+  const readActions = createActionReader(directory);
   const token = randomBytes(16).toString('hex');
   const getContext = () => ({
-    world: worldAt(scenario, readActions(), Date.now()),
+    world: getWorldAt(scenario, readActions(), Date.now()),
     token,
-    record: (action: Action) => appendAction(directory, action),
+    record: (action: RecordedAction) => appendAction(directory, action),
   });
-  const [{ url, stop }, each] = await Promise.all([serve(getContext, null), startApiServers(getContext)]);
-  const { kubeconfig, apiServers } = folderFiles(directory);
-  writeFileSync(kubeconfig, kubeconfigFor(scenario.clusterName, url, token), { mode: 0o600, flag: 'wx' });
-  writeFileSync(apiServers, JSON.stringify(each.urls), { mode: 0o600 });
+  const [{ url, stop }, nodeServers] = await Promise.all([
+    startHttpServer(getContext, null),
+    startApiServers(getContext),
+  ]);
+  const { kubeconfig, apiServers } = getPracticePaths(directory);
+  writeFileSync(kubeconfig, buildKubeconfig(scenario.clusterName, url, token), { mode: 0o600, flag: 'wx' });
+  writeFileSync(apiServers, JSON.stringify(nodeServers.urls), { mode: 0o600 });
   return {
     stop() {
       stop();
-      each.stop();
+      nodeServers.stop();
       rmSync(kubeconfig, { force: true });
       rmSync(apiServers, { force: true });
     },
@@ -46,17 +49,17 @@ export async function startKubernetesApi(directory: string): Promise<KubernetesA
 }
 
 /** Each control plane has its own API server, so that a client can see which ones are down. */
-export interface ApiServers {
+export interface SimulatedApiServers {
   /** The keys are node addresses. */
   readonly urls: Readonly<Record<string, string>>;
   readonly stop: () => void;
 }
 
 /** @param getContext - is called for each request */
-export async function startApiServers(getContext: () => Surroundings): Promise<ApiServers> {
+export async function startApiServers(getContext: () => RequestContext): Promise<SimulatedApiServers> {
   const planes = getContext().world.nodes.filter(({ node }) => node.role === 'controlplane');
   const servers = await Promise.all(
-    planes.map(async ({ node: { address } }) => ({ address, ...(await serve(getContext, address)) })),
+    planes.map(async ({ node: { address } }) => ({ address, ...(await startHttpServer(getContext, address)) })),
   );
   return {
     urls: Object.fromEntries(servers.map(({ address, url }) => [address, url])),
@@ -67,20 +70,20 @@ export async function startApiServers(getContext: () => Surroundings): Promise<A
 }
 
 /** @param plane - the control plane's address, or null for the cluster-wide API, which is up if any server is */
-async function serve(getContext: () => Surroundings, plane: string | null) {
+async function startHttpServer(getContext: () => RequestContext, plane: string | null) {
   const server = createServer((request, response) => {
-    const surroundings = getContext();
-    const { world } = surroundings;
+    const context = getContext();
+    const { world } = context;
     // Simulated machines have no real addresses, so a request selects one through its Host header.
     const host = URL.parse(`http://${request.headers.host}`)?.hostname.replace(/^\[|\]$/g, '');
-    const own = world.nodes.find(({ node }) => node.address === (plane ?? host));
-    if (own && !servesKubernetes(own, world)) request.socket.resetAndDestroy();
-    else void handleRequest(request, response, surroundings);
+    const targetNode = world.nodes.find(({ node }) => node.address === (plane ?? host));
+    if (targetNode && !isApiServerServing(targetNode, world)) request.socket.resetAndDestroy();
+    else void handleRequest(request, response, context);
   });
   // Idle connections stay open. A request that raced with a close would be reset, and look like an outage.
   server.keepAliveTimeout = 0;
   server.on('connection', (socket) => socket.unref());
-  const port = await listen(server);
+  const port = await listenOnLoopback(server);
   const stop = (): void => {
     server.close();
     server.closeAllConnections();
@@ -88,7 +91,7 @@ async function serve(getContext: () => Surroundings, plane: string | null) {
   return { url: `http://127.0.0.1:${port}`, stop };
 }
 
-function listen(server: Server): Promise<number> {
+function listenOnLoopback(server: Server): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port));
@@ -97,7 +100,7 @@ function listen(server: Server): Promise<number> {
 }
 
 /** Uses the format that Talos writes. The token works only with the practice cluster. */
-function kubeconfigFor(clusterName: string, server: string, token: string): string {
+function buildKubeconfig(clusterName: string, server: string, token: string): string {
   const user = `admin@${clusterName}`;
   return stringify({
     apiVersion: 'v1',
@@ -110,33 +113,35 @@ function kubeconfigFor(clusterName: string, server: string, token: string): stri
 }
 
 /** A pod takes this long to stop. */
-const evictionMs = 1500;
+const evictionDelayMs = 1500;
 
-interface Surroundings {
+interface RequestContext {
   readonly world: World;
   readonly token: string;
   /** Records a change to the cluster. */
-  readonly record: (action: Action) => void;
+  readonly record: (action: RecordedAction) => void;
 }
 
 async function handleRequest(
   request: IncomingMessage,
   response: ServerResponse,
-  { world, token, record }: Surroundings,
+  { world, token, record }: RequestContext,
 ): Promise<void> {
   // Like a real API server, this does not respond while etcd has no leader.
-  const isOn = world.etcd.leader !== null && world.nodes.some(({ withoutCluster }) => withoutCluster === null);
-  if (!isOn || world.faults.some(({ name }) => name === 'api-down')) {
+  const isAvailable = world.etcd.leader !== null && world.nodes.some(({ withoutCluster }) => withoutCluster === null);
+  if (!isAvailable || world.faults.some(({ name }) => name === 'api-down')) {
     request.socket.resetAndDestroy();
     return;
   }
-  const isKnown = request.headers.authorization === `Bearer ${token}`;
-  if (isKnown && request.url === '/readyz') {
+  const isAuthorized = request.headers.authorization === `Bearer ${token}`;
+  if (isAuthorized && request.url === '/readyz') {
     response.writeHead(200, { 'content-type': 'text/plain' }).end('ok');
     return;
   }
-  const body = isKnown && ['PATCH', 'POST'].includes(request.method ?? '') ? await readRequestBody(request) : '';
-  const { code, value } = isKnown ? routeRequest(request, body, world, record) : refusal(401, 'Unauthorized');
+  const body = isAuthorized && ['PATCH', 'POST'].includes(request.method ?? '') ? await readRequestBody(request) : '';
+  const { code, value } = isAuthorized
+    ? routeRequest(request, body, world, record)
+    : createErrorResponse(401, 'Unauthorized');
   if (typeof value === 'string') response.writeHead(code, { 'content-type': 'text/plain' }).end(value);
   else response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));
 }
@@ -161,68 +166,69 @@ function routeRequest(
   { url: path, method }: IncomingMessage,
   body: string,
   world: World,
-  record: Surroundings['record'],
+  record: RequestContext['record'],
 ): ApiResponse {
   const url = new URL(path ?? '/', 'http://127.0.0.1');
-  if (method === 'PATCH') return patched(url.pathname, body, world, record);
-  if (method === 'DELETE') return deleted(url.pathname, world, record);
-  if (method === 'POST') return evicted(url.pathname, world, record);
-  const list = Object.hasOwn(objectsAt, url.pathname) ? objectsAt[url.pathname] : undefined;
+  if (method === 'PATCH') return handleNodePatch(url.pathname, body, world, record);
+  if (method === 'DELETE') return handleNodeDelete(url.pathname, world, record);
+  if (method === 'POST') return handleEviction(url.pathname, world, record);
+  const list = Object.hasOwn(objectListersByPath, url.pathname) ? objectListersByPath[url.pathname] : undefined;
   if (method !== 'GET')
-    return refusal(
+    return createErrorResponse(
       405,
       'the practice cluster is only read, cordoned, drained and uncordoned, and its nodes are deleted',
     );
   if (!list && url.pathname.startsWith('/api/v1/nodes/')) {
-    const state = nodeAt(url.pathname, world);
-    return 'code' in state ? state : { code: 200, value: nodeObject(state) };
+    const state = findNodeByPath(url.pathname, world);
+    return 'code' in state ? state : { code: 200, value: buildNodeObject(state) };
   }
   // The metrics show no requests for APIs that a newer Kubernetes removes.
   if (url.pathname === '/metrics') return { code: 200, value: 'apiserver_audit_event_total 0\n' };
-  if (url.pathname === '/apis') return { code: 200, value: groupList(world) };
-  return list ? { code: 200, value: page(list(world), url.searchParams) } : customList(url, world);
+  if (url.pathname === '/apis') return { code: 200, value: buildApiGroupList(world) };
+  return list ? { code: 200, value: paginateList(list(world), url.searchParams) } : listCustomResources(url, world);
 }
 
-function groupList(world: World): object {
-  const groups = ['policy/v1', 'storage.k8s.io/v1', ...storageApis(world)].map((groupVersion) => {
+function buildApiGroupList(world: World): object {
+  const groups = ['policy/v1', 'storage.k8s.io/v1', ...listStorageApis(world)].map((groupVersion) => {
     const [name, version] = groupVersion.split('/');
     return { name, versions: [{ groupVersion, version }], preferredVersion: { groupVersion, version } };
   });
   return { kind: 'APIGroupList', apiVersion: 'v1', groups };
 }
 
-function customList({ pathname, searchParams }: URL, world: World): ApiResponse {
+function listCustomResources({ pathname, searchParams }: URL, world: World): ApiResponse {
   const [, group, version, resource = ''] = /^\/apis\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(pathname) ?? [];
   const api = `${group}/${version}`;
-  if (!storageApis(world).includes(api)) return refusal(404, 'the server could not find the requested resource');
+  if (!listStorageApis(world).includes(api))
+    return createErrorResponse(404, 'the server could not find the requested resource');
   if (world.faults.some(({ name }) => name === 'storage-forbidden')) {
     const reason = `User "admin" cannot list resource "${resource}" in API group "${group}" at the cluster scope`;
-    return refusal(403, `${resource}.${group} is forbidden: ${reason}`);
+    return createErrorResponse(403, `${resource}.${group} is forbidden: ${reason}`);
   }
-  return { code: 200, value: page(customObjects(world, api, resource), searchParams) };
+  return { code: 200, value: paginateList(listCustomObjects(world, api, resource), searchParams) };
 }
 
 /** Accepts either kind of merge patch that sets `spec.unschedulable` to true, false or null. */
-function patched(path: string, body: string, world: World, record: Surroundings['record']): ApiResponse {
-  const state = nodeAt(path, world);
+function handleNodePatch(path: string, body: string, world: World, record: RequestContext['record']): ApiResponse {
+  const state = findNodeByPath(path, world);
   if ('code' in state) return state;
-  const wanted = parseUnschedulable(body);
-  if (wanted === undefined) return refusal(400, 'the practice cluster patches spec.unschedulable alone');
+  const requested = parseUnschedulable(body);
+  if (requested === undefined) return createErrorResponse(400, 'the practice cluster patches spec.unschedulable alone');
   const { address: node } = state.node;
-  record(wanted ? { at: world.now, fault: 'cordoned', node } : { at: world.now, clear: 'cordoned', node });
-  return { code: 200, value: nodeObject({ ...state, cordoned: wanted === true }) };
+  record(requested ? { at: world.now, fault: 'cordoned', node } : { at: world.now, clear: 'cordoned', node });
+  return { code: 200, value: buildNodeObject({ ...state, cordoned: requested === true }) };
 }
 
 /** Returns the node that the path names, or a 404 response. */
-function nodeAt(path: string, { nodes }: World): NodeState | ApiResponse {
+function findNodeByPath(path: string, { nodes }: World): SimulatedNodeState | ApiResponse {
   const name = /^\/api\/v1\/nodes\/([^/]+)$/.exec(path)?.[1];
   const state = nodes.find(({ hostname, nodeDeleted }) => hostname === name && !nodeDeleted);
-  return state ?? refusal(404, `nodes "${name ?? ''}" not found`);
+  return state ?? createErrorResponse(404, `nodes "${name ?? ''}" not found`);
 }
 
 /** Deletes the Node object and its cordon. The kubelet recreates the object when it next starts. */
-function deleted(path: string, world: World, record: Surroundings['record']): ApiResponse {
-  const state = nodeAt(path, world);
+function handleNodeDelete(path: string, world: World, record: RequestContext['record']): ApiResponse {
+  const state = findNodeByPath(path, world);
   if ('code' in state) return state;
   const { address: node } = state.node;
   record({ at: world.now, node, nodeDeleted: true });
@@ -232,39 +238,39 @@ function deleted(path: string, world: World, record: Surroundings['record']): Ap
 }
 
 /** Evicts a pod unless its disruption budget forbids that. The pod takes a moment to stop. */
-function evicted(path: string, world: World, record: Surroundings['record']): ApiResponse {
+function handleEviction(path: string, world: World, record: RequestContext['record']): ApiResponse {
   const [, namespace, name] = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction$/.exec(path) ?? [];
   for (const state of world.nodes) {
-    const pod = evictablePods(world, state).find((one) => one.name === `${namespace}/${name}`);
+    const pod = listEvictablePods(world, state).find((one) => one.name === `${namespace}/${name}`);
     if (!pod) continue;
     if (pod.isHeld) {
       const causes = [{ reason: 'DisruptionBudget', message: pod.cause }];
-      return refusal(429, "Cannot evict pod as it would violate the pod's disruption budget.", { causes });
+      return createErrorResponse(429, "Cannot evict pod as it would violate the pod's disruption budget.", { causes });
     }
     const { address: node } = state.node;
     record(
       pod.isFollowed
         ? { at: world.now, node, evictedPod: pod.name }
-        : { at: world.now + evictionMs, node, evicted: true },
+        : { at: world.now + evictionDelayMs, node, evicted: true },
     );
     return { code: 201, value: { kind: 'Status', apiVersion: 'v1', status: 'Success' } };
   }
-  return refusal(404, `pods "${name ?? ''}" not found`);
+  return createErrorResponse(404, `pods "${name ?? ''}" not found`);
 }
 
 /** Returns undefined if the patch does not set that field to a boolean or null. */
 function parseUnschedulable(body: string): boolean | null | undefined {
   try {
     const { spec } = JSON.parse(body) as { spec?: { unschedulable?: unknown } };
-    const wanted = spec?.unschedulable;
-    return wanted === null || typeof wanted === 'boolean' ? wanted : undefined;
+    const requested = spec?.unschedulable;
+    return requested === null || typeof requested === 'boolean' ? requested : undefined;
   } catch {
     return undefined;
   }
 }
 
 /** Filters pods by node name. All pods are running, so a selector by phase matches all of them or none. */
-function selected(all: readonly object[], query: URLSearchParams): readonly object[] {
+function applyFieldSelector(all: readonly object[], query: URLSearchParams): readonly object[] {
   const selector = query.get('fieldSelector') ?? '';
   if (/status\.phase=(?!Running)/.test(selector)) return [];
   const name = /spec\.nodeName=([^,]+)/.exec(selector)?.[1];
@@ -273,8 +279,8 @@ function selected(all: readonly object[], query: URLSearchParams): readonly obje
 }
 
 /** Returns one page of the list, with a `continue` token if there are more. */
-function page(listed: readonly object[], query: URLSearchParams): object {
-  const all = selected(listed, query);
+function paginateList(objects: readonly object[], query: URLSearchParams): object {
+  const all = applyFieldSelector(objects, query);
   const from = Number(query.get('continue') ?? 0) || 0;
   const to = from + (Number(query.get('limit') ?? 0) || all.length);
   return {
@@ -283,6 +289,6 @@ function page(listed: readonly object[], query: URLSearchParams): object {
   };
 }
 
-function refusal(code: number, message: string, details?: object): ApiResponse {
+function createErrorResponse(code: number, message: string, details?: object): ApiResponse {
   return { code, value: { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, details, code } };
 }

@@ -1,36 +1,48 @@
 import { listSimulatedContainers, type SimulatedContainer } from './containers.ts';
-import { holds } from './faults.ts';
-import { guardedPods, persistentVolumes, storageBudgets, storagePods, volumeAttachments } from './storage/objects.ts';
-import type { NodeState, World } from './world-state.ts';
+import { isFaultActive } from './faults.ts';
+import {
+  listPersistentVolumes,
+  listPodEvictionBlockers,
+  listStorageBudgets,
+  listStoragePods,
+  listVolumeAttachments,
+} from './storage/objects.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** The objects have the same form as in the real Kubernetes API, but only the fields that talos-tui reads. */
-export const objectsAt: Readonly<Record<string, (world: World) => readonly object[]>> = {
-  '/api/v1/events': warnings,
-  '/api/v1/nodes': (world) => [...known(world).map(nodeObject), ...known(world).flatMap(earlierObject)],
-  '/api/v1/pods': (world) => [...known(world).flatMap((state) => pods(world, state)), ...storagePods(world)],
-  '/api/v1/persistentvolumes': persistentVolumes,
-  '/apis/policy/v1/poddisruptionbudgets': (world) => [...budgets(world), ...storageBudgets(world)],
-  '/apis/storage.k8s.io/v1/volumeattachments': volumeAttachments,
+export const objectListersByPath: Readonly<Record<string, (world: World) => readonly object[]>> = {
+  '/api/v1/events': listWarningEvents,
+  '/api/v1/nodes': (world) => [
+    ...listRegisteredNodes(world).map(buildNodeObject),
+    ...listRegisteredNodes(world).flatMap(listStaleNodeObjects),
+  ],
+  '/api/v1/pods': (world) => [
+    ...listRegisteredNodes(world).flatMap((state) => listPodObjects(world, state)),
+    ...listStoragePods(world),
+  ],
+  '/api/v1/persistentvolumes': listPersistentVolumes,
+  '/apis/policy/v1/poddisruptionbudgets': (world) => [...listDisruptionBudgets(world), ...listStorageBudgets(world)],
+  '/apis/storage.k8s.io/v1/volumeattachments': listVolumeAttachments,
 };
 
 /** Returns the nodes that have a Node object. The pods of any other node are garbage-collected. */
-function known({ nodes }: World): readonly NodeState[] {
+function listRegisteredNodes({ nodes }: World): readonly SimulatedNodeState[] {
   return nodes.filter(({ nodeDeleted }) => !nodeDeleted);
 }
 
 /** A real unreachable node becomes NotReady after 40 seconds. In the simulator that happens at once. */
-function isReady({ kubernetesReady, reachability, rebooting, goingDown }: NodeState): boolean {
+function isNodeReady({ kubernetesReady, reachability, rebooting, goingDown }: SimulatedNodeState): boolean {
   const isAway = reachability === 'refused' ? rebooting : reachability !== 'answers';
   return kubernetesReady && !isAway && goingDown === null;
 }
 
-function readyCondition(state: NodeState): object {
+function buildReadyCondition(state: SimulatedNodeState): object {
   const changedAt = Math.max(state.nodeStatusChange.at, ...state.reachabilityChanges);
   const lastTransitionTime = new Date(changedAt).toISOString();
-  return { type: 'Ready', status: isReady(state) ? 'True' : 'False', lastTransitionTime };
+  return { type: 'Ready', status: isNodeReady(state) ? 'True' : 'False', lastTransitionTime };
 }
 
-export function nodeObject(state: NodeState): object {
+export function buildNodeObject(state: SimulatedNodeState): object {
   const { hostname, cordoned, node } = state;
   const labels = {
     ...node.nodeLabels,
@@ -40,7 +52,7 @@ export function nodeObject(state: NodeState): object {
     metadata: { name: hostname, labels },
     spec: cordoned ? { unschedulable: true } : {},
     status: {
-      conditions: [readyCondition(state)],
+      conditions: [buildReadyCondition(state)],
       addresses: [
         { type: 'InternalIP', address: node.address },
         { type: 'Hostname', address: hostname },
@@ -50,14 +62,14 @@ export function nodeObject(state: NodeState): object {
 }
 
 /** With the `two-nodes` fault, a Node object remains under the name that Talos first gave the machine. */
-function earlierObject(state: NodeState): readonly object[] {
+function listStaleNodeObjects(state: SimulatedNodeState): readonly object[] {
   if (!state.has('two-nodes')) return [];
   const hostname = `talos-${state.node.nodeId.slice(0, 6).toLowerCase().replace(/^.{3}/, '$&-')}`;
-  return [nodeObject({ ...state, hostname, kubernetesReady: false, cordoned: false })];
+  return [buildNodeObject({ ...state, hostname, kubernetesReady: false, cordoned: false })];
 }
 
 /** talos-tui requests only warning events. */
-function warnings({ faults, now }: World): readonly object[] {
+function listWarningEvents({ faults, now }: World): readonly object[] {
   if (!faults.some(({ name }) => name === 'pod-security')) return [];
   const message =
     'Error creating: pods "jellyfin-7c9d8b6f5-x2k4q" is forbidden: violates PodSecurity "baseline:latest": ' +
@@ -74,9 +86,9 @@ function warnings({ faults, now }: World): readonly object[] {
   ];
 }
 
-type Workload = 'DaemonSet' | 'Node' | 'ReplicaSet' | 'StatefulSet';
+type OwnerKind = 'DaemonSet' | 'Node' | 'ReplicaSet' | 'StatefulSet';
 
-const controllers: Readonly<Record<string, Workload>> = {
+const ownerKindByApp: Readonly<Record<string, OwnerKind>> = {
   flannel: 'DaemonSet',
   'kube-proxy': 'DaemonSet',
   'kube-apiserver': 'Node',
@@ -86,23 +98,26 @@ const controllers: Readonly<Record<string, Workload>> = {
 };
 
 /** Lists the pods that `talosctl containers -k` shows, plus the pod of the `budget` fault. */
-function pods(world: World, state: NodeState): readonly object[] {
+function listPodObjects(world: World, state: SimulatedNodeState): readonly object[] {
   const running = listSimulatedContainers(world, state).map(({ pod: name, id }: SimulatedContainer) => {
     const app = id.split(':')[1] ?? '';
-    const one = pod(state, name, app, controllers[app] ?? 'ReplicaSet');
-    return app === 'flannel' && isNetworkBroken(world, state) ? { ...one, status: crashingStatus(app) } : one;
+    const one = buildPodObject(state, name, app, ownerKindByApp[app] ?? 'ReplicaSet');
+    return app === 'flannel' && isNetworkBroken(world, state) ? { ...one, status: buildCrashLoopStatus(app) } : one;
   });
-  return isPinned(world, state)
-    ? [...running, pod(state, `default/${pinned(state)}-0`, pinned(state), 'StatefulSet')]
+  return hasBudgetFault(world, state)
+    ? [
+        ...running,
+        buildPodObject(state, `default/${getProtectedAppName(state)}-0`, getProtectedAppName(state), 'StatefulSet'),
+      ]
     : running;
 }
 
-function isNetworkBroken({ scenario }: World, { has, node }: NodeState): boolean {
+function isNetworkBroken({ scenario }: World, { has, node }: SimulatedNodeState): boolean {
   const first = scenario.nodes.find(({ address }) => address === node.address);
   return has('upgrade-breaks-network') && node.talosVersion !== first?.talosVersion;
 }
 
-const crashingStatus = (name: string): object => ({
+const buildCrashLoopStatus = (name: string): object => ({
   phase: 'Running',
   conditions: [{ type: 'Ready', status: 'False' }],
   containerStatuses: [
@@ -115,7 +130,7 @@ const crashingStatus = (name: string): object => ({
   ],
 });
 
-function pod(state: NodeState, fullName: string, app: string, kind: Workload): object {
+function buildPodObject(state: SimulatedNodeState, fullName: string, app: string, kind: OwnerKind): object {
   const [namespace, name] = fullName.split('/');
   return {
     metadata: {
@@ -129,16 +144,16 @@ function pod(state: NodeState, fullName: string, app: string, kind: Workload): o
       nodeName: state.hostname,
       containers: [{ name: app, resources: app === 'web' ? { limits: { cpu: '500m', memory: '1Gi' } } : {} }],
     },
-    status: { phase: 'Running', conditions: [readyCondition(state)] },
+    status: { phase: 'Running', conditions: [buildReadyCondition(state)] },
   };
 }
 
-function isPinned({ faults }: World, state: NodeState): boolean {
-  return holds(faults, 'budget', state.node.address);
+function hasBudgetFault({ faults }: World, state: SimulatedNodeState): boolean {
+  return isFaultActive(faults, 'budget', state.node.address);
 }
 
 /** Names the node's single-pod StatefulSet, whose disruption budget forbids eviction. */
-function pinned({ node: { hostname } }: NodeState): string {
+function getProtectedAppName({ node: { hostname } }: SimulatedNodeState): string {
   return `database-${hostname}`;
 }
 
@@ -146,10 +161,12 @@ function pinned({ node: { hostname } }: NodeState): string {
 const maxUnavailableShare = 0.25;
 
 /** Returns how many web pods are healthy, and how many their budget requires. */
-function webPods({ faults, ...world }: World): { readonly healthy: number; readonly desired: number } {
+function countWebPods({ faults, ...world }: World): { readonly healthy: number; readonly desired: number } {
   // The pod of a machine that was switched off or wiped is running elsewhere by now.
-  const nodes = known({ faults, ...world }).filter(({ has }) => !has('powered-off') && !has('maintenance'));
-  const healthy = nodes.filter(isReady).length;
+  const nodes = listRegisteredNodes({ faults, ...world }).filter(
+    ({ has }) => !has('powered-off') && !has('maintenance'),
+  );
+  const healthy = nodes.filter(isNodeReady).length;
   const isBlocked = faults.some(({ name }) => name === 'upgrade-drain-blocked');
   return { healthy, desired: isBlocked ? healthy : nodes.length - Math.ceil(nodes.length * maxUnavailableShare) };
 }
@@ -169,19 +186,25 @@ const formatBudgetCause = (name: string, healthy: number, desired: number): stri
   `The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`;
 
 /** DaemonSet pods and static pods are left out, because a drain does not evict them. */
-export function evictablePods(world: World, state: NodeState): readonly EvictablePod[] {
-  const { healthy, desired } = webPods(world);
+export function listEvictablePods(world: World, state: SimulatedNodeState): readonly EvictablePod[] {
+  const { healthy, desired } = countWebPods(world);
   const web = listSimulatedContainers(world, state).filter(({ id }) => id.split(':')[1] === 'web');
   return [
-    ...(isPinned(world, state)
-      ? [{ name: `default/${pinned(state)}-0`, isHeld: true, cause: formatBudgetCause(pinned(state), 1, 1) }]
+    ...(hasBudgetFault(world, state)
+      ? [
+          {
+            name: `default/${getProtectedAppName(state)}-0`,
+            isHeld: true,
+            cause: formatBudgetCause(getProtectedAppName(state), 1, 1),
+          },
+        ]
       : []),
     ...web.map(({ pod: name }) => ({
       name,
       isHeld: healthy <= desired,
       cause: formatBudgetCause('web', healthy, desired),
     })),
-    ...guardedPods(world)
+    ...listPodEvictionBlockers(world)
       .filter(({ node }) => node === state.hostname)
       .map(({ id, heldBy }) => ({
         name: id,
@@ -192,15 +215,17 @@ export function evictablePods(world: World, state: NodeState): readonly Evictabl
   ];
 }
 
-function budgets(world: World): readonly object[] {
-  const { healthy, desired } = webPods(world);
+function listDisruptionBudgets(world: World): readonly object[] {
+  const { healthy, desired } = countWebPods(world);
   return [
-    budget('web', healthy, desired),
-    ...world.nodes.filter((state) => isPinned(world, state)).map((state) => budget(pinned(state), 1, 1)),
+    buildDisruptionBudget('web', healthy, desired),
+    ...world.nodes
+      .filter((state) => hasBudgetFault(world, state))
+      .map((state) => buildDisruptionBudget(getProtectedAppName(state), 1, 1)),
   ];
 }
 
-function budget(app: string, currentHealthy: number, desiredHealthy: number): object {
+function buildDisruptionBudget(app: string, currentHealthy: number, desiredHealthy: number): object {
   const disruptionsAllowed = Math.max(0, currentHealthy - desiredHealthy);
   return {
     metadata: { namespace: 'default', name: app },

@@ -1,37 +1,43 @@
-import { pick, seeded } from './seeded.ts';
+import { pickBySeed, seededRandom } from './seeded.ts';
 import { minuteMs, secondMs } from './units.ts';
-import type { NodeState } from './world-state.ts';
+import type { SimulatedNodeState } from './world-state.ts';
 
 /** Returns three made-up digits, which are always the same for the same time. */
-function micros(at: number): string {
-  return String(seeded(at) % 1000).padStart(3, '0');
+function getMicrosecondDigits(at: number): string {
+  return String(seededRandom(at) % 1000).padStart(3, '0');
 }
 
 /** Uses the format of Go's log package, such as `2026/11/23 04:57:51.362653`. */
-export function goTime(at: number): string {
-  return `${new Date(at).toISOString().slice(0, 23).replaceAll('-', '/').replace('T', ' ')}${micros(at)}`;
+export function formatGoLogTime(at: number): string {
+  return `${new Date(at).toISOString().slice(0, 23).replaceAll('-', '/').replace('T', ' ')}${getMicrosecondDigits(at)}`;
 }
 
 /** Returns text such as `2026-11-23T04:57:51.226036Z`. */
-function isoTime(at: number): string {
-  return `${new Date(at).toISOString().slice(0, 23)}${micros(at)}Z`;
+function formatIsoMicroTime(at: number): string {
+  return `${new Date(at).toISOString().slice(0, 23)}${getMicrosecondDigits(at)}Z`;
 }
 
 /** Returns text such as `2026-11-23T04:58:06.551111638Z`. */
-function nanoTime(at: number): string {
-  return `${new Date(at).toISOString().slice(0, 23)}${micros(at)}${micros(at + 1)}Z`;
+function formatIsoNanoTime(at: number): string {
+  return `${new Date(at).toISOString().slice(0, 23)}${getMicrosecondDigits(at)}${getMicrosecondDigits(at + 1)}Z`;
 }
 
 /** The container runtime stores output in this form: `2026-11-23T04:58:06.551111638Z stderr F …`. */
-export function criLine(at: number, stream: 'stdout' | 'stderr', text: string): string {
-  return `${nanoTime(at)} ${stream} F ${text}`;
+export function formatCriLogLine(at: number, stream: 'stdout' | 'stderr', text: string): string {
+  return `${formatIsoNanoTime(at)} ${stream} F ${text}`;
 }
 
 /** Returns a line such as `I1123 04:58:16.788450    2271 kubelet.go:163] "…"`. */
-export function klog(level: 'I' | 'W' | 'E', at: number, pid: number, source: string, message: string): string {
+export function formatKlogLine(
+  level: 'I' | 'W' | 'E',
+  at: number,
+  pid: number,
+  source: string,
+  message: string,
+): string {
   const time = new Date(at).toISOString();
   const day = time.slice(5, 10).replace('-', '');
-  return `${level}${day} ${time.slice(11, 23)}${micros(at)} ${String(pid).padStart(7)} ${source}] ${message}`;
+  return `${level}${day} ${time.slice(11, 23)}${getMicrosecondDigits(at)} ${String(pid).padStart(7)} ${source}] ${message}`;
 }
 
 /** Describes how one service writes its log when nothing is wrong. */
@@ -40,32 +46,32 @@ export interface LogGenerator {
   readonly every: number;
   readonly spread: number;
   /** Returns the line written at `at` (ms since the epoch). The random number `chance` picks the message. */
-  readonly text: (state: NodeState, at: number, chance: number) => string;
+  readonly text: (state: SimulatedNodeState, at: number, chance: number) => string;
 }
 
-const uuid = (seed: number) => {
-  const digits = [1, 2, 3, 4].map((part) => seeded(seed, part).toString(16).padStart(8, '0')).join('');
+const createSeededUuid = (seed: number) => {
+  const digits = [1, 2, 3, 4].map((part) => seededRandom(seed, part).toString(16).padStart(8, '0')).join('');
   return digits.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
 };
 
 export const kubeletPid = 2271;
 
-const pods = [
+const samplePodNames = [
   'media/jellyfin-0',
   'home/home-assistant-0',
   'monitoring/prometheus-0',
   'default/registry-5d8f7c9b6-x2k4q',
 ];
 
-function kubelet(_: NodeState, at: number, chance: number): string {
-  const info = (source: string, message: string) => klog('I', at, kubeletPid, source, message);
-  const pod = pick(pods, seeded(chance, 'pod'));
+function generateKubeletLine(_: SimulatedNodeState, at: number, chance: number): string {
+  const info = (source: string, message: string) => formatKlogLine('I', at, kubeletPid, source, message);
+  const pod = pickBySeed(samplePodNames, seededRandom(chance, 'pod'));
   const kind = chance % 20;
   if (kind < 9) {
-    const path = `/var/lib/kubelet/pods/${uuid(chance)}/volumes`;
+    const path = `/var/lib/kubelet/pods/${createSeededUuid(chance)}/volumes`;
     return info(
       'kubelet_volumes.go:163',
-      `"Cleaned up orphaned pod volumes dir" podUID="${uuid(chance)}" path="${path}"`,
+      `"Cleaned up orphaned pod volumes dir" podUID="${createSeededUuid(chance)}" path="${path}"`,
     );
   }
   if (kind < 13) {
@@ -82,7 +88,7 @@ function kubelet(_: NodeState, at: number, chance: number): string {
     );
   if (kind === 18) {
     const version = 4_212_000 + (chance % 900);
-    return klog(
+    return formatKlogLine(
       'W',
       at,
       kubeletPid,
@@ -90,45 +96,46 @@ function kubelet(_: NodeState, at: number, chance: number): string {
       `k8s.io/client-go/informers/factory.go:160: watch of *v1.ConfigMap ended with: too old resource version: ${version}`,
     );
   }
-  return klog(
+  return formatKlogLine(
     'E',
     at,
     kubeletPid,
     'prober_manager.go:197',
-    `"Startup probe already exists for container" pod="${pods[2]}" containerName="app"`,
+    `"Startup probe already exists for container" pod="${samplePodNames[2]}" containerName="app"`,
   );
 }
 
 /** Returns one JSON line in the format of the zap logger. */
-const zap = (level: string, at: number, caller: string, msg: string, rest: object) =>
-  JSON.stringify({ level, ts: isoTime(at), caller, msg, ...rest });
+const formatZapLine = (level: string, at: number, caller: string, msg: string, rest: object) =>
+  JSON.stringify({ level, ts: formatIsoMicroTime(at), caller, msg, ...rest });
 
 /** etcd warns about every request that takes longer than 100 ms. */
-export function slowRequest(at: number, tookMs: number): string {
+export function formatSlowRequestLine(at: number, tookMs: number): string {
   const request = 'key:"/registry/leases/" range_end:"/registry/leases0" count_only:true ';
   const took = `${tookMs.toFixed(1)}ms`;
   const rest = { took, 'expected-duration': '100ms', prefix: 'read-only range ', request };
-  return zap('warn', at, 'txn/util.go:93', 'apply request took too long', rest);
+  return formatZapLine('warn', at, 'txn/util.go:93', 'apply request took too long', rest);
 }
 
-function etcd(state: NodeState, at: number, chance: number): string {
+function generateEtcdLine(state: SimulatedNodeState, at: number, chance: number): string {
   const index = 1_284_000 + Math.floor((at - state.bootedAt) / 15_000);
   const took = `${(10 + (chance % 200) / 10).toFixed(1)}ms`;
   const kind = chance % 10;
-  if (kind < 5) return zap('info', at, 'etcdserver/server.go:2164', 'compacted raft logs', { 'compact-index': index });
+  if (kind < 5)
+    return formatZapLine('info', at, 'etcdserver/server.go:2164', 'compacted raft logs', { 'compact-index': index });
   if (kind < 8) {
-    const rest = { 'compact-revision': index, took, hash: seeded(index), 'current-db-size': '59 MB' };
-    return zap('info', at, 'mvcc/kvstore_compaction.go:72', 'finished scheduled compaction', rest);
+    const rest = { 'compact-revision': index, took, hash: seededRandom(index), 'current-db-size': '59 MB' };
+    return formatZapLine('info', at, 'mvcc/kvstore_compaction.go:72', 'finished scheduled compaction', rest);
   }
   if (kind === 8) {
     const rest = { 'local-member-id': state.node.etcdMemberId, 'local-member-applied-index': index };
-    return zap('info', at, 'etcdserver/server.go:2128', 'triggering snapshot', rest);
+    return formatZapLine('info', at, 'etcdserver/server.go:2128', 'triggering snapshot', rest);
   }
-  return slowRequest(at, 110 + (chance % 200) / 10);
+  return formatSlowRequestLine(at, 110 + (chance % 200) / 10);
 }
 
-function apid({ node }: NodeState, at: number, chance: number): string {
-  const call = pick(
+function generateApidLine({ node }: SimulatedNodeState, at: number, chance: number): string {
+  const call = pickBySeed(
     [
       'machine.MachineService/Version',
       'machine.MachineService/ServiceList',
@@ -138,14 +145,14 @@ function apid({ node }: NodeState, at: number, chance: number): string {
     chance,
   );
   const took = (0.3 + (chance % 90) / 10).toFixed(3);
-  return `${goTime(at)} log.go:98: OK [/${call}] ${took}ms stream Success (:authority=${node.address}:50000;runtime=Talos;user-agent=grpc-go/1.76.0)`;
+  return `${formatGoLogTime(at)} log.go:98: OK [/${call}] ${took}ms stream Success (:authority=${node.address}:50000;runtime=Talos;user-agent=grpc-go/1.76.0)`;
 }
 
-function containerd(_: NodeState, at: number, chance: number): string {
-  const line = (level: string, text: string) => `time="${nanoTime(at)}" level=${level} msg="${text}"`;
+function generateContainerdLine(_: SimulatedNodeState, at: number, chance: number): string {
+  const line = (level: string, text: string) => `time="${formatIsoNanoTime(at)}" level=${level} msg="${text}"`;
   if (chance % 12 === 0) return line('warning', 'cleanup warnings');
-  const id = uuid(chance).replaceAll('-', '');
-  return pick(
+  const id = createSeededUuid(chance).replaceAll('-', '');
+  return pickBySeed(
     [
       line('info', `connecting to shim ${id}`),
       line('info', `StopPodSandbox for \\"${id}\\" returns successfully`),
@@ -160,21 +167,21 @@ function containerd(_: NodeState, at: number, chance: number): string {
 }
 
 /** As recorded on real machines, nearly all lines are API calls, each of which is authorised first. */
-function machined({ node }: NodeState, at: number, chance: number): string {
-  const time = goTime(at);
+function generateMachinedLine({ node }: SimulatedNodeState, at: number, chance: number): string {
+  const time = formatGoLogTime(at);
   const inner = time.slice(0, 19);
   if (chance % 10 === 0) {
-    const says = [
+    const messages = [
       'adjusting time (slew) by 1.2ms via 162.159.200.1, state TIME_OK, status STA_NANO',
       'created dns upstream',
       'controller runtime: reconciled k8s.NodeStatusController',
       'node watch event received: k8s.NodeStatusController',
     ];
-    return `${time} [talos] ${pick(says, chance)}`;
+    return `${time} [talos] ${pickBySeed(messages, chance)}`;
   }
   if (chance % 10 < 4)
     return `${time} machined/authz/authorizer ${inner} authorized ([os:admin os:operator os:reader] includes [os:admin])`;
-  const call = pick(
+  const call = pickBySeed(
     ['cosi.resource.State/List', 'machine.MachineService/ServiceList', 'machine.MachineService/EtcdStatus'],
     chance,
   );
@@ -182,15 +189,18 @@ function machined({ node }: NodeState, at: number, chance: number): string {
   return `${time} machined ${inner} OK [/${call}] ${took}ms unary Success (:authority=localhost;content-type=application/grpc+proxy>proto;proxyfrom=${node.address};runtime=Talos;talos-role=os:admin;user-agent=grpc-go/1.81.0)`;
 }
 
-const plain =
+const createPlainLineGenerator =
   (...texts: readonly string[]): LogGenerator['text'] =>
   (_, at, chance) =>
-    `${goTime(at)} ${pick(texts, chance)}`;
+    `${formatGoLogTime(at)} ${pickBySeed(texts, chance)}`;
 
 /** Talos's controllers log in zap's console format. On a healthy machine, none of them keeps failing. */
-function controllerRuntime(_: NodeState, at: number, chance: number): string {
-  const controller = pick(['k8s.NodeStatusController', 'network.RouteSpecController', 'time.SyncController'], chance);
-  return `${isoTime(at)} DEBUG controller finished {"component": "controller-runtime", "controller": "${controller}"}`;
+function generateControllerLine(_: SimulatedNodeState, at: number, chance: number): string {
+  const controller = pickBySeed(
+    ['k8s.NodeStatusController', 'network.RouteSpecController', 'time.SyncController'],
+    chance,
+  );
+  return `${formatIsoMicroTime(at)} DEBUG controller finished {"component": "controller-runtime", "controller": "${controller}"}`;
 }
 
 const kernelMessages = [
@@ -205,36 +215,44 @@ export const kernelLogGenerator: LogGenerator = {
   every: 80 * secondMs,
   spread: 60 * secondMs,
   text(_, at, chance) {
-    const [priority, message] = pick(kernelMessages, chance);
-    return `kern: ${priority}: [${nanoTime(at)}]: ${message}`;
+    const [priority, message] = pickBySeed(kernelMessages, chance);
+    return `kern: ${priority}: [${formatIsoNanoTime(at)}]: ${message}`;
   },
 };
 
 /** The kubelet writes every 4 to 10 s, and most other services less often. */
-export const voices: Readonly<Record<string, LogGenerator>> = {
-  apid: { every: 20 * secondMs, spread: 12 * secondMs, text: apid },
+export const logGeneratorsByService: Readonly<Record<string, LogGenerator>> = {
+  apid: { every: 20 * secondMs, spread: 12 * secondMs, text: generateApidLine },
   auditd: {
     every: 10 * minuteMs,
     spread: 5 * minuteMs,
-    text: plain('audit: type=1404 enforcing=1', 'audit: backlog limit 64'),
+    text: createPlainLineGenerator('audit: type=1404 enforcing=1', 'audit: backlog limit 64'),
   },
-  'controller-runtime': { every: 25 * secondMs, spread: 20 * secondMs, text: controllerRuntime },
-  containerd: { every: 40 * secondMs, spread: 25 * secondMs, text: containerd },
-  cri: { every: 30 * secondMs, spread: 20 * secondMs, text: containerd },
-  dashboard: { every: 30 * minuteMs, spread: 10 * minuteMs, text: plain('dashboard: screen redrawn') },
-  etcd: { every: 15 * secondMs, spread: 9 * secondMs, text: etcd },
-  kubelet: { every: 7 * secondMs, spread: 3 * secondMs, text: kubelet },
-  machined: { every: 6 * secondMs, spread: 4 * secondMs, text: machined },
-  syslogd: { every: 10 * minuteMs, spread: 5 * minuteMs, text: plain('syslogd: listening on /dev/log') },
+  'controller-runtime': { every: 25 * secondMs, spread: 20 * secondMs, text: generateControllerLine },
+  containerd: { every: 40 * secondMs, spread: 25 * secondMs, text: generateContainerdLine },
+  cri: { every: 30 * secondMs, spread: 20 * secondMs, text: generateContainerdLine },
+  dashboard: {
+    every: 30 * minuteMs,
+    spread: 10 * minuteMs,
+    text: createPlainLineGenerator('dashboard: screen redrawn'),
+  },
+  etcd: { every: 15 * secondMs, spread: 9 * secondMs, text: generateEtcdLine },
+  kubelet: { every: 7 * secondMs, spread: 3 * secondMs, text: generateKubeletLine },
+  machined: { every: 6 * secondMs, spread: 4 * secondMs, text: generateMachinedLine },
+  syslogd: {
+    every: 10 * minuteMs,
+    spread: 5 * minuteMs,
+    text: createPlainLineGenerator('syslogd: listening on /dev/log'),
+  },
   trustd: {
     every: 2 * minuteMs,
     spread: minuteMs,
-    text: plain('[/securityapi.SecurityService/Certificate] OK 2.118ms unary Success'),
+    text: createPlainLineGenerator('[/securityapi.SecurityService/Certificate] OK 2.118ms unary Success'),
   },
   udevd: {
     every: 20 * minuteMs,
     spread: 10 * minuteMs,
-    text: plain('udevd: processed device event', 'udevd: link priority kept'),
+    text: createPlainLineGenerator('udevd: processed device event', 'udevd: link priority kept'),
   },
 };
 
@@ -242,11 +260,11 @@ export const voices: Readonly<Record<string, LogGenerator>> = {
 export const extensionLogGenerator: LogGenerator = {
   every: 5 * minuteMs,
   spread: 3 * minuteMs,
-  text: plain('listening for requests', 'request answered'),
+  text: createPlainLineGenerator('listening for requests', 'request answered'),
 };
 
 /** These are recorded hostile outputs. A lone surrogate U+DC80 to U+DCFF stands for an invalid UTF-8 byte. */
-export const hostileTexts: readonly string[] = [
+export const hostileLogLines: readonly string[] = [
   '\u65e5\u672c\u8a9e\u306e\u30ed\u30b0 \u{1f680}\u{1f525} \ud55c\uad6d\uc5b4 \u{1f469}\u200d\u{1f469}\u200d\u{1f467}\u200d\u{1f466} e\u0301',
   '\u202ertl override\u202c \u2066isolate\u2069',
   '\u001b]8;;http://example.invalid\u001b\\link\u001b]8;;\u001b\\',

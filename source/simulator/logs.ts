@@ -1,36 +1,36 @@
-import type { Stretch } from './actions.ts';
+import type { TimeInterval } from './actions.ts';
 import { listSimulatedContainers } from './containers.ts';
 import { listRuntimeEvents } from './events.ts';
 import type { FaultName } from './fault-catalogue.ts';
-import { type LogLine, memoryKillLines } from './kernel-lines.ts';
+import { oomKillLogLines, type SimulatedLogLine } from './kernel-lines.ts';
 import { restartDelaysMs } from './life.ts';
 import {
-  criLine,
   extensionLogGenerator,
-  goTime,
-  hostileTexts,
+  formatCriLogLine,
+  formatGoLogTime,
+  formatKlogLine,
+  formatSlowRequestLine,
+  hostileLogLines,
   kernelLogGenerator,
-  klog,
   kubeletPid,
   type LogGenerator,
-  slowRequest,
-  voices,
+  logGeneratorsByService,
 } from './log-texts.ts';
-import { stretches } from './periods.ts';
-import { pick, seeded } from './seeded.ts';
-import { hangsAfter, serviceIds } from './services.ts';
-import type { NodeState, World } from './world-state.ts';
+import { findFaultIntervals } from './periods.ts';
+import { pickBySeed, seededRandom } from './seeded.ts';
+import { listServiceIds, rebootHangDelayMs } from './services.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** Returns the log lines that service events cause. machined logs the events of all services. */
-function serviceEventLogLines(world: World, state: NodeState, service: string): readonly LogLine[] {
+function serviceEventLogLines(world: World, state: SimulatedNodeState, service: string): readonly SimulatedLogLine[] {
   const events = listRuntimeEvents(world, state).filter(
     ({ type, bootedAt }) => type === 'ServiceStateEvent' && bootedAt === state.bootedAt,
   );
   if (service === 'machined') {
     return events.map(({ at, subject, message }) => {
       const [, name = '', detail = ''] = /^([A-Z]+): (.*)$/.exec(message) ?? [];
-      const spoken = name.charAt(0) + name.slice(1).toLowerCase();
-      return { at, text: `${goTime(at)} [talos] service[${subject}](${spoken}): ${detail}` };
+      const stateName = name.charAt(0) + name.slice(1).toLowerCase();
+      return { at, text: `${formatGoLogTime(at)} [talos] service[${subject}](${stateName}): ${detail}` };
     });
   }
   return events
@@ -39,27 +39,38 @@ function serviceEventLogLines(world: World, state: NodeState, service: string): 
 }
 
 /** Returns the line that a service itself logs when it exits or starts. */
-function startOrExitLogLines({ node }: NodeState, service: string, at: number, message: string): readonly LogLine[] {
-  const ends = /^(WAITING: Error|FAILED:)/.test(message);
-  const starts = message.startsWith('RUNNING: Started task');
-  if (!ends && !starts) return [];
+function startOrExitLogLines(
+  { node }: SimulatedNodeState,
+  service: string,
+  at: number,
+  message: string,
+): readonly SimulatedLogLine[] {
+  const isExit = /^(WAITING: Error|FAILED:)/.test(message);
+  const isStart = message.startsWith('RUNNING: Started task');
+  if (!isExit && !isStart) return [];
   if (service === 'kubelet') {
-    const text = ends
-      ? klog(
+    const text = isExit
+      ? formatKlogLine(
           'E',
           at,
           kubeletPid,
           'run.go:72',
           '"command failed" err="failed to run Kubelet: unable to load bootstrap kubeconfig: exit status 255"',
         )
-      : klog('I', at, kubeletPid, 'server.go:529', `"Kubelet version" kubeletVersion="${node.kubernetesVersion}"`);
+      : formatKlogLine(
+          'I',
+          at,
+          kubeletPid,
+          'server.go:529',
+          `"Kubelet version" kubeletVersion="${node.kubernetesVersion}"`,
+        );
     return [{ at, text }];
   }
   if (service === 'trustd') {
     return [
       {
         at,
-        text: `${goTime(at)} ${ends ? 'trustd: listener failed: accept: connection aborted' : 'trustd: starting'}`,
+        text: `${formatGoLogTime(at)} ${isExit ? 'trustd: listener failed: accept: connection aborted' : 'trustd: starting'}`,
       },
     ];
   }
@@ -69,106 +80,125 @@ function startOrExitLogLines({ node }: NodeState, service: string, at: number, m
 /** The log of one service on one machine is a pure function of the scenario, the actions and the clock. */
 export interface ServiceLog {
   /** Returns the lines after `from`, up to and including `to` (ms since the epoch), oldest first. */
-  readonly between: (from: number, to: number) => readonly LogLine[];
+  readonly between: (from: number, to: number) => readonly SimulatedLogLine[];
   /** Returns the last `count` lines up to and including `to`, oldest first. */
-  readonly tail: (count: number, to: number) => readonly LogLine[];
+  readonly tail: (count: number, to: number) => readonly SimulatedLogLine[];
 }
 
 /** Talos retains about 1 MiB of each service's log, which this line count approximates. */
-export const keptLines = 5000;
+export const maxRetainedLogLines = 5000;
 
-const otherLogs: readonly string[] = ['controller-runtime'];
+const nonServiceLogNames: readonly string[] = ['controller-runtime'];
 
 /** Returns null if the machine has no such log. */
-export function getSimulatedServiceLog(world: World, state: NodeState, service: string): ServiceLog | null {
-  const generator = voices[service] ?? (service.startsWith('ext-') ? extensionLogGenerator : undefined);
-  const isThere = serviceIds(state.node).includes(service) || otherLogs.includes(service);
-  if (!generator || !isThere) return null;
+export function getSimulatedServiceLog(world: World, state: SimulatedNodeState, service: string): ServiceLog | null {
+  const generator = logGeneratorsByService[service] ?? (service.startsWith('ext-') ? extensionLogGenerator : undefined);
+  const hasLog = listServiceIds(state.node).includes(service) || nonServiceLogNames.includes(service);
+  if (!generator || !hasLog) return null;
   const eventLines = serviceEventLogLines(world, state, service);
-  return mergedLog(eventLines, [calm(world, state, service, generator), ...fromFaults(world, state, service)]);
+  return mergeLogSources(eventLines, [
+    createRoutineSeries(world, state, service, generator),
+    ...listFaultSeries(world, state, service),
+  ]);
 }
 
 /** This is the log that `dmesg` prints. */
-export function getSimulatedKernelLog(world: World, state: NodeState): ServiceLog {
-  const at = state.bootedAt + hangsAfter;
+export function getSimulatedKernelLog(world: World, state: SimulatedNodeState): ServiceLog {
+  const at = state.bootedAt + rebootHangDelayMs;
   // The wording is from runtime/v1alpha1/v1alpha1_controller.go.
   const text = `user: warning: [${new Date(at).toISOString()}]: [talos] task unmountPodMounts (1/1): starting`;
-  const kills = memoryKillLines(world, state).filter((line) => line.at > state.bootedAt);
-  return mergedLog(
+  const kills = oomKillLogLines(world, state).filter((line) => line.at > state.bootedAt);
+  return mergeLogSources(
     [...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
-    [calm(world, state, 'kernel', kernelLogGenerator)],
+    [createRoutineSeries(world, state, 'kernel', kernelLogGenerator)],
   );
 }
 
 /** The ID may be given with or without its hash. Returns null if the machine has no such container. */
-export function getSimulatedContainerLog(world: World, state: NodeState, id: string): ServiceLog | null {
+export function getSimulatedContainerLog(world: World, state: SimulatedNodeState, id: string): ServiceLog | null {
   const container = listSimulatedContainers(world, state).find((one) => one.id === id || one.id.startsWith(`${id}:`));
   if (!container) return null;
-  const rows = [calm(world, state, container.id, container.prompter), ...fromFaults(world, state, container.id)];
-  const { between, tail } = mergedLog([], rows);
-  const written = ({ at, text }: LogLine) => ({ at, text: criLine(at, container.stream, text) });
+  const allSeries = [
+    createRoutineSeries(world, state, container.id, container.prompter),
+    ...listFaultSeries(world, state, container.id),
+  ];
+  const { between, tail } = mergeLogSources([], allSeries);
+  const toCriLine = ({ at, text }: SimulatedLogLine) => ({ at, text: formatCriLogLine(at, container.stream, text) });
   return {
-    between: (from, to) => between(from, to).map(written),
-    tail: (count, to) => tail(count, to).map(written),
+    between: (from, to) => between(from, to).map(toCriLine),
+    tail: (count, to) => tail(count, to).map(toCriLine),
   };
 }
 
-function mergedLog(eventLines: readonly LogLine[], rows: readonly Row[]): ServiceLog {
-  const merged = (parts: readonly (readonly LogLine[])[]) => parts.flat().toSorted((a, b) => a.at - b.at);
+function mergeLogSources(eventLines: readonly SimulatedLogLine[], allSeries: readonly LogLineSeries[]): ServiceLog {
+  const merged = (parts: readonly (readonly SimulatedLogLine[])[]) => parts.flat().toSorted((a, b) => a.at - b.at);
   return {
     between: (from, to) =>
       merged([
         eventLines.filter(({ at }) => at > from && at <= to),
-        ...rows.map((row) => rowBetween(row, from, to)),
-      ]).slice(-keptLines),
+        ...allSeries.map((series) => getLinesBetween(series, from, to)),
+      ]).slice(-maxRetainedLogLines),
     tail: (count, to) => {
-      const wanted = Math.min(count, keptLines);
-      if (wanted === 0) return [];
-      const lines = [eventLines.filter(({ at }) => at <= to), ...rows.map((row) => rowTail(row, wanted, to))];
-      return merged(lines).slice(-wanted);
+      const limit = Math.min(count, maxRetainedLogLines);
+      if (limit === 0) return [];
+      const lines = [
+        eventLines.filter(({ at }) => at <= to),
+        ...allSeries.map((series) => getLastLines(series, limit, to)),
+      ];
+      return merged(lines).slice(-limit);
     },
   };
 }
 
 /** Describes numbered lines in time order. `line` returns null if nothing was written for that number. */
-interface Row {
+interface LogLineSeries {
   readonly at: (number: number) => number;
-  readonly line: (number: number) => LogLine | null;
+  readonly line: (number: number) => SimulatedLogLine | null;
   /** Returns the number of the last line that can exist at `time`. Lines with lower numbers are never later. */
   readonly lastBy: (time: number) => number;
   /** Nothing was written before this time. */
   readonly since: number;
 }
 
-function rowBetween(row: Row, from: number, to: number): readonly LogLine[] {
-  return collect(row, to, keptLines, Math.max(from, row.since - 1));
+function getLinesBetween(series: LogLineSeries, from: number, to: number): readonly SimulatedLogLine[] {
+  return collectLinesBackwards(series, to, maxRetainedLogLines, Math.max(from, series.since - 1));
 }
 
-function rowTail(row: Row, count: number, to: number): readonly LogLine[] {
-  return collect(row, to, count, row.since - 1);
+function getLastLines(series: LogLineSeries, count: number, to: number): readonly SimulatedLogLine[] {
+  return collectLinesBackwards(series, to, count, series.since - 1);
 }
 
 /** Collects up to `count` lines from `to` back to `after` (exclusive), and returns them oldest first. */
-function collect(row: Row, to: number, count: number, after: number): readonly LogLine[] {
-  const lines: LogLine[] = [];
-  for (let number = row.lastBy(to); lines.length < count; number -= 1) {
-    const at = row.at(number);
+function collectLinesBackwards(
+  series: LogLineSeries,
+  to: number,
+  count: number,
+  after: number,
+): readonly SimulatedLogLine[] {
+  const lines: SimulatedLogLine[] = [];
+  for (let number = series.lastBy(to); lines.length < count; number -= 1) {
+    const at = series.at(number);
     if (at <= after) break;
-    const line = at <= to ? row.line(number) : null;
+    const line = at <= to ? series.line(number) : null;
     if (line) lines.push(line);
   }
   return lines.toReversed();
 }
 
 /** Generates a healthy service's lines. Unless `life` is on, they all predate the scenario's start. */
-function calm(world: World, state: NodeState, service: string, generator: LogGenerator): Row {
+function createRoutineSeries(
+  world: World,
+  state: SimulatedNodeState,
+  service: string,
+  generator: LogGenerator,
+): LogLineSeries {
   const { every, spread, text } = generator;
   const { scenario } = world;
   const { address } = state.node;
   const silences = listSilentPeriods(world, state, service);
   const end = scenario.life ? Number.POSITIVE_INFINITY : scenario.startedAt;
-  const chance = (number: number) => seeded(scenario.clusterId, address, service, number);
-  const at = (number: number) => number * every + (chance(number) % spread);
+  const random = (number: number) => seededRandom(scenario.clusterId, address, service, number);
+  const at = (number: number) => number * every + (random(number) % spread);
   return {
     at,
     lastBy: (time) => Math.floor(Math.min(time, end) / every),
@@ -176,17 +206,17 @@ function calm(world: World, state: NodeState, service: string, generator: LogGen
     line: (number) => {
       const moment = at(number);
       if (moment > end || silences.some(({ from, to }) => moment >= from && moment < to)) return null;
-      return { at: moment, text: text(state, moment, chance(number) >>> 8) };
+      return { at: moment, text: text(state, moment, random(number) >>> 8) };
     },
   };
 }
 
 /** Returns the periods in which the service was not running. */
-function listSilentPeriods(world: World, { node }: NodeState, service: string): readonly Stretch[] {
+function listSilentPeriods(world: World, { node }: SimulatedNodeState, service: string): readonly TimeInterval[] {
   const { history } = world;
-  const failed = service === 'kubelet' ? stretches(history, 'service-failed', node.address) : [];
-  const booting = ['kubelet', 'etcd'].includes(service) ? stretches(history, 'booting', node.address) : [];
-  const away = stretches(history, 'rebooting', node.address);
+  const failed = service === 'kubelet' ? findFaultIntervals(history, 'service-failed', node.address) : [];
+  const booting = ['kubelet', 'etcd'].includes(service) ? findFaultIntervals(history, 'booting', node.address) : [];
+  const away = findFaultIntervals(history, 'rebooting', node.address);
   const restarted = world.restarts
     .filter((restart) => restart.address === node.address && restart.service === service)
     .map(({ at }) => ({ from: at, to: at + restartDelaysMs.started }));
@@ -205,16 +235,16 @@ interface FaultLogGenerator {
 }
 
 /** This is too long for bufio.Scanner. */
-const giantLine = 'x'.repeat(65_536);
+const oversizedLineText = 'x'.repeat(65_536);
 
-const faultVoices: readonly FaultLogGenerator[] = [
+const faultLogGenerators: readonly FaultLogGenerator[] = [
   {
     fault: 'cni-missing',
     service: 'kubelet',
     every: 5000,
     before: 600_000,
     text: (at) =>
-      klog(
+      formatKlogLine(
         'E',
         at,
         kubeletPid,
@@ -227,7 +257,7 @@ const faultVoices: readonly FaultLogGenerator[] = [
     service: 'etcd',
     every: 20_000,
     before: 600_000,
-    text: (at) => slowRequest(at, 1281),
+    text: (at) => formatSlowRequestLine(at, 1281),
   },
   {
     fault: 'etcd-slow',
@@ -241,14 +271,14 @@ const faultVoices: readonly FaultLogGenerator[] = [
     fault: 'garbage',
     service: null,
     every: 1000,
-    text: (_, number) => pick(hostileTexts, number),
+    text: (_, number) => pickBySeed(hostileLogLines, number),
   },
   {
     fault: 'log-flood',
     service: 'kubelet',
     every: 0.25,
     text: (at, number) =>
-      klog(
+      formatKlogLine(
         'E',
         at,
         kubeletPid,
@@ -261,21 +291,21 @@ const faultVoices: readonly FaultLogGenerator[] = [
     service: 'kubelet',
     every: 2000,
     text: (at, number) =>
-      klog(
+      formatKlogLine(
         'I',
         at,
         kubeletPid,
         'kubelet.go:2569',
-        number === 0 ? `"SyncLoop" pods="${giantLine}"` : '"SyncLoop (housekeeping)"',
+        number === 0 ? `"SyncLoop" pods="${oversizedLineText}"` : '"SyncLoop (housekeeping)"',
       ),
   },
 ];
 
-function fromFaults(world: World, state: NodeState, service: string): readonly Row[] {
-  return faultVoices
+function listFaultSeries(world: World, state: SimulatedNodeState, service: string): readonly LogLineSeries[] {
+  return faultLogGenerators
     .filter((generator) => generator.service === null || generator.service === service)
     .flatMap(({ fault, every, before = 0, text }) =>
-      stretches(world.history, fault, state.node.address).map(({ from: noticed, to }): Row => {
+      findFaultIntervals(world.history, fault, state.node.address).map(({ from: noticed, to }): LogLineSeries => {
         const from = noticed - before;
         const at = (number: number) => from + number * every;
         return {

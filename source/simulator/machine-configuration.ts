@@ -1,10 +1,10 @@
 import type { SimulatedInstallation } from './installation.ts';
-import { installed } from './installed.ts';
+import { getEffectiveInstallation } from './installed.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
-import type { NodeState, World } from './world-state.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** Holds the properties of a machine that appear in its configuration. */
-interface Machine
+interface ConfigurableMachine
   extends Pick<SimulatedNode, 'role' | 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features' | 'components'> {
   /** This is null if several machines share one file. */
   readonly hostname: string | null;
@@ -15,19 +15,23 @@ interface Machine
 }
 
 /** Returns the configuration as Talos stores it: one text, with comments and (fake) secrets. */
-export function machineConfiguration(
+export function getNodeConfigurationText(
   { scenario, faults }: World,
-  { declared, configHistory: standings }: NodeState,
+  { declared, configHistory }: SimulatedNodeState,
   which: 'active' | 'disk',
 ): string {
-  const text = standings.at(-1)?.[which]?.applied.text ?? declared.configuration;
+  const text = configHistory.at(-1)?.[which]?.applied.text ?? declared.configuration;
   if (text !== undefined) return text;
   const hostname = scenario.sharesConfigurations ? null : declared.hostname;
-  return configurationText(scenario, { ...declared, hostname, installation: installed(declared, faults) });
+  return renderConfigurationYaml(scenario, {
+    ...declared,
+    hostname,
+    installation: getEffectiveInstallation(declared, faults),
+  });
 }
 
 /** As with `talosctl gen config`, images are pinned. Otherwise they would follow each new Talos's default. */
-function componentLines({ components = {} }: Machine, version: string): readonly string[] {
+function componentYamlLines({ components = {} }: ConfigurableMachine, version: string): readonly string[] {
   const parts = {
     apiServer: 'kube-apiserver',
     controllerManager: 'kube-controller-manager',
@@ -40,9 +44,9 @@ function componentLines({ components = {} }: Machine, version: string): readonly
 }
 
 /** Renders a complete machine configuration that `talosctl validate` accepts. */
-export function configurationText(
+export function renderConfigurationYaml(
   scenario: Scenario,
-  machine: Machine,
+  machine: ConfigurableMachine,
   controlPlaneVersion = machine.kubernetesVersion,
 ): string {
   const { role, kubernetesVersion, features = {}, sysctls = {}, nodeLabels = {} } = machine;
@@ -69,11 +73,11 @@ export function configurationText(
     '        # # The `extraArgs` field is used to provide additional flags to the kubelet.',
     '        # extraArgs:',
     '        #     key: value',
-    ...networkLines(machine),
-    ...installLines(machine),
-    ...fieldLines('features', features),
-    ...fieldLines('sysctls', sysctls),
-    ...fieldLines('nodeLabels', nodeLabels),
+    ...networkYamlLines(machine),
+    ...installYamlLines(machine),
+    ...mappingYamlLines('features', features),
+    ...mappingYamlLines('sysctls', sysctls),
+    ...mappingYamlLines('nodeLabels', nodeLabels),
     '# Provides cluster specific configuration options.',
     'cluster:',
     `    id: ${toYamlString(scenario.clusterId)} # Globally unique identifier for this cluster (base64 encoded random 32 bytes).`,
@@ -92,7 +96,7 @@ export function configurationText(
           ...keyPair('aggregator-ca', '        '),
           '    serviceAccount:',
           `        key: ${encoded('service-account-key')}`,
-          ...componentLines(machine, controlPlaneVersion),
+          ...componentYamlLines(machine, controlPlaneVersion),
           '    etcd:',
           '        ca:',
           ...keyPair('etcd-ca', '            '),
@@ -116,19 +120,19 @@ function createFakeSecrets({ clusterName }: Scenario) {
 }
 
 /** A talosconfig identifies its cluster by this CA certificate. */
-export const talosAuthority = (scenario: Scenario): string => createFakeSecrets(scenario).encoded('machine-ca-crt');
+export const getFakeTalosCa = (scenario: Scenario): string => createFakeSecrets(scenario).encoded('machine-ca-crt');
 
 /** Quotes the text unless YAML would read it as a plain string. */
 const toYamlString = (text: string): string =>
   /^(?!(?:true|false|null)$)[a-z][\w.-]*$/i.test(text) ? text : JSON.stringify(text);
 
-function fieldLines(name: string, fields: Readonly<Record<string, string | boolean>>): readonly string[] {
+function mappingYamlLines(name: string, fields: Readonly<Record<string, string | boolean>>): readonly string[] {
   const entries = Object.entries(fields);
   if (entries.length === 0) return [];
   return [`    ${name}:`, ...entries.map(([key, value]) => `        ${key}: ${JSON.stringify(value)}`)];
 }
 
-function networkLines({ hostname, installation: { virtualAddress } }: Machine): readonly string[] {
+function networkYamlLines({ hostname, installation: { virtualAddress } }: ConfigurableMachine): readonly string[] {
   if (hostname === null && virtualAddress === null) return [];
   return [
     '    # Provides machine specific network configuration options.',
@@ -149,7 +153,7 @@ function networkLines({ hostname, installation: { virtualAddress } }: Machine): 
   ];
 }
 
-function installLines({ installation }: Machine): readonly string[] {
+function installYamlLines({ installation }: ConfigurableMachine): readonly string[] {
   const { systemDisk, installImage, extraKernelArguments } = installation;
   return [
     '    # Used to provide instructions for installations.',
@@ -164,14 +168,14 @@ function installLines({ installation }: Machine): readonly string[] {
   ];
 }
 
-const factoryUrl = 'https://factory.talos.dev';
+const imageFactoryUrl = 'https://factory.talos.dev';
 
 /** Serves `get imagefactoryschematics`. Returns null for an image that the factory did not build. */
-export function factorySchematic({ scenario }: World, { installed }: NodeState): object | null {
+export function getFactorySchematicSpec({ scenario }: World, { installed }: SimulatedNodeState): object | null {
   const { schematic, secureBoot } = installed;
   if (schematic === null) return null;
   const flavor = `${scenario.platform}-installer${secureBoot ? '-secureboot' : ''}`;
-  return { schematicId: schematic, flavor, apiUrl: factoryUrl };
+  return { schematicId: schematic, flavor, apiUrl: imageFactoryUrl };
 }
 
 /** Each machine has its own file, or shares one by role. The address replaces a host name that is not plain. */
@@ -181,14 +185,14 @@ function getConfigFileName({ hostname, address, role }: SimulatedNode, isShared:
 }
 
 /** Returns the text of each machine configuration by file name, as a user would store them in a folder. */
-export function configurationFiles(scenario: Scenario): ReadonlyMap<string, string> {
+export function buildConfigurationFiles(scenario: Scenario): ReadonlyMap<string, string> {
   const isShared = scenario.sharesConfigurations === true;
   const files = new Map<string, string>();
   for (const node of scenario.nodes) {
     const name = getConfigFileName(node, isShared);
     if (files.has(name)) continue;
     const hostname = isShared ? null : node.hostname;
-    files.set(name, configurationText(scenario, { ...node, ...node.inFolder, hostname }, node.kubernetesVersion));
+    files.set(name, renderConfigurationYaml(scenario, { ...node, ...node.inFolder, hostname }, node.kubernetesVersion));
   }
   return files;
 }

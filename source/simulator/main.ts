@@ -1,27 +1,33 @@
 import { existsSync } from 'node:fs';
 import process from 'node:process';
-import { execute } from './execute.ts';
-import { encoded, folderFiles, folderVariable, inFolder, readScenario } from './folder.ts';
+import { executeTalosctl } from './execute.ts';
+import {
+  encodeOutputBytes,
+  getPracticePaths,
+  openPracticeEnvironment,
+  practiceFolderEnvName,
+  readScenario,
+} from './folder.ts';
 import type { Scenario } from './scenario.ts';
-import { serve } from './serve.ts';
+import { serveTalosctlCalls } from './serve.ts';
 
 /** Runs the simulated `talosctl`. An environment variable names the folder of the practice cluster. */
 async function main(argv: readonly string[]): Promise<number> {
-  const directory = process.env[folderVariable];
-  if (!directory) return complain(`${folderVariable} is not set: this program is started by talos-tui --demo`);
-  const scenario = openFolder(directory);
-  if (!scenario) return complain(`there is no practice cluster in ${directory}`);
-  if (argv[0] === 'serve') return serve(directory, scenario, describeDiskError);
+  const directory = process.env[practiceFolderEnvName];
+  if (!directory) return printError(`${practiceFolderEnvName} is not set: this program is started by talos-tui --demo`);
+  const scenario = tryReadScenario(directory);
+  if (!scenario) return printError(`there is no practice cluster in ${directory}`);
+  if (argv[0] === 'serve') return serveTalosctlCalls(directory, scenario, describeDiskError);
   try {
-    return await execute(argv, {
-      ...inFolder(directory, scenario, process.env.TALOSCONFIG),
-      stdout: (text) => process.stdout.write(encoded(text)),
+    return await executeTalosctl(argv, {
+      ...openPracticeEnvironment(directory, scenario, process.env.TALOSCONFIG),
+      stdout: (text) => process.stdout.write(encodeOutputBytes(text)),
       stderr: (text) => process.stderr.write(text),
-      wait,
-      pause: createPause(directory),
+      wait: sleep,
+      pause: createInterruptibleSleep(directory),
     });
   } catch (error) {
-    return complain(describeDiskError(error));
+    return printError(describeDiskError(error));
   }
 }
 
@@ -33,7 +39,7 @@ function describeDiskError(error: unknown): string {
   return `${path === undefined ? syscall : `${syscall} ${path}`}: ${reason}`;
 }
 
-function openFolder(directory: string): Scenario | null {
+function tryReadScenario(directory: string): Scenario | null {
   try {
     return readScenario(directory);
   } catch {
@@ -41,12 +47,12 @@ function openFolder(directory: string): Scenario | null {
   }
 }
 
-function complain(message: string): number {
+function printError(message: string): number {
   process.stderr.write(`${message}\n`);
   return 1;
 }
 
-function wait(milliseconds: number): Promise<void> {
+function sleep(milliseconds: number): Promise<void> {
   if (milliseconds !== Number.POSITIVE_INFINITY) {
     return new Promise((resolve) => setTimeout(resolve, milliseconds));
   }
@@ -56,9 +62,9 @@ function wait(milliseconds: number): Promise<void> {
 }
 
 /** The sleep resolves to false on SIGTERM or SIGINT, or if the practice cluster has been deleted. */
-function createPause(directory: string): (milliseconds: number) => Promise<boolean> {
-  const { scenario } = folderFiles(directory);
-  let isOver = false;
+function createInterruptibleSleep(directory: string): (milliseconds: number) => Promise<boolean> {
+  const { scenario } = getPracticePaths(directory);
+  let isInterrupted = false;
   let wake = (): void => {};
   let isListening = false;
   return (milliseconds) => {
@@ -66,13 +72,13 @@ function createPause(directory: string): (milliseconds: number) => Promise<boole
       isListening = true;
       for (const signal of ['SIGTERM', 'SIGINT'] as const) {
         process.on(signal, () => {
-          isOver = true;
+          isInterrupted = true;
           wake();
         });
       }
     }
     return new Promise((resolve) => {
-      const timer = setTimeout(() => resolve(!isOver && existsSync(scenario)), isOver ? 0 : milliseconds);
+      const timer = setTimeout(() => resolve(!isInterrupted && existsSync(scenario)), isInterrupted ? 0 : milliseconds);
       wake = () => {
         clearTimeout(timer);
         resolve(false);

@@ -1,36 +1,36 @@
 import { getUplinkName, listSimulatedLinks } from './links.ts';
-import { type Resource, type ResourcesByType, sinceBoot } from './resource-specs.ts';
+import { type ResourceBuildersByType, resourceSinceBoot, type SimulatedResource } from './resource-specs.ts';
 import type { SimulatedLink } from './scenario.ts';
-import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world-state.ts';
+import { seededRandom } from './seeded.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** The address is stable per machine. Virtual links get a locally administered one, as the kernel gives them. */
-function hardwareAddress({ node }: NodeState, { name, kind, hardware }: SimulatedLink): string {
+function makeMacAddress({ node }: SimulatedNodeState, { name, kind, hardware }: SimulatedLink): string {
   if (name === 'lo') return '00:00:00:00:00:00';
   // A bond has the address of its first port.
   const from = kind === 'bond' ? 'eno1np0' : name;
-  const digits = [0, 1].map((part) => seeded(node.address, from, part).toString(16).padStart(8, '0')).join('');
+  const digits = [0, 1].map((part) => seededRandom(node.address, from, part).toString(16).padStart(8, '0')).join('');
   const bytes = digits.slice(0, 10).match(/../g) ?? [];
   return [hardware || kind === 'bond' ? 'b4' : '0a', ...bytes].join(':');
 }
 
 /** Returns fields that are blank in the recordings. They are filled in only if the scenario has `life` set. */
-function livingFields(state: NodeState, link: SimulatedLink) {
+function getExtraLinkFields(state: SimulatedNodeState, link: SimulatedLink) {
   if (!state.life) return { hardwareAddr: '', kind: '', type: 'ether' };
   const { name, kind, masterIndex } = link;
   return {
-    hardwareAddr: hardwareAddress(state, link),
+    hardwareAddr: makeMacAddress(state, link),
     kind,
     type: name === 'lo' ? 'loopback' : 'ether',
     ...(masterIndex === undefined ? {} : { masterIndex }),
   };
 }
 
-function linkStatus(state: NodeState, link: SimulatedLink): Resource {
+function buildLinkStatus(state: SimulatedNodeState, link: SimulatedLink): SimulatedResource {
   const { name, index, mtu, isUp, hardware } = link;
   const isKnown = hardware !== undefined || /^(cni|bond|veth)/.test(name);
   const operationalState = isUp ? (isKnown ? 'up' : 'unknown') : 'lowerLayerDown';
-  const fields = livingFields(state, link);
+  const fields = getExtraLinkFields(state, link);
   const spec = {
     ...fields,
     broadcastAddr: '',
@@ -48,43 +48,43 @@ function linkStatus(state: NodeState, link: SimulatedLink): Resource {
     ...(hardware === undefined ? {} : { driver: hardware.driver, product: hardware.product }),
     ...(hardware?.speed === undefined || !isUp ? {} : { speedMbit: hardware.speed }),
   };
-  return sinceBoot(state, name, spec);
+  return resourceSinceBoot(state, name, spec);
 }
 
 /** Only links that the configuration sets up have a spec. Talos does not manage the links of pods. */
-function linkSpecs(world: World, state: NodeState): readonly Resource[] {
+function buildLinkSpecs(world: World, state: SimulatedNodeState): readonly SimulatedResource[] {
   const links = listSimulatedLinks(world, state)
     .filter(({ kind }) => kind === '' || kind === 'bond')
     .map(({ name, kind, mtu }) => ({ name, kind, mtu, layer: name === 'lo' ? 'default' : 'configuration' }));
-  const earlier = { name: 'eth0', kind: '', mtu: 0, layer: 'configuration' };
-  return (state.has('link-renamed') ? [...links, earlier] : links).map(({ name, ...rest }) =>
-    sinceBoot(state, name, { logical: rest.kind !== '', name, type: 'netrom', up: true, ...rest }),
+  const renamedLink = { name: 'eth0', kind: '', mtu: 0, layer: 'configuration' };
+  return (state.has('link-renamed') ? [...links, renamedLink] : links).map(({ name, ...rest }) =>
+    resourceSinceBoot(state, name, { logical: rest.kind !== '', name, type: 'netrom', up: true, ...rest }),
   );
 }
 
 /** Returns the control planes' configured virtual IP, or invents one for the `virtual-ip-missing` fault. */
-function getVirtualIp(state: NodeState): string | null {
+function getVirtualIp(state: SimulatedNodeState): string | null {
   const { virtualAddress } = state.installed;
   if (virtualAddress !== null || !state.has('virtual-ip-missing')) return virtualAddress;
   return state.node.address.replace(/\d+$/, '250');
 }
 
-function operatorSpecs(state: NodeState): readonly Resource[] {
+function buildOperatorSpecs(state: SimulatedNodeState): readonly SimulatedResource[] {
   const ip = getVirtualIp(state);
   const linkName = getUplinkName(state);
   if (ip === null || state.node.role !== 'controlplane') return [];
   const vip = { gratuitousARP: true, ip };
   const spec = { layer: 'configuration', linkName, operator: 'vip', requireUp: true, vip };
-  return [sinceBoot(state, `vip/${linkName}`, spec)];
+  return [resourceSinceBoot(state, `vip/${linkName}`, spec)];
 }
 
 /** KubeSpan is only in use during the `kubespan-down` fault, in which the first peer is down. */
-function peerStatuses(state: NodeState, { nodes, now }: World): readonly Resource[] {
+function buildKubeSpanPeers(state: SimulatedNodeState, { nodes, now }: World): readonly SimulatedResource[] {
   const others = nodes.filter(({ node }) => node.address !== state.node.address);
   return (state.has('kubespan-down') ? others : []).map(({ node, hostname }, at) => {
     const handshake = new Date(now - (at === 0 ? 3_600_000 : 60_000)).toISOString();
     const endpoint = `${node.address}:51820`;
-    return sinceBoot(state, `${node.nodeId}=`, {
+    return resourceSinceBoot(state, `${node.nodeId}=`, {
       endpoint,
       label: hostname,
       lastEndpointChange: handshake,
@@ -98,27 +98,31 @@ function peerStatuses(state: NodeState, { nodes, now }: World): readonly Resourc
 }
 
 /** Each machine has its own pod subnet, derived from its index in the cluster. */
-const podNetwork = ({ node }: NodeState, { nodes }: World): string => {
+const getPodSubnetPrefix = ({ node }: SimulatedNodeState, { nodes }: World): string => {
   const at = nodes.findIndex((one) => one.node.address === node.address);
   return `10.${244 + Math.floor(at / 256)}.${at % 256}`;
 };
 
-type Address = readonly [address: string, link: string, scope: string];
+type LinkAddress = readonly [address: string, link: string, scope: string];
 
-function listLinkAddresses(state: NodeState, world: World): readonly Address[] {
+function listLinkAddresses(state: SimulatedNodeState, world: World): readonly LinkAddress[] {
   const uplink = getUplinkName(state);
-  const own: Address = [`${state.node.address}/24`, uplink, 'global'];
+  const own: LinkAddress = [`${state.node.address}/24`, uplink, 'global'];
   if (!state.life) return [own];
   const { virtualAddress } = state.installed;
-  const loopback: Address = ['127.0.0.1/8', 'lo', 'host'];
+  const loopback: LinkAddress = ['127.0.0.1/8', 'lo', 'host'];
   if (state.reachability === 'maintenance') return [own, loopback];
-  const pods = podNetwork(state, world);
+  const pods = getPodSubnetPrefix(state, world);
   return [
     own,
     ...(virtualAddress === null || state.has('virtual-ip-missing')
       ? []
       : [[`${virtualAddress}/32`, uplink, 'global'] as const]),
-    [`fe80::${seeded(state.node.address, 'link-local').toString(16).slice(0, 4)}:1ff:fe22:3344/64`, uplink, 'link'],
+    [
+      `fe80::${seededRandom(state.node.address, 'link-local').toString(16).slice(0, 4)}:1ff:fe22:3344/64`,
+      uplink,
+      'link',
+    ],
     [`${pods}.1/24`, 'cni0', 'global'],
     [`${pods}.0/32`, 'flannel.1', 'global'],
     loopback,
@@ -126,16 +130,20 @@ function listLinkAddresses(state: NodeState, world: World): readonly Address[] {
   ];
 }
 
-function addressStatus(state: NodeState, world: World, [address, linkName, scope]: Address): Resource {
+function buildAddressStatus(
+  state: SimulatedNodeState,
+  world: World,
+  [address, linkName, scope]: LinkAddress,
+): SimulatedResource {
   const linkIndex = listSimulatedLinks(world, state).find(({ name }) => name === linkName)?.index ?? 0;
   const family = address.includes(':') ? 'inet6' : 'inet4';
   const flags = state.life ? 'permanent' : '';
   const spec = { address, family, flags, linkIndex, linkName, priority: 0, scope };
-  return sinceBoot(state, `${linkName}/${address}`, spec);
+  return resourceSinceBoot(state, `${linkName}/${address}`, spec);
 }
 
 /** In the fleet scenario (10.64.x.x), the address .1 belongs to a node, so the gateway is .254. */
-const getGatewayAddress = ({ node: { address } }: NodeState): string =>
+const getGatewayAddress = ({ node: { address } }: SimulatedNodeState): string =>
   address.replace(/\d+$/, address.startsWith('10.64.') ? '254' : '1');
 
 interface SimulatedRoute {
@@ -146,7 +154,7 @@ interface SimulatedRoute {
   readonly table: 'main' | 'local';
 }
 
-function listRoutes(state: NodeState, world: World): readonly SimulatedRoute[] {
+function listRoutes(state: SimulatedNodeState, world: World): readonly SimulatedRoute[] {
   const uplink = getUplinkName(state);
   const network = state.node.address.replace(/\d+$/, '');
   const makeRoute = (dst: string, link: string, table: SimulatedRoute['table'] = 'main'): SimulatedRoute => ({
@@ -160,7 +168,7 @@ function listRoutes(state: NodeState, world: World): readonly SimulatedRoute[] {
   const others = state.life
     ? [
         makeRoute(`${network}0/24`, uplink),
-        ...(hasPods ? [makeRoute(`${podNetwork(state, world)}.0/24`, 'cni0')] : []),
+        ...(hasPods ? [makeRoute(`${getPodSubnetPrefix(state, world)}.0/24`, 'cni0')] : []),
         makeRoute('127.0.0.0/8', 'lo', 'local'),
         makeRoute(`${state.node.address}/32`, uplink, 'local'),
       ]
@@ -168,7 +176,10 @@ function listRoutes(state: NodeState, world: World): readonly SimulatedRoute[] {
   return [{ ...makeRoute('', uplink), gateway: getGatewayAddress(state), metric: 1024 }, ...others];
 }
 
-function routeStatus(state: NodeState, { dst, gateway, link, metric, table }: SimulatedRoute): Resource {
+function buildRouteStatus(
+  state: SimulatedNodeState,
+  { dst, gateway, link, metric, table }: SimulatedRoute,
+): SimulatedResource {
   const isDefault = gateway !== '';
   const spec = {
     dst,
@@ -184,27 +195,28 @@ function routeStatus(state: NodeState, { dst, gateway, link, metric, table }: Si
     type: state.life ? (table === 'local' ? 'local' : 'unicast') : 'unspec',
   };
   const id = `${table === 'main' ? '' : `${table}/`}inet4/${gateway}/${dst}/${metric}`;
-  return sinceBoot(state, id, spec);
+  return resourceSinceBoot(state, id, spec);
 }
 
-export const networkResources: ResourcesByType = {
-  linkstatuses: (state, world) => listSimulatedLinks(world, state).map((link) => linkStatus(state, link)),
-  addressstatuses: (state, world) => listLinkAddresses(state, world).map((one) => addressStatus(state, world, one)),
+export const networkResourceBuilders: ResourceBuildersByType = {
+  linkstatuses: (state, world) => listSimulatedLinks(world, state).map((link) => buildLinkStatus(state, link)),
+  addressstatuses: (state, world) =>
+    listLinkAddresses(state, world).map((one) => buildAddressStatus(state, world, one)),
   nodeaddresses: (state) =>
     ['accumulative', 'current', 'default', 'routed'].map((id) =>
-      sinceBoot(state, id, { addresses: [`${state.node.address}/24`], sortAlgorithm: 'v1' }),
+      resourceSinceBoot(state, id, { addresses: [`${state.node.address}/24`], sortAlgorithm: 'v1' }),
     ),
-  routestatuses: (state, world) => listRoutes(state, world).map((one) => routeStatus(state, one)),
+  routestatuses: (state, world) => listRoutes(state, world).map((one) => buildRouteStatus(state, one)),
   resolverstatuses: (state) => [
-    sinceBoot(state, 'resolvers', { dnsServers: [getGatewayAddress(state), '1.1.1.1'], searchDomains: [] }),
+    resourceSinceBoot(state, 'resolvers', { dnsServers: [getGatewayAddress(state), '1.1.1.1'], searchDomains: [] }),
   ],
   dnsupstreams: (state) =>
     [getGatewayAddress(state), '1.1.1.1'].map((server, at) => {
       const healthy = String(!state.has('name-servers-down'));
-      return sinceBoot(state, `#${String(at).padStart(3, '0')} ${server}`, { addr: `${server}:53`, healthy });
+      return resourceSinceBoot(state, `#${String(at).padStart(3, '0')} ${server}`, { addr: `${server}:53`, healthy });
     }),
-  linkspecs: (state, world) => linkSpecs(world, state),
-  operatorspecs: operatorSpecs,
-  kubespanpeerstatuses: peerStatuses,
-  timeserverstatuses: (state) => [sinceBoot(state, 'timeservers', { timeServers: ['time.cloudflare.com'] })],
+  linkspecs: (state, world) => buildLinkSpecs(world, state),
+  operatorspecs: buildOperatorSpecs,
+  kubespanpeerstatuses: buildKubeSpanPeers,
+  timeserverstatuses: (state) => [resourceSinceBoot(state, 'timeservers', { timeServers: ['time.cloudflare.com'] })],
 };

@@ -1,13 +1,13 @@
-import { type Call, reach } from './call.ts';
+import { connectToNode, type TalosctlCall } from './call.ts';
 
 /** Returns talosctl's warning about nodes that are older than the client, or '' if there are none. */
-export function olderServers(call: Call, nodes: readonly string[]): string {
+export function formatOlderServerWarning(call: TalosctlCall, nodes: readonly string[]): string {
   const client = call.world.scenario.talosctlVersion;
   const warnings = nodes.flatMap((target) => {
-    const state = reach(call.world, target);
+    const state = connectToNode(call.world, target);
     if ('error' in state) return [];
     const server = state.node.talosVersion.slice(1);
-    return isOlder(server, client)
+    return isOlderVersion(server, client)
       ? [`${target}: server version ${server} is older than client version ${client}`]
       : [];
   });
@@ -15,8 +15,8 @@ export function olderServers(call: Call, nodes: readonly string[]): string {
 }
 
 /** Compares versions like 1.13.3 by hand, because loading locale data would take longer than the whole call. */
-function isOlder(version: string, than: string): boolean {
+function isOlderVersion(version: string, than: string): boolean {
   const [left = [], right = []] = [version, than].map((one) => one.split('.').map(Number));
-  const place = left.findIndex((part, index) => part !== right[index]);
-  return place >= 0 && (left[place] ?? 0) < (right[place] ?? 0);
+  const firstDifference = left.findIndex((part, index) => part !== right[index]);
+  return firstDifference >= 0 && (left[firstDifference] ?? 0) < (right[firstDifference] ?? 0);
 }

@@ -1,18 +1,18 @@
 import { sha256 } from './checksums.ts';
-import { emptySchematic, installation } from './installation.ts';
+import { createInstallation, emptySchematicId } from './installation.ts';
 import {
-  homelab,
+  createHomelabScenario,
   parseMinorVersion,
   type Scenario,
   type SimulatedExtension,
   type SimulatedNode,
   type TalosctlVersion,
 } from './scenario.ts';
-import { seeded } from './seeded.ts';
+import { seededRandom } from './seeded.ts';
 import { hourMs } from './units.ts';
 
 /** The details of a real node that are copied into a practice cluster. */
-export interface OwnNode extends Pick<SimulatedNode, 'address' | 'hostname' | 'role' | 'architecture'> {
+export interface MirroredNode extends Pick<SimulatedNode, 'address' | 'hostname' | 'role' | 'architecture'> {
   /** The version includes the leading "v". */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
@@ -26,45 +26,45 @@ export interface OwnNode extends Pick<SimulatedNode, 'address' | 'hostname' | 'r
 }
 
 /** The cluster must have a control plane, and its addresses and hostnames must be unique. */
-export interface OwnCluster {
+export interface MirroredCluster {
   readonly name: string;
-  readonly nodes: readonly OwnNode[];
+  readonly nodes: readonly MirroredNode[];
 }
 
 /**
  * Builds a practice cluster with the names, addresses, roles and versions of a real one, which is never contacted.
  * Missing details are generated deterministically. `now` is in ms since the epoch.
  */
-export function ownScenario({ name, nodes }: OwnCluster, now: number): Scenario {
+export function createMirroredScenario({ name, nodes }: MirroredCluster, now: number): Scenario {
   const endpoints = nodes.filter(({ role }) => role === 'controlplane').map(({ address }) => address);
   const [first = ''] = endpoints;
   const oldest = Math.min(...nodes.map(({ talosVersion }) => parseMinorVersion(talosVersion)));
   return {
-    ...homelab(now),
+    ...createHomelabScenario(now),
     clusterName: name,
-    clusterId: digits(['cluster', name, ...endpoints], 32),
-    talosctlVersion: nearestTalosctl(oldest),
+    clusterId: hashToHex(['cluster', name, ...endpoints], 32),
+    talosctlVersion: findNearestTalosctlVersion(oldest),
     clusterEndpoint: `https://${first.includes(':') ? `[${first}]` : first}:6443`,
-    nodes: nodes.map((node) => ownNode(node, now)),
+    nodes: nodes.map((node) => toSimulatedNode(node, now)),
     endpoints,
   };
 }
 
-const recorded: readonly TalosctlVersion[] = ['1.14.0-rc.1', '1.13.3', '1.9.5', '1.6.4'];
+const recordedTalosctlVersions: readonly TalosctlVersion[] = ['1.14.0-rc.1', '1.13.3', '1.9.5', '1.6.4'];
 
 /** Returns the recorded version closest to this Talos minor. The newer version wins a tie. */
-function nearestTalosctl(minor: number): TalosctlVersion {
+function findNearestTalosctlVersion(minor: number): TalosctlVersion {
   const distance = (version: TalosctlVersion): number => Math.abs(parseMinorVersion(version) - minor);
-  return recorded.reduce((best, one) => (distance(one) < distance(best) ? one : best));
+  return recordedTalosctlVersions.reduce((best, one) => (distance(one) < distance(best) ? one : best));
 }
 
-function digits(parts: readonly string[], length: number): string {
+function hashToHex(parts: readonly string[], length: number): string {
   return sha256(parts.join('\n')).toString('hex').slice(0, length);
 }
 
-const megabyte = 1_048_576;
+const bytesPerMegabyte = 1_048_576;
 
-function ownNode(own: OwnNode, now: number): SimulatedNode {
+function toSimulatedNode(own: MirroredNode, now: number): SimulatedNode {
   const { address, hostname, role, memoryBytes } = own;
   return {
     address,
@@ -75,56 +75,58 @@ function ownNode(own: OwnNode, now: number): SimulatedNode {
     kubernetesVersion: own.kubernetesVersion,
     schematic: own.schematic,
     extensions: own.extensions.map((extension) => ({ ...extension, description: '' })),
-    installation: ownInstallation(own),
+    installation: inferInstallation(own),
     cores: 8,
-    memoryMegabytes: memoryBytes === null ? 16_384 : Math.max(1, Math.round(memoryBytes / megabyte)),
-    load: 0.05 + (seeded(address, 'load') % 20) / 100,
-    bootedAt: now - (48 + (seeded(address, 'boot') % 400)) * hourMs,
-    nodeId: digits(['node', address], 43),
-    etcdMemberId: role === 'controlplane' ? (own.etcdMemberId ?? digits(['member', address], 16)) : null,
+    memoryMegabytes: memoryBytes === null ? 16_384 : Math.max(1, Math.round(memoryBytes / bytesPerMegabyte)),
+    load: 0.05 + (seededRandom(address, 'load') % 20) / 100,
+    bootedAt: now - (48 + (seededRandom(address, 'boot') % 400)) * hourMs,
+    nodeId: hashToHex(['node', address], 43),
+    etcdMemberId: role === 'controlplane' ? (own.etcdMemberId ?? hashToHex(['member', address], 16)) : null,
   };
 }
 
 /** New machines boot a UKI from Talos 1.10 on. Older ones boot with GRUB, which Talos does not report. */
-function ownInstallation({ schematic, extensions, talosVersion }: OwnNode) {
+function inferInstallation({ schematic, extensions, talosVersion }: MirroredNode) {
   const isNew = parseMinorVersion(talosVersion) >= 10;
   const boot = isNew ? {} : { bootedWithUki: null, bootVolumeBytes: 1_048_576_000 };
   if (schematic !== null) {
     const repository = isNew ? 'metal-installer' : 'installer';
-    return installation(`factory.talos.dev/${repository}/${schematic}:${talosVersion}`, boot);
+    return createInstallation(`factory.talos.dev/${repository}/${schematic}:${talosVersion}`, boot);
   }
   const registry = extensions.length > 0 ? 'registry.example.com/own' : 'ghcr.io/siderolabs';
-  return installation(`${registry}/installer:${talosVersion}`, boot);
+  return createInstallation(`${registry}/installer:${talosVersion}`, boot);
 }
 
 const createSampleNode = (
   hostname: string,
   address: string,
-  role: OwnNode['role'],
+  role: MirroredNode['role'],
   talosVersion: string,
   kubernetesVersion: string,
-): OwnNode => ({
+): MirroredNode => ({
   hostname,
   address,
   role,
   architecture: 'amd64',
   talosVersion,
   kubernetesVersion,
-  schematic: emptySchematic,
+  schematic: emptySchematicId,
   extensions: [],
   etcdMemberId: null,
   memoryBytes: null,
 });
 
 /** These are the settings of the practice talosconfig's other clusters, in the format of config.json. */
-export const neighbourMarks: Readonly<Record<string, { readonly production: boolean; readonly readOnly: boolean }>> = {
+export const extraContextSettings: Readonly<
+  Record<string, { readonly production: boolean; readonly readOnly: boolean }>
+> = {
   shop: { production: true, readOnly: false },
   branch: { production: false, readOnly: true },
 };
 
 /** Returns the practice talosconfig's other clusters: one with an expiring certificate, one with a dead node. */
-export function neighbours(now: number): readonly Scenario[] {
-  const shop = ownScenario(
+export function createExtraScenarios(now: number): readonly Scenario[] {
+  const shop = createMirroredScenario(
     {
       name: 'shop',
       nodes: [
@@ -137,7 +139,7 @@ export function neighbours(now: number): readonly Scenario[] {
     },
     now,
   );
-  const branch = ownScenario(
+  const branch = createMirroredScenario(
     {
       name: 'branch',
       nodes: [

@@ -1,34 +1,34 @@
 import {
-  type Action,
   type ApplyAction,
   type FaultAction,
-  type ForfeitAction,
-  isOfFault,
-  type Period,
-  type Stretch,
+  type FaultPeriod,
+  type ForfeitLeaderAction,
+  isFaultAction,
+  type RecordedAction,
+  type TimeInterval,
 } from './actions.ts';
-import type { ConfigureAction, LifeCycleMoment } from './bare/configure.ts';
-import { cutsOff, listConfigurationStates, type NodeConfigurationState } from './configurations.ts';
-import { declaredMembers, membersAfter } from './etcd-members.ts';
+import type { ConfigureAction, LifeCycleAction } from './bare/configure.ts';
+import { listConfigurationStates, makesNodeUnreachable, type NodeConfigurationState } from './configurations.ts';
+import { applyActionToMembers, getInitialMemberships } from './etcd-members.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
-import { holds, resolveFault } from './faults.ts';
-import { expandPowerDown, expandReboot, withBoots } from './power.ts';
-import { findNode, type Scenario } from './scenario.ts';
-import { kubeletFaults } from './service-actions.ts';
+import { isFaultActive, resolveFault } from './faults.ts';
+import { expandPowerDown, expandReboot, withBootEvents } from './power.ts';
+import { findScenarioNode, type Scenario } from './scenario.ts';
+import { listKubeletFaultActions } from './service-actions.ts';
 
 function getFaultsCausedByConfig(active: ApplyAction | null): readonly FaultName[] {
   if (active === null) return [];
   return [
-    ...(cutsOff(active) ? (['node-down'] as const) : []),
+    ...(makesNodeUnreachable(active) ? (['node-down'] as const) : []),
     ...(active.breaksKubelet ? (['service-failed', 'not-ready'] as const) : []),
   ];
 }
 
 /** Sets and clears faults as the node's configuration changes. A boot clears some, so they are set again. */
-function listConfigFaultActions(node: string, standings: readonly NodeConfigurationState[]): readonly FaultAction[] {
-  return standings.flatMap(({ at, active }, index) => {
+function listConfigFaultActions(node: string, configStates: readonly NodeConfigurationState[]): readonly FaultAction[] {
+  return configStates.flatMap(({ at, active }, index) => {
     const now = getFaultsCausedByConfig(active);
-    const before = getFaultsCausedByConfig(standings[index - 1]?.active ?? null);
+    const before = getFaultsCausedByConfig(configStates[index - 1]?.active ?? null);
     return [
       ...before.filter((name) => !now.includes(name)).map((clear) => ({ at, clear, node })),
       ...now.map((fault) => ({ at, fault, node })),
@@ -37,54 +37,58 @@ function listConfigFaultActions(node: string, standings: readonly NodeConfigurat
 }
 
 /** Each phase of the `rebooting` fault starts this long after the fault is set. */
-export const rebootPeriods = { away: 3000, booting: 20_000, running: 32_000 } as const;
+export const rebootPhaseOffsetsMs = { away: 3000, booting: 20_000, running: 32_000 } as const;
 
 /** Returns all periods up to `now`, oldest first. The last period is the current one. */
-export function periods(scenario: Scenario, actions: readonly Action[], now: number): readonly Period[] {
+export function buildFaultHistory(
+  scenario: Scenario,
+  actions: readonly RecordedAction[],
+  now: number,
+): readonly FaultPeriod[] {
   const initial = scenario.faults.flatMap((fault) => {
     const resolved = resolveFault(scenario, fault);
     return 'problem' in resolved ? [] : [resolved];
   });
-  const first: Period = { at: scenario.startedAt, faults: initial, members: declaredMembers(scenario) };
-  const result: Period[] = [first];
-  for (const action of timeline(scenario, actions)) {
+  const first: FaultPeriod = { at: scenario.startedAt, faults: initial, members: getInitialMemberships(scenario) };
+  const result: FaultPeriod[] = [first];
+  for (const action of buildEventTimeline(scenario, actions)) {
     if (action.at > now) continue;
     const before = result.at(-1) ?? first;
     const { at } = action;
-    const faults = isOfFault(action) ? after(before.faults, action, scenario) : before.faults;
-    const members = membersAfter(before.members, action, faults);
+    const faults = isFaultAction(action) ? applyFaultAction(before.faults, action, scenario) : before.faults;
+    const members = applyActionToMembers(before.members, action, faults);
     result.push({ at, faults, members, ...('forfeit' in action && { forfeit: action.node }) });
   }
   return result;
 }
 
-type Happening = FaultAction | ForfeitAction | LifeCycleMoment;
+type TimelineEvent = FaultAction | ForfeitLeaderAction | LifeCycleAction;
 
 /** Returns the actions and their scheduled consequences, which may be in the future, sorted by time. */
-export function timeline(scenario: Scenario, recorded: readonly Action[]): readonly Happening[] {
+export function buildEventTimeline(scenario: Scenario, recorded: readonly RecordedAction[]): readonly TimelineEvent[] {
   const { startedAt, faults } = scenario;
   const fromStart = faults.flatMap(({ name, node }) =>
     expandRebootingFault(scenario, { at: startedAt, fault: name, node }),
   );
-  const added = recorded.flatMap((action): readonly Happening[] => {
-    if (isOfFault(action)) return [action, ...expandRebootingFault(scenario, action)];
+  const added = recorded.flatMap((action): readonly TimelineEvent[] => {
+    if (isFaultAction(action)) return [action, ...expandRebootingFault(scenario, action)];
     if ('reboot' in action) return expandReboot(action);
     if ('descent' in action) return expandPowerDown(action);
-    if ('service' in action) return kubeletFaults(action);
-    if ('configured' in action) return firstBoot(action, scenario);
-    if ('bootstrapped' in action) return [action, { ...action, at: action.at + joining * scenario.pace }];
-    return isMoment(action) ? [action] : [];
+    if ('service' in action) return listKubeletFaultActions(action);
+    if ('configured' in action) return listFirstBootEvents(action, scenario);
+    if ('bootstrapped' in action) return [action, { ...action, at: action.at + etcdJoinDelayMs * scenario.pace }];
+    return isOneOffAction(action) ? [action] : [];
   });
   const sorted = [...fromStart, ...added].toSorted((a, b) => a.at - b.at);
-  return withConfigurations(scenario, withBoots(scenario, sorted, recorded), recorded);
+  return withConfigEffects(scenario, withBootEvents(scenario, sorted, recorded), recorded);
 }
 
 /** Adds the faults that applied configurations cause on their nodes. */
-function withConfigurations(
+function withConfigEffects(
   scenario: Scenario,
-  sorted: readonly Happening[],
-  recorded: readonly Action[],
-): readonly Happening[] {
+  sorted: readonly TimelineEvent[],
+  recorded: readonly RecordedAction[],
+): readonly TimelineEvent[] {
   const addresses = new Set(recorded.flatMap((action) => ('applied' in action ? [action.node] : [])));
   if (addresses.size === 0) return sorted;
   const boots = sorted.flatMap((action) => {
@@ -100,13 +104,13 @@ function withConfigurations(
 }
 
 /** The other members can join etcd this long after it is bootstrapped. */
-const joining = 4000;
+const etcdJoinDelayMs = 4000;
 
 /** Returns the events of a machine's first boot from disk, if the configuration installed Talos. */
-function firstBoot(
+function listFirstBootEvents(
   { at, node, disk, away, booting, running }: ConfigureAction,
   { bare }: Scenario,
-): readonly Happening[] {
+): readonly TimelineEvent[] {
   if (disk === null || away === null) return [];
   return [
     { at: at + booting, clear: 'maintenance', node },
@@ -117,10 +121,10 @@ function firstBoot(
   ];
 }
 
-const moments = ['forfeit', 'ownCordon', 'wiped', 'removedMember', 'nodeDeleted'] as const;
+const oneOffActionKeys = ['forfeit', 'ownCordon', 'wiped', 'removedMember', 'nodeDeleted'] as const;
 
-function isMoment(action: Action): action is ForfeitAction | LifeCycleMoment {
-  return moments.some((key) => key in action);
+function isOneOffAction(action: RecordedAction): action is ForfeitLeaderAction | LifeCycleAction {
+  return oneOffActionKeys.some((key) => key in action);
 }
 
 /** Returns the later phases of a `rebooting` fault, or nothing for any other action. */
@@ -131,35 +135,43 @@ function expandRebootingFault(scenario: Scenario, action: FaultAction): readonly
   const { node } = resolved;
   const { at } = action;
   return [
-    { at: at + rebootPeriods.away, fault: 'node-down', node },
-    { at: at + rebootPeriods.booting, clear: 'node-down', node },
-    { at: at + rebootPeriods.booting, fault: 'booting', node },
-    { at: at + rebootPeriods.running, clear: 'booting', node },
-    { at: at + rebootPeriods.running, clear: 'rebooting', node },
+    { at: at + rebootPhaseOffsetsMs.away, fault: 'node-down', node },
+    { at: at + rebootPhaseOffsetsMs.booting, clear: 'node-down', node },
+    { at: at + rebootPhaseOffsetsMs.booting, fault: 'booting', node },
+    { at: at + rebootPhaseOffsetsMs.running, clear: 'booting', node },
+    { at: at + rebootPhaseOffsetsMs.running, clear: 'rebooting', node },
   ];
 }
 
-function after(before: readonly ActiveFault[], action: FaultAction, scenario: Scenario): readonly ActiveFault[] {
+function applyFaultAction(
+  before: readonly ActiveFault[],
+  action: FaultAction,
+  scenario: Scenario,
+): readonly ActiveFault[] {
   if ('clear' in action) {
-    const address = action.node === null ? null : (findNode(scenario, action.node)?.address ?? action.node);
+    const address = action.node === null ? null : (findScenarioNode(scenario, action.node)?.address ?? action.node);
     return before.filter(
       (fault) =>
         (action.clear !== 'all' && fault.name !== action.clear) || (address !== null && fault.node !== address),
     );
   }
   const added = resolveFault(scenario, { name: action.fault, node: action.node });
-  if ('problem' in added || before.some((fault) => same(fault, added))) return before;
+  if ('problem' in added || before.some((fault) => isSameFault(fault, added))) return before;
   return [...before, added];
 }
 
-const same = (a: ActiveFault, b: ActiveFault) => a.name === b.name && a.node === b.node;
+const isSameFault = (a: ActiveFault, b: ActiveFault) => a.name === b.name && a.node === b.node;
 
 /** Returns the intervals in which the fault was active on the node, oldest first. */
-export function stretches(history: readonly Period[], name: FaultName, address: string): readonly Stretch[] {
-  const result: Stretch[] = [];
+export function findFaultIntervals(
+  history: readonly FaultPeriod[],
+  name: FaultName,
+  address: string,
+): readonly TimeInterval[] {
+  const result: TimeInterval[] = [];
   let from: number | null = null;
   for (const { at, faults } of history) {
-    const now = holds(faults, name, address);
+    const now = isFaultActive(faults, name, address);
     if (now && from === null) from = at;
     if (!now && from !== null) {
       result.push({ from, to: at });
@@ -169,8 +181,11 @@ export function stretches(history: readonly Period[], name: FaultName, address: 
   return from === null ? result : [...result, { from, to: Number.POSITIVE_INFINITY }];
 }
 
-export function without(all: readonly Stretch[], others: readonly Stretch[]): readonly Stretch[] {
-  return others.reduce<readonly Stretch[]>(
+export function subtractIntervals(
+  all: readonly TimeInterval[],
+  others: readonly TimeInterval[],
+): readonly TimeInterval[] {
+  return others.reduce<readonly TimeInterval[]>(
     (rest, { from, to }) =>
       rest.flatMap((one) =>
         [

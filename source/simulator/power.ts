@@ -1,30 +1,30 @@
-import type { Action, FaultAction, RebootAction } from './actions.ts';
-import type { Descent, DescentAction } from './bare/configure.ts';
+import type { FaultAction, RebootAction, RecordedAction } from './actions.ts';
+import type { PowerDownAction, PowerDownKind } from './bare/configure.ts';
 import type { Fault, FaultName } from './fault-catalogue.ts';
 import { resolveFault } from './faults.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The faults are named after the stage that Talos reports while a machine goes down. */
-const stageFaultByOperation: Readonly<Record<Descent, FaultName>> = {
+const stageFaultByOperation: Readonly<Record<PowerDownKind, FaultName>> = {
   reboot: 'rebooting',
   shutdown: 'shutting-down',
   reset: 'resetting',
 };
 
-const stages = Object.values(stageFaultByOperation);
+const powerDownFaults = Object.values(stageFaultByOperation);
 
-const set = (at: number, fault: FaultName, node: string): FaultAction => ({ at, fault, node });
-const clear = (at: number, name: FaultName, node: string): FaultAction => ({ at, clear: name, node });
+const setFaultAt = (at: number, fault: FaultName, node: string): FaultAction => ({ at, fault, node });
+const clearFaultAt = (at: number, name: FaultName, node: string): FaultAction => ({ at, clear: name, node });
 
 /** Returns the fault actions of a power-down that either leaves the machine off or hangs forever. */
-export function expandPowerDown({ at, node, descent, off }: DescentAction): readonly FaultAction[] {
-  const begins = set(at, stageFaultByOperation[descent], node);
-  if (off === null) return [begins];
-  return [begins, set(at + off, 'powered-off', node), ...endOfStages(at + off, node)];
+export function expandPowerDown({ at, node, descent, off }: PowerDownAction): readonly FaultAction[] {
+  const start = setFaultAt(at, stageFaultByOperation[descent], node);
+  if (off === null) return [start];
+  return [start, setFaultAt(at + off, 'powered-off', node), ...clearStageFaults(at + off, node)];
 }
 
-function endOfStages(at: number, node: string): readonly FaultAction[] {
-  return [...stages, 'booting' as const].map((name) => clear(at, name, node));
+function clearStageFaults(at: number, node: string): readonly FaultAction[] {
+  return [...powerDownFaults, 'booting' as const].map((name) => clearFaultAt(at, name, node));
 }
 
 /**
@@ -40,70 +40,81 @@ export function expandReboot(action: RebootAction): readonly FaultAction[] {
   ];
   const stage = stageFaultByOperation[descent];
   // A machine may have hung in an earlier power-down, so the other stages are cleared.
-  const begins = [...stages.filter((one) => one !== stage).map((one) => clear(at, one, node)), set(at, stage, node)];
+  const start = [
+    ...powerDownFaults.filter((one) => one !== stage).map((one) => clearFaultAt(at, one, node)),
+    setFaultAt(at, stage, node),
+  ];
   if (reboot === 'never') {
-    return [...begins, set(away, 'node-down', node), set(booting, 'booting', node), clear(booting, stage, node)];
+    return [
+      ...start,
+      setFaultAt(away, 'node-down', node),
+      setFaultAt(booting, 'booting', node),
+      clearFaultAt(booting, stage, node),
+    ];
   }
   if (reboot === 'maintenance') {
     return [
-      ...begins,
-      set(away, 'node-refused', node),
-      clear(booting, 'node-refused', node),
-      set(booting, 'maintenance', node),
-      clear(booting, stage, node),
+      ...start,
+      setFaultAt(away, 'node-refused', node),
+      clearFaultAt(booting, 'node-refused', node),
+      setFaultAt(booting, 'maintenance', node),
+      clearFaultAt(booting, stage, node),
     ];
   }
   return [
-    ...begins,
-    set(away, 'node-refused', node),
-    clear(booting, 'node-refused', node),
-    set(booting, 'booting', node),
+    ...start,
+    setFaultAt(away, 'node-refused', node),
+    clearFaultAt(booting, 'node-refused', node),
+    setFaultAt(booting, 'booting', node),
     // The reboot restarts a failed kubelet.
-    clear(booting, 'service-failed', node),
-    clear(booting, 'not-ready', node),
-    ...(reboot === 'not ready' ? [set(running, 'service-failed', node), set(running, 'not-ready', node)] : []),
-    ...(reboot === 'etcd lost' ? [set(booting, 'etcd-lost', node)] : []),
-    clear(running, 'booting', node),
-    clear(running, stage, node),
+    clearFaultAt(booting, 'service-failed', node),
+    clearFaultAt(booting, 'not-ready', node),
+    ...(reboot === 'not ready'
+      ? [setFaultAt(running, 'service-failed', node), setFaultAt(running, 'not-ready', node)]
+      : []),
+    ...(reboot === 'etcd lost' ? [setFaultAt(booting, 'etcd-lost', node)] : []),
+    clearFaultAt(running, 'booting', node),
+    clearFaultAt(running, stage, node),
   ];
 }
 
 /** This is the time from power-on or configuration to a running node, before scaling by `pace`. */
-const bootTakes = 12_000;
+const bootDurationMs = 12_000;
 
 /** Each of these faults keeps a machine from running. The machine boots when the last one is cleared. */
-const dead: readonly FaultName[] = ['powered-off', 'maintenance'];
+const bootBlockingFaults: readonly FaultName[] = ['powered-off', 'maintenance'];
 
 /**
  * Adds the boots of machines that are switched on or receive a configuration, and sorts by time.
  * @param recorded - the actions that show which cordons a boot removes.
  */
-export function withBoots<Entry extends { readonly at: number }>(
+export function withBootEvents<Entry extends { readonly at: number }>(
   scenario: Scenario,
   sorted: readonly (Entry | FaultAction)[],
-  recorded: readonly Action[],
+  recorded: readonly RecordedAction[],
 ): readonly (Entry | FaultAction)[] {
   const down = new Map<string, ReadonlySet<FaultName>>();
-  const goesDown = ({ name, node }: Fault) => {
-    const address = dead.includes(name) ? resolveFaultAddress(scenario, { name, node }) : null;
+  const markDown = ({ name, node }: Fault) => {
+    const address = bootBlockingFaults.includes(name) ? resolveFaultAddress(scenario, { name, node }) : null;
     if (address !== null) down.set(address, new Set([...(down.get(address) ?? []), name]));
   };
-  for (const fault of scenario.faults) goesDown(fault);
-  if (down.size === 0 && !sorted.some((action) => 'fault' in action && dead.includes(action.fault))) return sorted;
+  for (const fault of scenario.faults) markDown(fault);
+  if (down.size === 0 && !sorted.some((action) => 'fault' in action && bootBlockingFaults.includes(action.fault)))
+    return sorted;
   const lastBoot = new Map<string, number>();
   const result = sorted.flatMap((action): readonly (Entry | FaultAction)[] => {
-    if ('fault' in action) goesDown({ name: action.fault, node: action.node });
+    if ('fault' in action) markDown({ name: action.fault, node: action.node });
     if (!('clear' in action)) return [action];
-    const boots = cleared(scenario, action, down).flatMap((address) => {
+    const boots = clearBootBlockers(scenario, action, down).flatMap((address) => {
       const since = lastBoot.get(address) ?? 0;
       lastBoot.set(address, action.at);
-      const isOwnCordon = cordonedItself(recorded, address, since, action.at);
-      const up = action.at + Math.round(bootTakes * scenario.pace);
-      const uncordons = isOwnCordon ? [clear(up, 'cordoned', address)] : [];
+      const isOwnCordon = isSelfCordoned(recorded, address, since, action.at);
+      const up = action.at + Math.round(bootDurationMs * scenario.pace);
+      const uncordons = isOwnCordon ? [clearFaultAt(up, 'cordoned', address)] : [];
       return [
-        ...endOfStages(action.at, address),
-        set(action.at, 'booting', address),
-        clear(up, 'booting', address),
+        ...clearStageFaults(action.at, address),
+        setFaultAt(action.at, 'booting', address),
+        clearFaultAt(up, 'booting', address),
         ...uncordons,
       ];
     });
@@ -113,23 +124,23 @@ export function withBoots<Entry extends { readonly at: number }>(
 }
 
 /** Returns whether Talos cordoned the machine in this interval and nobody uncordoned it afterwards. */
-function cordonedItself(recorded: readonly Action[], node: string, since: number, until: number): boolean {
-  const ofNode = recorded.filter((one) => one.node === node && one.at >= since && one.at <= until);
-  const marked = ofNode.findLast((one) => 'ownCordon' in one);
-  const ended = ofNode.findLast((one) => 'clear' in one && one.clear === 'cordoned');
+function isSelfCordoned(recorded: readonly RecordedAction[], node: string, since: number, until: number): boolean {
+  const nodeActions = recorded.filter((one) => one.node === node && one.at >= since && one.at <= until);
+  const marked = nodeActions.findLast((one) => 'ownCordon' in one);
+  const ended = nodeActions.findLast((one) => 'clear' in one && one.clear === 'cordoned');
   return marked !== undefined && !(ended && ended.at >= marked.at);
 }
 
 /** Removes the cleared faults from `down`, and returns the addresses of the machines that can now boot. */
-function cleared(
+function clearBootBlockers(
   scenario: Scenario,
   action: FaultAction & { readonly clear: FaultName | 'all' },
   down: Map<string, ReadonlySet<FaultName>>,
 ): readonly string[] {
-  const wanted =
+  const targetAddress =
     action.node === null ? null : resolveFaultAddress(scenario, { name: 'powered-off', node: action.node });
   return [...down].flatMap(([address, names]) => {
-    if (wanted !== null && wanted !== address) return [];
+    if (targetAddress !== null && targetAddress !== address) return [];
     const left = [...names].filter((name) => action.clear !== 'all' && name !== action.clear);
     if (left.length === names.size) return [];
     if (left.length > 0) down.set(address, new Set(left));

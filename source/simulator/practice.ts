@@ -3,26 +3,39 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { AppError } from '../text/errors.ts';
-import { certificateExpiry, getClientRole } from './call.ts';
+import { getCertificateExpiry, getClientRole } from './call.ts';
 import { getCertFingerprint } from './checksums.ts';
 import { type ActiveFault, type Fault, faultNames } from './fault-catalogue.ts';
-import { readFault, resolveFault } from './faults.ts';
-import { actionReader, appendAction, folderFiles, folderPrefix, folderVariable, removeLeftovers } from './folder.ts';
-import { configurationFiles, talosAuthority } from './machine-configuration.ts';
-import { periods } from './periods.ts';
-import { homelab, type Scenario } from './scenario.ts';
-import { worldAt } from './world.ts';
+import { parseFaultSpec, resolveFault } from './faults.ts';
+import {
+  appendAction,
+  createActionReader,
+  getPracticePaths,
+  practiceFolderEnvName,
+  practiceFolderPrefix,
+  removeStalePracticeFolders,
+} from './folder.ts';
+import { buildConfigurationFiles, getFakeTalosCa } from './machine-configuration.ts';
+import { buildFaultHistory } from './periods.ts';
+import { createHomelabScenario, type Scenario } from './scenario.ts';
+import { getWorldAt } from './world.ts';
 
-export { bareScenario } from './bare/machines.ts';
-export { agedScenario, livedInFleet, upgradedScenario } from './clusters.ts';
+export { createBareScenario } from './bare/machines.ts';
+export { createAgedScenario, createFleetWithFaults, createUpgradedScenario } from './clusters.ts';
 export type { Fault } from './fault-catalogue.ts';
-export { faultDescriptions, faultNames, isOfCluster } from './fault-catalogue.ts';
-export { neighbourMarks, neighbours, type OwnCluster, type OwnNode, ownScenario } from './own-cluster.ts';
+export { faultDescriptions, faultNames, isClusterWideFault } from './fault-catalogue.ts';
+export {
+  createExtraScenarios,
+  createMirroredScenario,
+  extraContextSettings,
+  type MirroredCluster,
+  type MirroredNode,
+} from './own-cluster.ts';
 export type { Scenario } from './scenario.ts';
-export { homelab } from './scenario.ts';
+export { createHomelabScenario } from './scenario.ts';
 
 /** A practice cluster is a private folder that the simulated talosctl reads on every call. */
-export interface Practice {
+export interface PracticeCluster {
   readonly directory: string;
   /** The file does not exist until a machine belongs to a cluster. */
   readonly talosconfigPath: string;
@@ -49,7 +62,7 @@ export interface Practice {
  * 'configuration' for an unknown name. The node is checked when the fault is applied.
  */
 export function parseFault(text: string): Fault {
-  const fault = readFault(text);
+  const fault = parseFaultSpec(text);
   if ('problem' in fault) throw new AppError('configuration', fault.problem, `known faults: ${faultNames.join(', ')}`);
   return fault;
 }
@@ -58,27 +71,27 @@ export function parseFault(text: string): Fault {
  * Creates the folder with mode 0700 and its files with mode 0600. `scenario` overrides parts of the three-node homelab,
  * and `neighbours` become additional contexts in the talosconfig.
  */
-export function createPractice(options: {
+export function createPracticeCluster(options: {
   faults?: readonly Fault[];
   scenario?: Partial<Scenario>;
   neighbours?: readonly Scenario[];
-}): Practice {
+}): PracticeCluster {
   const faults = options.faults ?? options.scenario?.faults ?? [];
-  const scenario: Scenario = { ...homelab(Date.now()), ...options.scenario, faults };
-  for (const fault of faults) check(scenario, fault);
-  removeLeftovers();
-  const directory = mkdtempSync(join(tmpdir(), folderPrefix));
-  const files = folderFiles(directory);
+  const scenario: Scenario = { ...createHomelabScenario(Date.now()), ...options.scenario, faults };
+  for (const fault of faults) resolveFaultOrThrow(scenario, fault);
+  removeStalePracticeFolders();
+  const directory = mkdtempSync(join(tmpdir(), practiceFolderPrefix));
+  const files = getPracticePaths(directory);
   const write = (path: string, text: string) => writeFileSync(path, text, { mode: 0o600, flag: 'wx' });
   write(files.scenario, JSON.stringify(scenario));
   write(files.actions, '');
-  if (!scenario.bare) write(files.talosconfig, talosconfig(scenario, options.neighbours ?? []));
+  if (!scenario.bare) write(files.talosconfig, buildTalosconfigYaml(scenario, options.neighbours ?? []));
   mkdirSync(files.configuration, { mode: 0o700 });
-  for (const [name, text] of configurationFiles(scenario)) write(join(files.configuration, name), text);
-  const readActions = actionReader(directory);
-  const activeFaults = () => periods(scenario, readActions(), Date.now()).at(-1)?.faults ?? [];
+  for (const [name, text] of buildConfigurationFiles(scenario)) write(join(files.configuration, name), text);
+  const readActions = createActionReader(directory);
+  const activeFaults = () => buildFaultHistory(scenario, readActions(), Date.now()).at(-1)?.faults ?? [];
   const applyFault = (fault: Fault) => {
-    check(scenario, fault);
+    resolveFaultOrThrow(scenario, fault);
     appendAction(directory, { at: Date.now(), fault: fault.name, node: fault.node });
   };
   const clearFaults = (fault?: Fault) =>
@@ -86,44 +99,45 @@ export function createPractice(options: {
   return {
     directory,
     talosconfigPath: files.talosconfig,
-    environment: { [folderVariable]: directory },
+    environment: { [practiceFolderEnvName]: directory },
     applyFault,
     clearFaults,
     activeFaults,
     certificate: () => {
-      const world = worldAt(scenario, readActions(), Date.now());
-      return { role: getClientRole(world), notAfter: certificateExpiry(world) };
+      const world = getWorldAt(scenario, readActions(), Date.now());
+      return { role: getClientRole(world), notAfter: getCertificateExpiry(world) };
     },
     fingerprint: (address) => {
       const machine = scenario.bare?.find(({ node }) => node.address === address);
       return machine ? getCertFingerprint(machine.node) : null;
     },
     toggle: (fault) => {
-      const wanted = check(scenario, fault);
-      const holds = activeFaults().some(({ name, node }) => name === wanted.name && node === wanted.node);
-      (holds ? clearFaults : applyFault)(wanted);
+      const requested = resolveFaultOrThrow(scenario, fault);
+      const isActive = activeFaults().some(({ name, node }) => name === requested.name && node === requested.node);
+      (isActive ? clearFaults : applyFault)(requested);
       // Touching the talosconfig makes it look replaced, since the certificate's role may have changed.
-      if (wanted.node === null && existsSync(files.talosconfig)) utimesSync(files.talosconfig, new Date(), new Date());
+      if (requested.node === null && existsSync(files.talosconfig))
+        utimesSync(files.talosconfig, new Date(), new Date());
     },
     remove: () => rmSync(directory, { recursive: true, force: true }),
   };
 }
 
-function check(scenario: Scenario, fault: Fault): ActiveFault {
+function resolveFaultOrThrow(scenario: Scenario, fault: Fault): ActiveFault {
   const resolved = resolveFault(scenario, fault);
   if ('problem' in resolved) throw new AppError('configuration', resolved.problem);
   return resolved;
 }
 
 /** The client certificate and key are placeholders, because no connection is ever made. */
-function talosconfig(scenario: Scenario, neighbours: readonly Scenario[]): string {
+function buildTalosconfigYaml(scenario: Scenario, neighbours: readonly Scenario[]): string {
   const placeholder = Buffer.from('practice cluster: nothing secret here\n').toString('base64');
   const contexts = [scenario, ...neighbours].map((one) => [
     one.clusterName,
     {
       endpoints: one.endpoints,
       nodes: one.nodes.map((node) => node.address),
-      ca: talosAuthority(one),
+      ca: getFakeTalosCa(one),
       crt: placeholder,
       key: placeholder,
     },

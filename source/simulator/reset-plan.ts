@@ -1,20 +1,20 @@
 import type { RebootAction } from './actions.ts';
 import type { CommandLine, PowerFlags } from './arguments.ts';
-import { rebootAction } from './await-reboot.ts';
-import { type Call, withCurrentWorld } from './call.ts';
+import { buildRebootAction } from './await-reboot.ts';
+import { type TalosctlCall, withCurrentWorld } from './call.ts';
 import { findRemovalBlocker } from './commands/etcd-changes.ts';
 import { listSystemPartitions } from './disks.ts';
 import type { ResetSequenceOptions } from './down-lines.ts';
-import { drainInNode, takes as drainTakes } from './drain.ts';
-import { etcdData } from './etcd-members.ts';
-import { holds } from './faults.ts';
+import { recordSelfDrain, shutdownDurationsMs } from './drain.ts';
+import { etcdWipeLabel } from './etcd-members.ts';
+import { isFaultActive } from './faults.ts';
 import { parseMinorVersion } from './scenario.ts';
-import type { NodeState, World } from './world-state.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 const wipeModes = ['all', 'system-disk', 'user-disks'];
 
 /** Returns the error that talosctl itself prints for invalid flags, or null if they are valid. */
-export function flagProblem({ power: { wipeMode, insecure } }: CommandLine): string | null {
+export function findResetFlagError({ power: { wipeMode, insecure } }: CommandLine): string | null {
   if (!wipeModes.includes(wipeMode)) {
     const options = `possible options are: ${wipeModes.join(', ')}`;
     return `invalid argument ${JSON.stringify(wipeMode)} for "--wipe-mode" flag: ${options}`;
@@ -23,7 +23,7 @@ export function flagProblem({ power: { wipeMode, insecure } }: CommandLine): str
 }
 
 /** Returns the error with which the node rejects the reset (v1alpha1_server.go, Reset), or null. */
-export function findResetRejection(flags: PowerFlags, { node, installed }: NodeState): string | null {
+export function findResetRejection(flags: PowerFlags, { node, installed }: SimulatedNodeState): string | null {
   const { wipeMode, userDisks, systemLabels } = flags;
   const invalid = 'reset failed: invalid input, wipe mode';
   if (userDisks.length > 0 && wipeMode === 'system-disk') {
@@ -39,11 +39,11 @@ export function findResetRejection(flags: PowerFlags, { node, installed }: NodeS
     return `${invalid} USER_DISKS doesn't support SystemPartitionsToWipe parameter`;
   }
   const labels = listSystemPartitions(installed).map(({ label }) => label);
-  const wrong = systemLabels.find((label) => !labels.includes(label));
-  if (wrong === undefined) return null;
-  if (parseMinorVersion(node.talosVersion) < 8) return `label ${JSON.stringify(wrong)} is not supported`;
-  const resource = `VolumeStatuses.block.talos.dev(runtime/${wrong}@undefined)`;
-  return `failed to get volume status with label ${JSON.stringify(wrong)}: resource ${resource} doesn't exist`;
+  const unknownLabel = systemLabels.find((label) => !labels.includes(label));
+  if (unknownLabel === undefined) return null;
+  if (parseMinorVersion(node.talosVersion) < 8) return `label ${JSON.stringify(unknownLabel)} is not supported`;
+  const resource = `VolumeStatuses.block.talos.dev(runtime/${unknownLabel}@undefined)`;
+  return `failed to get volume status with label ${JSON.stringify(unknownLabel)}: resource ${resource} doesn't exist`;
 }
 
 /** The outcome of a reset that the node has accepted. */
@@ -58,10 +58,10 @@ interface ResetPlan {
   readonly failure: { readonly task: string; readonly reason: string } | null;
 }
 
-export function planReset(world: World, state: NodeState, flags: PowerFlags): ResetPlan {
+export function planReset(world: World, state: SimulatedNodeState, flags: PowerFlags): ResetPlan {
   const { node, installed } = state;
   const { graceful, systemLabels, wipeMode, userDisks } = flags;
-  const has = (name: Parameters<typeof holds>[1]) => holds(world.faults, name, node.address);
+  const has = (name: Parameters<typeof isFaultActive>[1]) => isFaultActive(world.faults, name, node.address);
   const leaves = graceful && node.role === 'controlplane';
   const wipesDisk = wipeMode !== 'user-disks' && systemLabels.length === 0;
   const system = wipesDisk ? 'disk' : systemLabels.length > 0 ? 'partitions' : null;
@@ -84,9 +84,9 @@ export function planReset(world: World, state: NodeState, flags: PowerFlags): Re
 }
 
 /** A reset takes this much longer than a reboot or shutdown. */
-const leave = 1000;
+const resetExtraDelayMs = 1000;
 
-interface Begun {
+interface ResetTiming {
   /** The start time, in ms since the epoch. */
   readonly at: number;
   /** The time until the machine goes offline, in ms. */
@@ -96,44 +96,44 @@ interface Begun {
 }
 
 /** Records all the actions that the machine performs during the reset. */
-export function recordReset(call: Call, state: NodeState, plan: ResetPlan): Begun {
+export function recordReset(call: TalosctlCall, state: SimulatedNodeState, plan: ResetPlan): ResetTiming {
   const { address: node, etcdMemberId } = state.node;
   const { pace } = withCurrentWorld(call).world.scenario;
   const { course, failure } = plan;
   const at = call.look().now;
-  const lead = Math.round(((course.graceful ? drainTakes.drain : 0) + leave) * pace);
-  const takes = lead + Math.round(drainTakes.down * pace);
-  if (course.graceful) drainInNode(call, state, at);
+  const leadMs = Math.round(((course.graceful ? shutdownDurationsMs.drain : 0) + resetExtraDelayMs) * pace);
+  const durationMs = leadMs + Math.round(shutdownDurationsMs.down * pace);
+  if (course.graceful) recordSelfDrain(call, state, at);
   if (plan.leavesEtcd && etcdMemberId !== null && failure?.task !== 'leaveEtcd') {
-    call.record({ at: at + lead, node, removedMember: etcdMemberId });
+    call.record({ at: at + leadMs, node, removedMember: etcdMemberId });
   }
   if (failure) {
     call.record({ at, node, descent: 'reset', off: null });
-    return { at, takes, returnPollIntervalMs: null };
+    return { at, takes: durationMs, returnPollIntervalMs: null };
   }
   // A member that leaves etcd always deletes its etcd data (internal/pkg/etcd, LeaveCluster).
-  const wiped = plan.leavesEtcd ? [...plan.wiped, etcdData] : plan.wiped;
-  if (wiped.length > 0) call.record({ at: at + takes, node, wiped });
-  const forgets = plan.wiped.includes('STATE');
+  const wiped = plan.leavesEtcd ? [...plan.wiped, etcdWipeLabel] : plan.wiped;
+  if (wiped.length > 0) call.record({ at: at + durationMs, node, wiped });
+  const losesConfig = plan.wiped.includes('STATE');
   if (!plan.reboots) {
-    call.record({ at, node, descent: 'reset', off: takes });
-    if (forgets) call.record({ at: at + takes, fault: 'maintenance', node });
-    return { at, takes, returnPollIntervalMs: null };
+    call.record({ at, node, descent: 'reset', off: durationMs });
+    if (losesConfig) call.record({ at: at + durationMs, fault: 'maintenance', node });
+    return { at, takes: durationMs, returnPollIntervalMs: null };
   }
-  const boot = rebootAction(call, state, null);
+  const boot = buildRebootAction(call, state, null);
   const action: RebootAction = {
     ...boot,
     at,
     descent: 'reset',
-    away: takes,
-    booting: boot.booting + lead,
-    running: boot.running + lead,
-    reboot: forgets && boot.reboot !== 'never' ? 'maintenance' : boot.reboot,
+    away: durationMs,
+    booting: boot.booting + leadMs,
+    running: boot.running + leadMs,
+    reboot: losesConfig && boot.reboot !== 'never' ? 'maintenance' : boot.reboot,
   };
   call.record(action);
   const isOwnCordon = course.graceful && !state.cordoned;
-  if (isOwnCordon && !forgets && boot.reboot !== 'never') {
+  if (isOwnCordon && !losesConfig && boot.reboot !== 'never') {
     call.record({ at: at + action.running, clear: 'cordoned', node });
   }
-  return { at, takes, returnPollIntervalMs: Math.ceil((action.booting - action.away) / 4) };
+  return { at, takes: durationMs, returnPollIntervalMs: Math.ceil((action.booting - action.away) / 4) };
 }

@@ -1,46 +1,48 @@
 import { isDeepStrictEqual } from 'node:util';
-import { configuredWith, type NodeConfigurationState } from './configurations.ts';
-import { holds } from './faults.ts';
-import { memoryUse, processorTime, reading } from './kernel.ts';
+import { type NodeConfigurationState, withActiveConfiguration } from './configurations.ts';
+import { isFaultActive } from './faults.ts';
+import { getProcessorTime, getSimulatedMemoryUsage, getStatsSample } from './kernel.ts';
 import type { SimulatedNode } from './scenario.ts';
-import { hashSchematic, schematicWith } from './schematics.ts';
-import type { Change, NodeState, World } from './world-state.ts';
+import { buildSchematicYaml, hashSchematic } from './schematics.ts';
+import type { ResourceRevision, SimulatedNodeState, World } from './world-state.ts';
 
-export interface Resource {
+export interface SimulatedResource {
   readonly id: string | number;
-  readonly change: Change;
+  readonly change: ResourceRevision;
   readonly spec: unknown;
   /** The time is in ms since the epoch. It is omitted if the resource has existed since boot. */
   readonly createdAt?: number;
 }
 
 /** The key is the lower-case resource type up to its first dot, such as `linkstatuses`. */
-export type ResourcesByType = Readonly<Record<string, (state: NodeState, world: World) => readonly Resource[]>>;
+export type ResourceBuildersByType = Readonly<
+  Record<string, (state: SimulatedNodeState, world: World) => readonly SimulatedResource[]>
+>;
 
 /** Builds a resource that has not changed since boot. */
-export function sinceBoot(state: NodeState, id: string | number, spec: unknown): Resource {
+export function resourceSinceBoot(state: SimulatedNodeState, id: string | number, spec: unknown): SimulatedResource {
   return { id, change: { version: 1, at: state.bootedAt }, spec };
 }
 
 /** Returns when an activated or saved configuration last changed the selected value since boot. */
 export function findLastConfigChange(
-  { bootedAt, configHistory: standings }: Pick<NodeState, 'bootedAt' | 'configHistory'>,
-  valueIn: (configState: NodeConfigurationState) => unknown,
-): Change {
-  const moments = standings.flatMap((configState, at) => {
-    const before = standings[at - 1];
-    const isNew = before !== undefined && !isDeepStrictEqual(valueIn(configState), valueIn(before));
+  { bootedAt, configHistory }: Pick<SimulatedNodeState, 'bootedAt' | 'configHistory'>,
+  selectValue: (configState: NodeConfigurationState) => unknown,
+): ResourceRevision {
+  const changeTimes = configHistory.flatMap((configState, at) => {
+    const before = configHistory[at - 1];
+    const isNew = before !== undefined && !isDeepStrictEqual(selectValue(configState), selectValue(before));
     return isNew && configState.at > bootedAt ? [configState.at] : [];
   });
-  return { version: 1 + moments.length, at: moments.at(-1) ?? bootedAt };
+  return { version: 1 + changeTimes.length, at: changeTimes.at(-1) ?? bootedAt };
 }
 
 /** Returns when the active configuration last changed the selected value of the node. */
-export function changeInUse(
-  state: Pick<NodeState, 'bootedAt' | 'configHistory' | 'declared'>,
-  valueIn: (node: SimulatedNode) => unknown,
-): Change {
-  return findLastConfigChange(state, ({ active }) => valueIn(configuredWith(state.declared, active)));
+export function findActiveConfigChange(
+  state: Pick<SimulatedNodeState, 'bootedAt' | 'configHistory' | 'declared'>,
+  selectValue: (node: SimulatedNode) => unknown,
+): ResourceRevision {
+  return findLastConfigChange(state, ({ active }) => selectValue(withActiveConfiguration(state.declared, active)));
 }
 
 export interface UnmetCondition {
@@ -48,7 +50,7 @@ export interface UnmetCondition {
   readonly reason: string;
 }
 
-export function machineStatus(state: NodeState): Resource {
+export function buildMachineStatus(state: SimulatedNodeState): SimulatedResource {
   const stage = getMachineStage(state);
   const unmetConditions = listUnmetConditions(state);
   const ready = unmetConditions.length === 0 && ['booting', 'maintenance', 'running'].includes(stage);
@@ -60,25 +62,25 @@ export function machineStatus(state: NodeState): Resource {
 }
 
 /** With any of these faults, the machine waits for a service forever and stays in the booting stage. */
-const neverBoots = ['extension-waits', 'image-missing', 'etcd-not-joining'] as const;
+const bootStallingFaults = ['extension-waits', 'image-missing', 'etcd-not-joining'] as const;
 
-function getMachineStage(state: NodeState): string {
+function getMachineStage(state: SimulatedNodeState): string {
   const { booting, rebooting, goingDown, reachability, withoutCluster } = state;
   if (reachability === 'maintenance') return 'maintenance';
-  if (neverBoots.some(state.has)) return 'booting';
+  if (bootStallingFaults.some(state.has)) return 'booting';
   if (booting || (withoutCluster && !goingDown && !rebooting)) return 'booting';
   return goingDown ?? (rebooting ? 'rebooting' : 'running');
 }
 
-function listUnmetConditions(state: NodeState): readonly UnmetCondition[] {
+function listUnmetConditions(state: SimulatedNodeState): readonly UnmetCondition[] {
   const { booting, kubeletFailed, rebooting, goingDown, restart } = state;
   if (rebooting || goingDown || state.reachability === 'maintenance') return [];
   if (booting) return [{ name: 'services', reason: 'etcd not running, kubelet not running' }];
-  const itself = !restart || restart.phase === 'healthy' ? [] : [restart];
+  const restarting = !restart || restart.phase === 'healthy' ? [] : [restart];
   const problems = [
     ...(kubeletFailed ? ['kubelet not running'] : []),
-    ...itself.map(({ service, phase }) => `${service} ${phase === 'waiting' ? 'not running' : 'not healthy'}`),
-    ...commandedProblems(state),
+    ...restarting.map(({ service, phase }) => `${service} ${phase === 'waiting' ? 'not running' : 'not healthy'}`),
+    ...listManualServiceProblems(state),
     ...(state.etcdWaits ? ['etcd not running'] : []),
     ...(hasNoQuorum(state) ? ['etcd not healthy'] : []),
   ];
@@ -86,49 +88,49 @@ function listUnmetConditions(state: NodeState): readonly UnmetCondition[] {
   return [
     ...(state.clockOff ? [{ name: 'time', reason: 'time is not synced' }] : []),
     ...(services === '' ? [] : [{ name: 'services', reason: services }]),
-    ...(kubeletFailed ? staticPods(state) : []),
-    ...(kubeletFailed ? [] : staticPods(state, podsUnready(state))),
-    ...(state.withoutCluster === null && !state.has('cni-missing') ? [] : [notReady(state)]),
+    ...(kubeletFailed ? listStaticPodConditions(state) : []),
+    ...(kubeletFailed ? [] : listStaticPodConditions(state, listUnreadyStaticPods(state))),
+    ...(state.withoutCluster === null && !state.has('cni-missing') ? [] : [nodeNotReadyCondition(state)]),
   ];
 }
 
 /** Covers services that a user started or stopped. Only the kubelet takes a while to become healthy. */
-function commandedProblems({ serviceTransitions: serviceCourses, has }: NodeState): readonly string[] {
+function listManualServiceProblems({ serviceTransitions, has }: SimulatedNodeState): readonly string[] {
   if (has('image-missing')) return ['kubelet not running'];
-  const last = new Map(serviceCourses.map((course) => [course.service, course]));
+  const last = new Map(serviceTransitions.map((course) => [course.service, course]));
   return [...last.values()].flatMap(({ service, phase }) => {
     if (phase === 'starting') return service === 'kubelet' ? ['kubelet not healthy'] : [];
     return phase === 'runs' || service === 'kubelet' ? [] : [`${service} not running`];
   });
 }
 
-const notReady = ({ hostname }: NodeState): UnmetCondition => ({
+const nodeNotReadyCondition = ({ hostname }: SimulatedNodeState): UnmetCondition => ({
   name: 'nodeReady',
   reason: `node "${hostname}" is not ready`,
 });
 
-export const hasNoQuorum = ({ etcdUnhealthy }: NodeState): boolean =>
+export const hasNoQuorum = ({ etcdUnhealthy }: SimulatedNodeState): boolean =>
   etcdUnhealthy.at(-1)?.to === Number.POSITIVE_INFINITY;
 
 /** This assumes that the kubelet is working. */
-export function podsUnready(state: NodeState): readonly string[] {
+export function listUnreadyStaticPods(state: SimulatedNodeState): readonly string[] {
   if (state.arePodsStarting) return ['kube-controller-manager', 'kube-scheduler'];
   // Without quorum, the scheduler loses its lease, exits and cannot get a new one.
   return hasNoQuorum(state) ? ['kube-scheduler'] : [];
 }
 
-export const controlPlanePods = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+export const controlPlanePodNames = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
-function staticPods(
-  { node, hostname }: NodeState,
-  pods: readonly string[] = controlPlanePods,
+function listStaticPodConditions(
+  { node, hostname }: SimulatedNodeState,
+  pods: readonly string[] = controlPlanePodNames,
 ): readonly UnmetCondition[] {
   if (node.role === 'worker' || pods.length === 0) return [];
   const reason = pods.map((pod) => `kube-system/${pod}-${hostname} not ready`).join(', ');
   return [{ name: 'staticPods', reason }];
 }
 
-export function nodeStatus(state: NodeState): Resource {
+export function buildNodeStatus(state: SimulatedNodeState): SimulatedResource {
   const { hostname, cordoned, kubernetesReady, node } = state;
   return {
     id: hostname,
@@ -149,12 +151,12 @@ export function nodeStatus(state: NodeState): Resource {
 }
 
 /** Returns the image's schematic file if it was posted to the factory or lists only these extensions. */
-function findSchematicText({ installed: { extensions, schematic }, releases }: NodeState): string | null {
-  const text = releases.running.contents ?? schematicWith(extensions);
+function findSchematicText({ installed: { extensions, schematic }, releases }: SimulatedNodeState): string | null {
+  const text = releases.running.contents ?? buildSchematicYaml(extensions);
   return hashSchematic(text) === schematic ? text : null;
 }
 
-export function extensionStatuses(state: NodeState): readonly Resource[] {
+export function buildExtensionStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
   const { extensions, schematic } = state.installed;
   const contents = state.life ? findSchematicText(state) : null;
   const virtual = {
@@ -168,7 +170,7 @@ export function extensionStatuses(state: NodeState): readonly Resource[] {
     const { name } = extension;
     const compatibility = { talos: { version: '>= v1.0.0' } };
     const metadata = { author: 'Sidero Labs', compatibility, ...extension };
-    return sinceBoot(state, index, { image: `${index}.${name}.sqsh`, metadata });
+    return resourceSinceBoot(state, index, { image: `${index}.${name}.sqsh`, metadata });
   });
 }
 
@@ -176,9 +178,12 @@ export function extensionStatuses(state: NodeState): readonly Resource[] {
  * Every node lists all members by hostname, including those that are down. A reset node removes itself until it is
  * configured again (DiscoveryServiceController, which waits for the MachineResetSignal).
  */
-export function members(state: NodeState, { nodes, faults }: World): readonly Resource[] {
+export function buildMemberResources(
+  state: SimulatedNodeState,
+  { nodes, faults }: World,
+): readonly SimulatedResource[] {
   return nodes
-    .filter(({ node }) => !holds(faults, 'maintenance', node.address))
+    .filter(({ node }) => !isFaultActive(faults, 'maintenance', node.address))
     .toSorted((a, b) => (a.hostname < b.hostname ? -1 : 1))
     .map(({ node, hostname }) => {
       const operatingSystem = `Talos (${node.talosVersion})`;
@@ -190,16 +195,16 @@ export function members(state: NodeState, { nodes, faults }: World): readonly Re
         nodeId: node.nodeId,
         operatingSystem,
       };
-      return sinceBoot(state, hostname, spec);
+      return resourceSinceBoot(state, hostname, spec);
     });
 }
 
 /** Returns how far the `clock-off` fault sets the machine's clock back. */
-export const lateByFault = ({ clockOff }: NodeState): number => (clockOff ? 3 * 3_600_000 : 0);
+export const getClockLagMs = ({ clockOff }: SimulatedNodeState): number => (clockOff ? 3 * 3_600_000 : 0);
 
-export function processorStatistics(state: NodeState, now: number): Resource {
-  const change = reading(state, now);
-  const { user, system, idle, uptime } = processorTime(state, change.at);
+export function buildCpuStatResource(state: SimulatedNodeState, now: number): SimulatedResource {
+  const change = getStatsSample(state, now);
+  const { user, system, idle, uptime } = getProcessorTime(state, change.at);
   const zero = { guest: 0, guestNice: 0, iowait: 0, irq: 0, nice: 0, softIrq: 0, steal: 0 };
   const spec = {
     contextSwitches: Math.floor(uptime * 4100),
@@ -212,20 +217,20 @@ export function processorStatistics(state: NodeState, now: number): Resource {
     softIrqTotal: 0,
   };
   // The timestamp comes from the machine's own clock, which may lag.
-  return { id: 'latest', change: { ...change, at: change.at - lateByFault(state) }, spec };
+  return { id: 'latest', change: { ...change, at: change.at - getClockLagMs(state) }, spec };
 }
 
-const unusedMemoryFields =
+const zeroMeminfoFields =
   'active activeAnon activeFile anonHugePages anonPages bounce cmaFree cmaTotal commitLimit commitTedas ' +
   'directMap1g directMap2m directMap4k dirty hardwareCorrupted hugePagesFree hugePagesRsvd hugePagesSurp ' +
   'hugePagesTotal hugepagesize inactive inactiveAnon inactiveFile kernelStack mapped mlocked nfsunstable ' +
   'pageTables shmem shmemHugePages shmemPmdMapped slab sreclaimable sunreclaim swapCached swapFree swapTotal ' +
   'unevictable vmallocChunk vmallocTotal vmallocUsed writeBacktmp writeback';
 
-export function memoryStatistics(state: NodeState, now: number): Resource {
-  const change = reading(state, now);
-  const { total, free, buffers, cached, available } = memoryUse(state, change.at);
-  const zeros = Object.fromEntries(unusedMemoryFields.split(' ').map((field) => [field, 0]));
+export function buildMemoryStatResource(state: SimulatedNodeState, now: number): SimulatedResource {
+  const change = getStatsSample(state, now);
+  const { total, free, buffers, cached, available } = getSimulatedMemoryUsage(state, change.at);
+  const zeros = Object.fromEntries(zeroMeminfoFields.split(' ').map((field) => [field, 0]));
   const spec = { ...zeros, total, available, buffers, cached, used: total - free };
   return { id: 'latest', change, spec };
 }

@@ -1,5 +1,5 @@
 /** These are the recorded types of `get rd`, used for every version: type|display|namespace|aliases|columns. */
-const listed: readonly string[] = [
+const listedTypeRecords: readonly string[] = [
   'AddressStatuses.net.talos.dev|AddressStatus|network|address addresses addressstatus as|Address={.address};Link={.linkName}',
   'Affiliates.cluster.talos.dev|Affiliate|cluster|affiliate|Hostname={.hostname};Machine Type={.machineType};Addresses={.addresses}',
   'CPUStats.perf.talos.dev|CPUStat|perf|cpustat cpus|User={.cpuTotal.user};System={.cpuTotal.system}',
@@ -51,7 +51,7 @@ const listed: readonly string[] = [
 ];
 
 /** These types were not recorded, so the simulated `get rd` does not list them. */
-const others: readonly string[] = [
+const unlistedTypeRecords: readonly string[] = [
   'BootedEntries.talos.dev|BootedEntry|runtime|bootedentry be bes|Booted Entry={.bootedEntry}',
   'DNSUpstreams.net.talos.dev|DNSUpstream|network||Healthy={.healthy};Address={.addr}',
   'EtcFileStatuses.files.talos.dev|EtcFileStatus|files||',
@@ -69,7 +69,7 @@ const others: readonly string[] = [
   'StaticPods.kubernetes.talos.dev|StaticPod|k8s||',
 ];
 
-interface Column {
+interface PrintColumn {
   readonly name: string;
   readonly jsonPath: string;
 }
@@ -81,10 +81,10 @@ export interface ResourceType {
   readonly display: string;
   readonly namespace: string;
   readonly aliases: readonly string[];
-  readonly columns: readonly Column[];
+  readonly columns: readonly PrintColumn[];
 }
 
-function typeIn(line: string): ResourceType {
+function parseTypeRecord(line: string): ResourceType {
   const [type = '', display = '', namespace = '', aliases = '', columns = ''] = line.split('|');
   return {
     type,
@@ -101,57 +101,60 @@ function typeIn(line: string): ResourceType {
   };
 }
 
-const known = listed.map(typeIn);
-const all = [...known, ...others.map(typeIn)];
+const listedResourceTypes = listedTypeRecords.map(parseTypeRecord);
+const allResourceTypes = [...listedResourceTypes, ...unlistedTypeRecords.map(parseTypeRecord)];
 
-const sensitive = ['MachineConfigs.config.talos.dev', 'NodeLabelSpecs.k8s.talos.dev', 'OOMActions.talos.dev'];
+const sensitiveTypeNames = ['MachineConfigs.config.talos.dev', 'NodeLabelSpecs.k8s.talos.dev', 'OOMActions.talos.dev'];
 
 /** Only os:admin may read a sensitive type. */
-export const isSensitive = ({ type }: ResourceType): boolean => sensitive.includes(type);
+export const isSensitiveType = ({ type }: ResourceType): boolean => sensitiveTypeNames.includes(type);
 
-const withoutOwnNames = 'MountStatuses.runtime.talos.dev';
+const typeWithoutAutoAliases = 'MountStatuses.runtime.talos.dev';
 
 /** Returns the prefixes of a type name, such as "members", "members.cluster" and "members.cluster.talos". */
-function ownNames(type: string): readonly string[] {
+function listAutomaticAliases(type: string): readonly string[] {
   const parts = type.toLowerCase().split('.');
   return parts.slice(0, -1).map((_, at) => parts.slice(0, at + 1).join('.'));
 }
 
 function buildDefinitionSpec(one: ResourceType): unknown {
   const { type, display, namespace, aliases, columns } = one;
-  const isPlain = type !== withoutOwnNames;
+  const hasAutoAliases = type !== typeWithoutAutoAliases;
   return {
     aliases,
-    allAliases: [...(isPlain ? ownNames(type) : []), ...aliases],
+    allAliases: [...(hasAutoAliases ? listAutomaticAliases(type) : []), ...aliases],
     defaultNamespace: namespace,
     displayType: display,
     printColumns: columns,
-    ...(isSensitive(one) ? { sensitivity: 'sensitive' } : {}),
-    ...(isPlain ? {} : { skipAutomaticAliases: true }),
+    ...(isSensitiveType(one) ? { sensitivity: 'sensitive' } : {}),
+    ...(hasAutoAliases ? {} : { skipAutomaticAliases: true }),
     type,
   };
 }
 
-export const resourceDefinitions = known.map((one) => ({ id: one.type.toLowerCase(), spec: buildDefinitionSpec(one) }));
+export const resourceDefinitions = listedResourceTypes.map((one) => ({
+  id: one.type.toLowerCase(),
+  spec: buildDefinitionSpec(one),
+}));
 
 /** An ambiguous alias matches more than one type. */
-export const typesNamed = (name: string): readonly ResourceType[] =>
-  known.filter(({ aliases }) => aliases.includes(name));
+export const findTypesByAlias = (name: string): readonly ResourceType[] =>
+  listedResourceTypes.filter(({ aliases }) => aliases.includes(name));
 
 /** Matches the full type, a prefix of it that ends before a dot, or the name in the TYPE column. */
 export function findTypeByName(name: string): ResourceType | undefined {
-  return all.find(
+  return allResourceTypes.find(
     ({ type, display }) =>
       [type, display].some((one) => one.toLowerCase() === name) || type.toLowerCase().startsWith(`${name}.`),
   );
 }
 
 /** Evaluates the column's JSONPath. Only the subset that these columns use is supported. */
-export function formatColumnValue(spec: unknown, { jsonPath }: Column): string {
-  const wanted = /@\.type=="(\w+)"/.exec(jsonPath)?.[1];
+export function formatColumnValue(spec: unknown, { jsonPath }: PrintColumn): string {
+  const conditionType = /@\.type=="(\w+)"/.exec(jsonPath)?.[1];
   const keys = [...jsonPath.replace(/\[.*\]/, '').matchAll(/\w+/g)];
   const value = keys.reduce<unknown>((inner, [key]) => {
-    const fields = Array.isArray(inner) ? inner.find(({ type }) => type === wanted) : inner;
+    const fields = Array.isArray(inner) ? inner.find(({ type }) => type === conditionType) : inner;
     return fields?.[key as keyof typeof fields];
   }, spec);
   if (jsonPath.includes('[:]') && Array.isArray(value)) return value.join(' ');

@@ -1,40 +1,40 @@
 import { configurationResources } from './configuration-resources.ts';
-import { diskResources } from './disk-resources.ts';
-import { holds } from './faults.ts';
-import { hardwareResources } from './hardware.ts';
-import { kernelCommandLine } from './kernel.ts';
-import { factorySchematic, machineConfiguration } from './machine-configuration.ts';
-import { networkResources } from './network-resources.ts';
-import { stretches } from './periods.ts';
+import { diskResourcesByType } from './disk-resources.ts';
+import { isFaultActive } from './faults.ts';
+import { hardwareResourcesByType } from './hardware.ts';
+import { formatProcCmdline } from './kernel.ts';
+import { getFactorySchematicSpec, getNodeConfigurationText } from './machine-configuration.ts';
+import { networkResourceBuilders } from './network-resources.ts';
+import { findFaultIntervals } from './periods.ts';
 import {
-  changeInUse,
-  controlPlanePods,
-  extensionStatuses,
+  buildCpuStatResource,
+  buildExtensionStatuses,
+  buildMachineStatus,
+  buildMemberResources,
+  buildMemoryStatResource,
+  buildNodeStatus,
+  controlPlanePodNames,
+  findActiveConfigChange,
   findLastConfigChange,
-  machineStatus,
-  members,
-  memoryStatistics,
-  nodeStatus,
-  processorStatistics,
-  type Resource,
-  type ResourcesByType,
-  sinceBoot,
+  type ResourceBuildersByType,
+  resourceSinceBoot,
+  type SimulatedResource,
 } from './resource-specs.ts';
-import { findTypeByName, type ResourceType, resourceDefinitions, typesNamed } from './resource-types.ts';
+import { findTypeByName, findTypesByAlias, type ResourceType, resourceDefinitions } from './resource-types.ts';
 import { parseMinorVersion } from './scenario.ts';
-import { seeded } from './seeded.ts';
+import { seededRandom } from './seeded.ts';
 import { listSimulatedServices } from './services.ts';
-import { staticPodStatus } from './static-pods.ts';
-import type { NodeState, World } from './world-state.ts';
+import { buildStaticPodStatus } from './static-pods.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** Talos gets the status of static pods from the kubelet, so there is none while the kubelet cannot start. */
-const withoutPodStatus = ['static-pods-missing', 'image-missing'] as const;
+const faultsHidingPodStatus = ['static-pods-missing', 'image-missing'] as const;
 
 /** A type that is missing here has no resources on any node, because the app never requests it. */
-const resources: ResourcesByType = {
-  resourcedefinitions: (state) => resourceDefinitions.map(({ id, spec }) => sinceBoot(state, id, spec)),
-  machinestatuses: (state) => [machineStatus(state)],
-  machinetypes: (state) => [sinceBoot(state, 'machine-type', state.node.role)],
+const resourceBuildersByType: ResourceBuildersByType = {
+  resourcedefinitions: (state) => resourceDefinitions.map(({ id, spec }) => resourceSinceBoot(state, id, spec)),
+  machinestatuses: (state) => [buildMachineStatus(state)],
+  machinetypes: (state) => [resourceSinceBoot(state, 'machine-type', state.node.role)],
   kubeletspecs: (state) => {
     // The port changes at each boot. Only the configuration conversion reads it.
     const staticPodURL = `http://127.0.0.1:${32_768 + (Math.floor(state.bootedAt / 1000) % 28_000)}`;
@@ -43,71 +43,77 @@ const resources: ResourcesByType = {
       expectedNodename: state.hostname,
       image: `ghcr.io/siderolabs/kubelet:${state.node.kubernetesVersion}`,
     };
-    const change = changeInUse(state, ({ hostname, kubernetesVersion }) => [hostname, kubernetesVersion]);
+    const change = findActiveConfigChange(state, ({ hostname, kubernetesVersion }) => [hostname, kubernetesVersion]);
     return [{ id: 'kubelet', change, spec }];
   },
   etcdmembers: (state) => {
     const memberID = state.node.etcdMemberId;
-    return memberID === null || state.booting || state.etcdLost ? [] : [sinceBoot(state, 'local', { memberID })];
+    return memberID === null || state.booting || state.etcdLost
+      ? []
+      : [resourceSinceBoot(state, 'local', { memberID })];
   },
-  nodestatuses: (state) => (state.nodeDeleted ? [] : [nodeStatus(state)]),
+  nodestatuses: (state) => (state.nodeDeleted ? [] : [buildNodeStatus(state)]),
   nodenames: (state) => [
-    sinceBoot(state, 'nodename', {
+    resourceSinceBoot(state, 'nodename', {
       hostnameVersion: '1',
       nodename: state.hostname,
       skipNodeRegistration: false,
     }),
   ],
-  cpustats: (state, world) => [processorStatistics(state, world.now)],
-  memorystats: (state, world) => [memoryStatistics(state, world.now)],
-  extensionstatuses: extensionStatuses,
-  identities: (state) => [sinceBoot(state, 'local', { nodeId: state.node.nodeId })],
+  cpustats: (state, world) => [buildCpuStatResource(state, world.now)],
+  memorystats: (state, world) => [buildMemoryStatResource(state, world.now)],
+  extensionstatuses: buildExtensionStatuses,
+  identities: (state) => [resourceSinceBoot(state, 'local', { nodeId: state.node.nodeId })],
   hostnamestatuses: (state) => {
-    const change = changeInUse(state, (node) => node.hostname);
+    const change = findActiveConfigChange(state, (node) => node.hostname);
     return [{ id: 'hostname', change, spec: { domainname: '', hostname: state.hostname } }];
   },
-  members,
-  infos: (state, { scenario: { clusterId, clusterName } }) => [sinceBoot(state, 'current', { clusterId, clusterName })],
+  members: buildMemberResources,
+  infos: (state, { scenario: { clusterId, clusterName } }) => [
+    resourceSinceBoot(state, 'current', { clusterId, clusterName }),
+  ],
   kubeprismendpoints: (state, { scenario }) => {
     const { hostname, port } = new URL(scenario.clusterEndpoint);
-    return [sinceBoot(state, 'k8s-cluster', { endpoints: [{ host: hostname, port: Number(port || 443) }] })];
+    return [resourceSinceBoot(state, 'k8s-cluster', { endpoints: [{ host: hostname, port: Number(port || 443) }] })];
   },
-  nodeipconfigs: (state) => [sinceBoot(state, 'kubelet', { excludeSubnets: ['10.244.0.0/16', '10.96.0.0/12'] })],
-  platformmetadatas: (state, { scenario: { platform } }) => [
-    sinceBoot(state, 'platformmetadata', { hostname: state.hostname, platform }),
+  nodeipconfigs: (state) => [
+    resourceSinceBoot(state, 'kubelet', { excludeSubnets: ['10.244.0.0/16', '10.96.0.0/12'] }),
   ],
-  versions: (state) => [sinceBoot(state, 'version', { name: 'Talos', version: state.node.talosVersion })],
+  platformmetadatas: (state, { scenario: { platform } }) => [
+    resourceSinceBoot(state, 'platformmetadata', { hostname: state.hostname, platform }),
+  ],
+  versions: (state) => [resourceSinceBoot(state, 'version', { name: 'Talos', version: state.node.talosVersion })],
   timestatuses: (state) => {
     const synced = !state.booting && !state.clockOff;
-    return [sinceBoot(state, 'node', { epoch: 1, syncDisabled: false, synced })];
+    return [resourceSinceBoot(state, 'node', { epoch: 1, syncDisabled: false, synced })];
   },
-  services: runningServices,
-  nodeips: (state) => (state.life ? [sinceBoot(state, 'kubelet', { addresses: [state.node.address] })] : []),
+  services: buildServiceResources,
+  nodeips: (state) => (state.life ? [resourceSinceBoot(state, 'kubelet', { addresses: [state.node.address] })] : []),
   staticpodstatuses: (state, world) =>
-    state.node.role !== 'controlplane' || state.booting || withoutPodStatus.some(state.has)
+    state.node.role !== 'controlplane' || state.booting || faultsHidingPodStatus.some(state.has)
       ? []
-      : controlPlanePods.map((name) => staticPodStatus(state, name, world)),
-  diagnostics,
-  oomactions: memoryActions,
+      : controlPlanePodNames.map((name) => buildStaticPodStatus(state, name, world)),
+  diagnostics: buildDiagnostics,
+  oomactions: buildOomActions,
   bootedentries: (state) =>
     state.installed.bootedWithUki
-      ? [sinceBoot(state, 'bootedentry', { bootedEntry: `talos-${state.node.talosVersion}.efi` })]
+      ? [resourceSinceBoot(state, 'bootedentry', { bootedEntry: `talos-${state.node.talosVersion}.efi` })]
       : [],
-  securitystates: (state) => [securityState(state)],
-  kernelcmdlines: (state, world) => [sinceBoot(state, 'cmdline', { cmdline: kernelCommandLine(world, state) })],
-  machineconfigs: machineConfigurations,
+  securitystates: (state) => [buildSecurityState(state)],
+  kernelcmdlines: (state, world) => [resourceSinceBoot(state, 'cmdline', { cmdline: formatProcCmdline(world, state) })],
+  machineconfigs: buildMachineConfigs,
   imagefactoryschematics: (state, world) => {
-    const spec = factorySchematic(world, state);
-    return spec === null ? [] : [sinceBoot(state, 'schematic', spec)];
+    const spec = getFactorySchematicSpec(world, state);
+    return spec === null ? [] : [resourceSinceBoot(state, 'schematic', spec)];
   },
-  ...diskResources,
-  ...networkResources,
-  ...hardwareResources,
+  ...diskResourcesByType,
+  ...networkResourceBuilders,
+  ...hardwareResourcesByType,
   ...configurationResources,
 };
 
 /** Maps a type to the Talos 1.x minor that introduced it. Other types exist in every simulated version. */
-const since: Readonly<Record<string, number>> = {
+const firstMinorByType: Readonly<Record<string, number>> = {
   dnsupstreams: 7,
   diagnostics: 8,
   discoveredvolumes: 8,
@@ -122,7 +128,7 @@ const since: Readonly<Record<string, number>> = {
 };
 
 /** As in the recordings, a service that is not running has no resource. */
-function runningServices(state: NodeState, { now }: World): readonly Resource[] {
+function buildServiceResources(state: SimulatedNodeState, { now }: World): readonly SimulatedResource[] {
   return listSimulatedServices(state, now)
     .filter((service) => service.state === 'Running')
     .map(({ id, health, events }) => {
@@ -133,18 +139,18 @@ function runningServices(state: NodeState, { now }: World): readonly Resource[] 
     });
 }
 
-function diagnostics(state: NodeState, { faults }: World): readonly Resource[] {
-  if (!holds(faults, 'request-pending', state.node.address)) return [];
+function buildDiagnostics(state: SimulatedNodeState, { faults }: World): readonly SimulatedResource[] {
+  if (!isFaultActive(faults, 'request-pending', state.node.address)) return [];
   // This text is not from a recording, but from machined's diagnostics/kubelet_csr_not_approved.go.
   const message = 'kubelet server certificate rotation is enabled, but CSR is not approved';
-  const request = seeded(state.node.nodeId, 'request').toString(36).padStart(5, 'x').slice(0, 5);
+  const request = seededRandom(state.node.nodeId, 'request').toString(36).padStart(5, 'x').slice(0, 5);
   const details = ['kubelet API error: remote error: tls: internal error', `pending CSRs: csr-${request}`];
-  return [sinceBoot(state, 'kubelet-csr', { details, message })];
+  return [resourceSinceBoot(state, 'kubelet-csr', { details, message })];
 }
 
 /** Lists the processes that Talos killed to free memory (controllers/runtime/oom.go). */
-function memoryActions(state: NodeState, { history }: World): readonly Resource[] {
-  return stretches(history, 'out-of-memory', state.node.address).map(({ from: at }, index) => ({
+function buildOomActions(state: SimulatedNodeState, { history }: World): readonly SimulatedResource[] {
+  return findFaultIntervals(history, 'out-of-memory', state.node.address).map(({ from: at }, index) => ({
     id: index + 1,
     change: { version: 1, at },
     createdAt: at,
@@ -153,33 +159,33 @@ function memoryActions(state: NodeState, { history }: World): readonly Resource[
 }
 
 /** The factory signs all Secure Boot images with one key. Its 32 bytes are formatted as Talos prints them. */
-const factoryKey = [0, 1, 2, 3, 4, 5, 6, 7]
-  .map((part) => seeded('factory', 'pcr', part).toString(16).padStart(8, '0').toUpperCase())
+const factoryKeyFingerprint = [0, 1, 2, 3, 4, 5, 6, 7]
+  .map((part) => seededRandom('factory', 'pcr', part).toString(16).padStart(8, '0').toUpperCase())
   .join('')
   .replaceAll(/..(?=.)/g, '$&:');
 
 /** Returns fields that the recordings lack. They are added only if the scenario has `life` set. */
-function laterSecurity(state: NodeState): Readonly<Record<string, string>> {
+function getExtraSecurityFields(state: SimulatedNodeState): Readonly<Record<string, string>> {
   if (!state.life) return {};
   return {
-    ...(state.installed.secureBoot ? { pcrSigningKeyFingerprint: factoryKey } : {}),
+    ...(state.installed.secureBoot ? { pcrSigningKeyFingerprint: factoryKeyFingerprint } : {}),
     ...(parseMinorVersion(state.node.talosVersion) >= 10 ? { selinuxState: 'enabled, permissive' } : {}),
   };
 }
 
-function securityState(state: NodeState): Resource {
+function buildSecurityState(state: SimulatedNodeState): SimulatedResource {
   const { secureBoot, bootedWithUki } = state.installed;
   const spec = {
     ...(bootedWithUki === null ? {} : { bootedWithUKI: bootedWithUki }),
     moduleSignatureEnforced: true,
     secureBoot,
-    ...laterSecurity(state),
+    ...getExtraSecurityFields(state),
   };
-  return sinceBoot(state, 'securitystate', spec);
+  return resourceSinceBoot(state, 'securitystate', spec);
 }
 
 /** Returns the saved configuration (Talos 1.10 and later) and the active one. A request with no ID gets both. */
-function machineConfigurations(state: NodeState, world: World): readonly Resource[] {
+function buildMachineConfigs(state: SimulatedNodeState, world: World): readonly SimulatedResource[] {
   const isOld = parseMinorVersion(state.node.talosVersion) < 10;
   const all = { persistent: 'disk', v1alpha1: 'active' } as const;
   return Object.entries(all)
@@ -187,20 +193,20 @@ function machineConfigurations(state: NodeState, world: World): readonly Resourc
     .map(([id, which]) => ({
       id,
       change: findLastConfigChange(state, (configState) => configState[which]),
-      spec: machineConfiguration(world, state, which),
+      spec: getNodeConfigurationText(world, state, which),
     }));
 }
 
 export interface ResolvedResourceType extends ResourceType {
-  readonly of: (state: NodeState, world: World) => readonly Resource[];
+  readonly of: (state: SimulatedNodeState, world: World) => readonly SimulatedResource[];
 }
 
 /** Returns null if the name is unknown to this node's Talos version or is an ambiguous alias. */
-export function findResourceType(name: string, state: NodeState): ResolvedResourceType | null {
+export function findResourceType(name: string, state: SimulatedNodeState): ResolvedResourceType | null {
   const lower = name.toLowerCase();
-  const [type = findTypeByName(lower), another] = typesNamed(lower);
+  const [type = findTypeByName(lower), another] = findTypesByAlias(lower);
   if (type === undefined || another !== undefined) return null;
   const [key = ''] = type.type.toLowerCase().split('.');
-  if ((since[key] ?? 0) > parseMinorVersion(state.node.talosVersion)) return null;
-  return { ...type, of: resources[key] ?? (() => []) };
+  if ((firstMinorByType[key] ?? 0) > parseMinorVersion(state.node.talosVersion)) return null;
+  return { ...type, of: resourceBuildersByType[key] ?? (() => []) };
 }

@@ -1,6 +1,6 @@
-import type { Components } from './bare/configure.ts';
+import type { ControlPlaneComponents } from './bare/configure.ts';
 import type { Fault } from './fault-catalogue.ts';
-import { installation, type SimulatedInstallation } from './installation.ts';
+import { createInstallation, type SimulatedInstallation } from './installation.ts';
 import { hourMs, minuteMs, secondMs } from './units.ts';
 
 export interface SimulatedExtension {
@@ -20,27 +20,27 @@ export interface SimulatedLink {
   readonly isUp: boolean;
   /** This is the index of the bridge or bond that the link belongs to. */
   readonly masterIndex?: number;
-  readonly hardware?: Hardware;
+  readonly hardware?: NetworkCard;
 }
 
-export interface Hardware {
+export interface NetworkCard {
   readonly driver: string;
   readonly product: string;
   /** This is in Mbit/s. A virtual device has no speed. */
   readonly speed?: number;
 }
 
-export type Port = Pick<SimulatedLink, 'name' | 'hardware'>;
+export type NetworkPort = Pick<SimulatedLink, 'name' | 'hardware'>;
 
 /** Describes a machine's components, for scenarios that specify more than its size. */
 export interface SimulatedHardware {
-  readonly board: Board;
+  readonly board: SmbiosBoardInfo;
   readonly devices: readonly PciDevice[];
   readonly disks: readonly AttachedDisk[];
-  readonly port: Port;
+  readonly port: NetworkPort;
 }
 
-export interface Board {
+export interface SmbiosBoardInfo {
   readonly manufacturer: string;
   readonly productName: string;
   /** This is the processor's product name. */
@@ -65,7 +65,7 @@ export interface PciDevice {
 }
 
 /** Describes a disk of a machine, or a mounted image that Talos runs from. */
-export interface Disk {
+export interface SimulatedDisk {
   /** This is a device name such as "nvme0n1". */
   readonly id: string;
   readonly bytes: number;
@@ -81,7 +81,7 @@ export interface Disk {
 }
 
 /** Describes a disk and its contents before Talos is installed. */
-export interface AttachedDisk extends Omit<Disk, 'isReadOnly'> {
+export interface AttachedDisk extends Omit<SimulatedDisk, 'isReadOnly'> {
   readonly isReadOnly?: boolean;
   /** This is the partition table or the file system of the whole disk, or empty for a blank disk. */
   readonly content: string;
@@ -133,7 +133,7 @@ export interface SimulatedNode {
   /** The value of `.machine.features`. */
   readonly features?: Readonly<Record<string, boolean>>;
   /** This holds only the component settings that come from an applied configuration. */
-  readonly components?: Components;
+  readonly components?: ControlPlaneComponents;
   /** This is set only if the hardware matters before Talos is installed. */
   readonly hardware?: SimulatedHardware;
   /** The machine configuration that the node was given. If this is missing, one is generated. */
@@ -201,23 +201,23 @@ export type TalosctlVersion = '1.6.4' | '1.9.5' | '1.13.3' | '1.14.0-rc.1';
 /** Returns the minor number of a Talos or talosctl version, such as 13 for "v1.13.1". */
 export const parseMinorVersion = (version: string): number => Number(version.split('.')[1]);
 
-export const isTalosctlFrom = (minor: number, { talosctlVersion }: Pick<Scenario, 'talosctlVersion'>): boolean =>
+export const isTalosctlAtLeast = (minor: number, { talosctlVersion }: Pick<Scenario, 'talosctlVersion'>): boolean =>
   parseMinorVersion(talosctlVersion) >= minor;
 
-const year = 365 * 24 * hourMs;
+const yearMs = 365 * 24 * hourMs;
 
 /** Models the recorded homelab, which has three control planes. `now` is in ms since the epoch. */
-export function homelab(now: number): Scenario {
+export function createHomelabScenario(now: number): Scenario {
   return {
     clusterName: 'homelab',
     clusterId: '214267d360881aae41cca4c3f14308b1',
     talosctlVersion: '1.13.3',
     platform: 'metal',
     clusterEndpoint: 'https://192.168.1.101:6443',
-    nodes: homelabNodes(now),
+    nodes: createHomelabNodes(now),
     endpoints: ['192.168.1.101', '192.168.1.102', '192.168.1.103'],
     role: 'os:admin',
-    certificateExpiresAt: now + year,
+    certificateExpiresAt: now + yearMs,
     dialTimeout: 20_000,
     startedAt: now,
     faults: [],
@@ -226,7 +226,7 @@ export function homelab(now: number): Scenario {
   };
 }
 
-function homelabNodes(now: number): readonly SimulatedNode[] {
+function createHomelabNodes(now: number): readonly SimulatedNode[] {
   const common = {
     role: 'controlplane',
     talosVersion: 'v1.13.1',
@@ -241,7 +241,9 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
       architecture: 'amd64',
       schematic: 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176',
       extensions: [{ name: 'amd-ucode', version: '20251125', description: 'AMD microcode' }],
-      installation: installation(factoryImage('b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176')),
+      installation: createInstallation(
+        getFactoryInstallerImage('b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176'),
+      ),
       cores: 16,
       memoryMegabytes: 65_536,
       load: 0.06,
@@ -259,12 +261,15 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
         { name: 'i915', version: '20251125', description: 'Intel GPU drivers and firmware' },
         { name: 'intel-ucode', version: '20251111', description: 'Intel microcode' },
       ],
-      installation: installation(factoryImage('613e1592b2da41ae5e265e8789429f22e121aab91cb4deb6bc3c0b6262961245'), {
-        systemDisk: 'sda',
-        encryptionKey: 'nodeID',
-        userDisks: ['sdb'],
-        ephemeral: { totalBytes: 497_707_862_016, availableBytes: 320_400_000_000 },
-      }),
+      installation: createInstallation(
+        getFactoryInstallerImage('613e1592b2da41ae5e265e8789429f22e121aab91cb4deb6bc3c0b6262961245'),
+        {
+          systemDisk: 'sda',
+          encryptionKey: 'nodeID',
+          userDisks: ['sdb'],
+          ephemeral: { totalBytes: 497_707_862_016, availableBytes: 320_400_000_000 },
+        },
+      ),
       cores: 12,
       memoryMegabytes: 32_768,
       load: 0.11,
@@ -286,10 +291,13 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
       architecture: 'arm64',
       schematic: 'ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515',
       extensions: [{ name: 'qemu-guest-agent', version: '10.0.2', description: 'QEMU guest agent' }],
-      installation: installation(factoryImage('ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515'), {
-        systemDisk: 'vda',
-        ephemeral: { totalBytes: 272_477_906_944, availableBytes: 181_200_000_000 },
-      }),
+      installation: createInstallation(
+        getFactoryInstallerImage('ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515'),
+        {
+          systemDisk: 'vda',
+          ephemeral: { totalBytes: 272_477_906_944, availableBytes: 181_200_000_000 },
+        },
+      ),
       cores: 8,
       memoryMegabytes: 16_384,
       load: 0.16,
@@ -304,13 +312,13 @@ function homelabNodes(now: number): readonly SimulatedNode[] {
 }
 
 /** The tag is the running version, because an upgrade is assumed to update the configurations too. */
-function factoryImage(schematic: string): string {
+function getFactoryInstallerImage(schematic: string): string {
   return `factory.talos.dev/metal-installer/${schematic}:v1.13.1`;
 }
 
 /** Finds a node by the address or hostname that `-n`, `-e` or a fault gives. */
-export function findNode(scenario: Scenario, name: string): SimulatedNode | undefined {
-  const isMeant = (node: SimulatedNode) => node.address === name || node.hostname === name;
-  const bare = scenario.bare?.find((machine) => machine.name === name || isMeant(machine.node));
-  return scenario.nodes.find(isMeant) ?? bare?.node;
+export function findScenarioNode(scenario: Scenario, name: string): SimulatedNode | undefined {
+  const isMatch = (node: SimulatedNode) => node.address === name || node.hostname === name;
+  const bare = scenario.bare?.find((machine) => machine.name === name || isMatch(machine.node));
+  return scenario.nodes.find(isMatch) ?? bare?.node;
 }

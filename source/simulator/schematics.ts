@@ -1,7 +1,7 @@
 import { sha256 } from './checksums.ts';
 import type { Scenario, SimulatedExtension } from './scenario.ts';
 
-export const officialExtensions: readonly SimulatedExtension[] = [
+export const practiceFactoryExtensions: readonly SimulatedExtension[] = [
   { name: 'amd-ucode', version: '20251125', description: 'AMD microcode' },
   { name: 'i915', version: '20251125', description: 'Intel GPU drivers and firmware' },
   { name: 'intel-ucode', version: '20251111', description: 'Intel microcode' },
@@ -26,7 +26,7 @@ export const officialExtensions: readonly SimulatedExtension[] = [
 export const hashSchematic = (contents: string): string => sha256(contents).toString('hex');
 
 /** Returns a schematic that lists only these extensions. */
-export function schematicWith(extensions: readonly SimulatedExtension[]): string {
+export function buildSchematicYaml(extensions: readonly SimulatedExtension[]): string {
   const names = extensions.map(({ name }) => `            - siderolabs/${name}\n`).join('');
   return names === ''
     ? 'customization: {}\n'
@@ -34,19 +34,19 @@ export function schematicWith(extensions: readonly SimulatedExtension[]): string
 }
 
 /** Extensions that are already in `running` keep their version. */
-export const extensionsNamedIn = (
+export const listSchematicExtensions = (
   contents: string,
   running: readonly SimulatedExtension[],
 ): readonly SimulatedExtension[] =>
   [...contents.matchAll(/^ {12}- siderolabs\/(\S+)$/gm)].flatMap(
-    ([, name]) => [...running, ...officialExtensions].find((one) => one.name === name) ?? [],
+    ([, name]) => [...running, ...practiceFactoryExtensions].find((one) => one.name === name) ?? [],
   );
 
 /** A schematic can only be edited if its ID is the hash of its contents, which the recorded IDs are not. */
 export function withHashedSchematics(scenario: Scenario): Scenario {
   const nodes = scenario.nodes.map((node) => {
     if (node.schematic === null) return node;
-    const schematic = hashSchematic(schematicWith(node.extensions));
+    const schematic = hashSchematic(buildSchematicYaml(node.extensions));
     const installImage = node.installation.installImage?.replace(node.schematic, schematic) ?? null;
     return { ...node, schematic, installation: { ...node.installation, installImage } };
   });

@@ -1,5 +1,5 @@
 /** Returns a repeatable pseudo-random number from 0 to 2³²−1 (FNV-1a of the parts, with a final mix). */
-export function seeded(...parts: readonly (string | number)[]): number {
+export function seededRandom(...parts: readonly (string | number)[]): number {
   let hash = 0x811c9dc5;
   for (const part of parts) {
     const text = `${part}/`;
@@ -13,7 +13,7 @@ export function seeded(...parts: readonly (string | number)[]): number {
 }
 
 /** @throws RangeError if `choices` is empty. */
-export function pick<T>(choices: readonly T[], seed: number): T {
+export function pickBySeed<T>(choices: readonly T[], seed: number): T {
   const [first] = choices;
   if (first === undefined) throw new RangeError('nothing to choose from');
   return choices[seed % choices.length] ?? first;

@@ -1,27 +1,31 @@
 import { existsSync } from 'node:fs';
 import process from 'node:process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { execute } from './execute.ts';
-import { encoded, folderFiles, inFolder } from './folder.ts';
+import { executeTalosctl } from './execute.ts';
+import { encodeOutputBytes, getPracticePaths, openPracticeEnvironment } from './folder.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Handles many talosctl calls in this process until its parent exits (see talosctl/serving-program.ts). */
-export function serve(directory: string, scenario: Scenario, explain: (error: unknown) => string): Promise<never> {
+export function serveTalosctlCalls(
+  directory: string,
+  scenario: Scenario,
+  describeError: (error: unknown) => string,
+): Promise<never> {
   const calls = new Map<number, AbortController>();
-  const isThere = (): boolean => existsSync(folderFiles(directory).scenario);
+  const isClusterPresent = (): boolean => existsSync(getPracticePaths(directory).scenario);
 
   async function handleCall(call: number, argv: readonly string[]): Promise<void> {
-    const send = (what: string, value: Buffer | number): void => void process.send?.([call, what, value]);
-    const ending = new AbortController();
-    calls.set(call, ending);
-    const exitCode = await execute(argv, {
-      ...inFolder(directory, scenario, process.env.TALOSCONFIG),
-      stdout: (text) => send('stdout', encoded(text)),
+    const send = (kind: string, value: Buffer | number): void => void process.send?.([call, kind, value]);
+    const controller = new AbortController();
+    calls.set(call, controller);
+    const exitCode = await executeTalosctl(argv, {
+      ...openPracticeEnvironment(directory, scenario, process.env.TALOSCONFIG),
+      stdout: (text) => send('stdout', encodeOutputBytes(text)),
       stderr: (text) => send('stderr', Buffer.from(text)),
       wait: (ms) => (ms === Number.POSITIVE_INFINITY ? new Promise(() => {}) : delay(ms)),
-      pause: (ms) => delay(ms, null, { signal: ending.signal }).then(isThere, () => false),
+      pause: (ms) => delay(ms, null, { signal: controller.signal }).then(isClusterPresent, () => false),
     }).catch((error: unknown) => {
-      send('stderr', Buffer.from(`${explain(error)}\n`));
+      send('stderr', Buffer.from(`${describeError(error)}\n`));
       return 1;
     });
     calls.delete(call);

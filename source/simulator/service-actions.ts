@@ -1,23 +1,23 @@
-import type { Action, FaultAction, ServiceAction, ServiceVerb } from './actions.ts';
-import { crashEvent, healthyMessage, startedAgain } from './services.ts';
+import type { FaultAction, RecordedAction, ServiceAction, ServiceVerb } from './actions.ts';
+import { buildCrashEvent, buildTaskStartedEvent, healthyMessage } from './services.ts';
 import type { ServiceEvent, ServiceTransition } from './world-state.ts';
 
 /** A started service takes this long to become healthy or to fail. */
-export const serviceTakes = { healthy: 3000, failed: 1000 } as const;
+export const serviceSettleTimesMs = { healthy: 3000, failed: 1000 } as const;
 
-function isOfService(action: Action): action is ServiceAction {
+function isServiceAction(action: RecordedAction): action is ServiceAction {
   return 'service' in action;
 }
 
 /** Returns the node's service transitions after `from` and up to `now`, oldest first. */
-export function serviceCourses(
-  actions: readonly Action[],
+export function listServiceTransitions(
+  actions: readonly RecordedAction[],
   address: string,
   from: number,
   now: number,
 ): readonly ServiceTransition[] {
   return actions
-    .filter(isOfService)
+    .filter(isServiceAction)
     .filter(({ node, at }) => node === address && at > from && at <= now)
     .map((action, index, all) => {
       const next = all.slice(index + 1).find(({ service }) => service === action.service);
@@ -27,8 +27,8 @@ export function serviceCourses(
 
 function toServiceTransition(action: ServiceAction, now: number, until: number): ServiceTransition {
   const { at, service, verb, ending, settles } = action;
-  const stopped = verb === 'start' ? [] : stopEvents(action);
-  const started = verb === 'stop' ? [] : startEvents(action);
+  const stopped = verb === 'start' ? [] : buildStopEvents(action);
+  const started = verb === 'stop' ? [] : buildStartEvents(action);
   const events = [...stopped, ...started].filter((event) => event.at === at || event.at < until);
   const settledAt = at + settles;
   return {
@@ -41,24 +41,24 @@ function toServiceTransition(action: ServiceAction, now: number, until: number):
   };
 }
 
-function stopEvents({ at, service }: ServiceAction): readonly ServiceEvent[] {
+function buildStopEvents({ at, service }: ServiceAction): readonly ServiceEvent[] {
   return [
     { state: 'Stopping', message: `Sending SIGTERM to task ${service} (container ${service})`, at },
     { state: 'Finished', message: 'Service finished successfully', at },
   ];
 }
 
-function startEvents({ at, node, service, ending, settles, message }: ServiceAction): readonly ServiceEvent[] {
+function buildStartEvents({ at, node, service, ending, settles, message }: ServiceAction): readonly ServiceEvent[] {
   const events: readonly ServiceEvent[] = [
     { state: 'Starting', message: 'Starting service', at },
     { state: 'Preparing', message: 'Running pre state', at },
     { state: 'Preparing', message: 'Creating service runner', at },
-    startedAgain(node, service, at),
+    buildTaskStartedEvent(node, service, at),
   ];
   if (service === 'kubelet' && ending === 'failed') return events;
   if (ending === 'failed') {
     const end = at + settles;
-    return [...events, message ? { state: 'Failed', message, at: end } : crashEvent(service, end)];
+    return [...events, message ? { state: 'Failed', message, at: end } : buildCrashEvent(service, end)];
   }
   // Extension services have no health check.
   if (service !== 'kubelet') return events;
@@ -66,15 +66,15 @@ function startEvents({ at, node, service, ending, settles, message }: ServiceAct
 }
 
 /** An action on the kubelet clears the `service-failed` fault, and sets it again if the kubelet fails. */
-export function kubeletFaults({ at, node, service, ending, settles }: ServiceAction): readonly FaultAction[] {
+export function listKubeletFaultActions({ at, node, service, ending, settles }: ServiceAction): readonly FaultAction[] {
   if (service !== 'kubelet') return [];
   const started: FaultAction = { at, clear: 'service-failed', node };
   return ending === 'failed' ? [started, { at: at + settles, fault: 'service-failed', node }] : [started];
 }
 
 /** Returns the times at which services change state without a further action, in ms since the epoch. */
-export function serviceMoments(actions: readonly Action[]): readonly number[] {
-  return actions.filter(isOfService).map(({ at, settles }) => at + settles);
+export function listServiceSettleTimes(actions: readonly RecordedAction[]): readonly number[] {
+  return actions.filter(isServiceAction).map(({ at, settles }) => at + settles);
 }
 
 export function isServiceVerb(word: string): word is ServiceVerb {
@@ -85,7 +85,7 @@ export function isServiceVerb(word: string): word is ServiceVerb {
  * Talos 1.6 to 1.13 lets the API start, stop and restart extension services, and start and restart the kubelet, but
  * nothing else (the API…Allowed interfaces in internal/app/machined/pkg/system/services).
  */
-export function allows(service: string, verb: ServiceVerb): boolean {
+export function isServiceVerbAllowed(service: string, verb: ServiceVerb): boolean {
   if (service.startsWith('ext-')) return true;
   return service === 'kubelet' && verb !== 'stop';
 }

@@ -1,7 +1,7 @@
 import { restartDelaysMs } from './life.ts';
 import type { SimulatedNode } from './scenario.ts';
-import { seeded } from './seeded.ts';
-import type { NodeState, ServiceEvent, ServiceTransition } from './world-state.ts';
+import { seededRandom } from './seeded.ts';
+import type { ServiceEvent, ServiceTransition, SimulatedNodeState } from './world-state.ts';
 
 export interface SimulatedService {
   readonly id: string;
@@ -14,7 +14,7 @@ export interface SimulatedService {
 }
 
 /** `up` is the recorded time from boot until the service is up, in seconds. `needs` is what it waits for. */
-interface Entry {
+interface ServiceDefinition {
   readonly id: string;
   readonly up: number;
   readonly pid: number;
@@ -23,7 +23,7 @@ interface Entry {
   readonly unchecked?: true;
 }
 
-const catalogue: readonly Entry[] = [
+const builtInServices: readonly ServiceDefinition[] = [
   { id: 'apid', up: 4, pid: 1801, needs: 'service "containerd" to be "up", api certificates' },
   { id: 'auditd', up: 3, pid: 1612, needs: 'service "machined" to be "up"' },
   { id: 'containerd', up: 1, pid: 1398, needs: 'service "machined" to be "up"' },
@@ -37,27 +37,30 @@ const catalogue: readonly Entry[] = [
   { id: 'udevd', up: 1, pid: 1402, needs: 'service "machined" to be "up"' },
 ];
 
-const onlyOnControlPlanes: readonly string[] = ['etcd', 'trustd'];
+const controlPlaneServiceIds: readonly string[] = ['etcd', 'trustd'];
 
 export const healthyMessage = 'Health check successful';
-const deadline = 'context deadline exceeded';
-const unhealthyMessage = `Health check failed: ${deadline}`;
-const kubeletRefuses = 'Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
+const deadlineExceededMessage = 'context deadline exceeded';
+const unhealthyMessage = `Health check failed: ${deadlineExceededMessage}`;
+const kubeletRefusedMessage =
+  'Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
 
 /** Returns an event for each time that etcd lost or regained quorum, oldest first. */
-export const quorumEvents = ({ etcdUnhealthy }: Pick<NodeState, 'etcdUnhealthy'>): readonly ServiceEvent[] =>
+export const listQuorumEvents = ({
+  etcdUnhealthy,
+}: Pick<SimulatedNodeState, 'etcdUnhealthy'>): readonly ServiceEvent[] =>
   etcdUnhealthy.flatMap(({ from, to }) => [
     { state: 'Running', message: unhealthyMessage, at: from },
     ...(Number.isFinite(to) ? [{ state: 'Running', message: healthyMessage, at: to }] : []),
   ]);
 
-function listServiceDefinitions({ role, extensions }: SimulatedNode): readonly Entry[] {
-  const own = catalogue.filter(({ id }) => role === 'controlplane' || !onlyOnControlPlanes.includes(id));
-  const added = extensions.flatMap(({ services = [] }) => services).map(extensionEntry);
+function listServiceDefinitions({ role, extensions }: SimulatedNode): readonly ServiceDefinition[] {
+  const own = builtInServices.filter(({ id }) => role === 'controlplane' || !controlPlaneServiceIds.includes(id));
+  const added = extensions.flatMap(({ services = [] }) => services).map(defineExtensionService);
   return [...own, ...added].toSorted((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-function extensionEntry(id: string, index: number): Entry {
+function defineExtensionService(id: string, index: number): ServiceDefinition {
   return {
     id,
     up: 9,
@@ -68,22 +71,26 @@ function extensionEntry(id: string, index: number): Entry {
 }
 
 /** The IDs are in talosctl's order. */
-export function serviceIds(node: SimulatedNode): readonly string[] {
+export function listServiceIds(node: SimulatedNode): readonly string[] {
   return listServiceDefinitions(node).map(({ id }) => id);
 }
 
 /** Returns a node's services in talosctl's order, each with its newest event first. */
-export function listSimulatedServices(state: NodeState, now: number): readonly SimulatedService[] {
-  return listServiceDefinitions(state.node).map((entry) => service(entry, state, now));
+export function listSimulatedServices(state: SimulatedNodeState, now: number): readonly SimulatedService[] {
+  return listServiceDefinitions(state.node).map((entry) => buildService(entry, state, now));
 }
 
-function service({ id }: Entry, state: NodeState, now: number): SimulatedService {
-  const boot = bootEvents(state, id).filter((event) => event.state !== 'Failed' || event.at <= now);
-  const later = state.booting ? [] : laterEvents(state, id, now).toSorted((a, b) => b.at - a.at);
-  const events = [...stoppedEvents(state, id), ...later, ...boot];
+function buildService({ id }: ServiceDefinition, state: SimulatedNodeState, now: number): SimulatedService {
+  const boot = listServiceBootEvents(state, id).filter((event) => event.state !== 'Failed' || event.at <= now);
+  const later = state.booting ? [] : listEventsSinceBoot(state, id, now).toSorted((a, b) => b.at - a.at);
+  const events = [...listShutdownEvents(state, id), ...later, ...boot];
   const [last] = events;
   const isCrashing = id === 'kubelet' && state.kubeletFailed && last?.state === 'Waiting' && !state.booting;
-  const healthError = isCrashing ? kubeletRefuses : last?.message === unhealthyMessage ? deadline : null;
+  const healthError = isCrashing
+    ? kubeletRefusedMessage
+    : last?.message === unhealthyMessage
+      ? deadlineExceededMessage
+      : null;
   return {
     id,
     state: last?.state ?? 'Starting',
@@ -94,19 +101,19 @@ function service({ id }: Entry, state: NodeState, now: number): SimulatedService
 }
 
 /** The hang of the `reboot-hangs` fault starts this long after the boot. */
-export const hangsAfter = 30 * 60_000;
+export const rebootHangDelayMs = 30 * 60_000;
 
 /** A shutdown or reset stops these services first, and they stay stopped if the machine hangs. */
-function stoppedEvents(state: NodeState, id: string): readonly ServiceEvent[] {
+function listShutdownEvents(state: SimulatedNodeState, id: string): readonly ServiceEvent[] {
   const { goingDown, machineStatusChange, bootedAt } = state;
   const hangs = state.has('reboot-hangs');
   if (!(goingDown || hangs) || !['cri', 'etcd', 'kubelet', 'trustd'].includes(id)) return [];
-  const at = hangs ? bootedAt + hangsAfter : machineStatusChange.at;
+  const at = hangs ? bootedAt + rebootHangDelayMs : machineStatusChange.at;
   return [{ state: 'Finished', message: 'Service finished successfully', at }];
 }
 
 /** Returns the state that a fault keeps a service in after boot. The messages are from system/service_runner.go. */
-function lastStart(state: NodeState, id: string): Pick<ServiceEvent, 'state' | 'message'> | null {
+function findStuckServiceState(state: SimulatedNodeState, id: string): Pick<ServiceEvent, 'state' | 'message'> | null {
   if (id === 'ext-nvidia-persistenced' && state.has('extension-waits')) {
     return { state: 'Waiting', message: 'Waiting for file "/sys/bus/pci/drivers/nvidia" to exist' };
   }
@@ -117,26 +124,27 @@ function lastStart(state: NodeState, id: string): Pick<ServiceEvent, 'state' | '
 }
 
 /** While Talos retries the pull, the service stays in Preparing and gives no reason. */
-const pullTakes = 20 * 60_000;
+const imagePullTimeoutMs = 20 * 60_000;
 
 /** Returns the start-up events that the service has reached since the last boot, newest first. */
-export function bootEvents(state: NodeState, id: string): readonly ServiceEvent[] {
+export function listServiceBootEvents(state: SimulatedNodeState, id: string): readonly ServiceEvent[] {
   const entry = listServiceDefinitions(state.node).find((candidate) => candidate.id === id);
   if (!entry) return [];
-  const all = startEvents(entry, state.bootedAt);
-  const end = lastStart(state, id);
+  const all = buildStartupEvents(entry, state.bootedAt);
+  const end = findStuckServiceState(state, id);
   if (end !== null) {
     const before = all.slice(all.findIndex((event) => event.state === 'Waiting') + 1);
     const at = state.bootedAt + entry.up * 1000;
     if (end.state !== 'Failed') return [{ ...end, at }, ...before];
     const pulling = all.slice(all.findLastIndex((event) => event.state === 'Preparing'));
-    return [{ ...end, at: at + pullTakes }, ...pulling];
+    return [{ ...end, at: at + imagePullTimeoutMs }, ...pulling];
   }
-  if (waitsForTime(state, id)) {
+  if (isWaitingForTimeSync(state, id)) {
     const waits = all.slice(all.findIndex((event) => event.state === 'Waiting'));
     return waits.map((event, at) => (at === 0 ? { ...event, message: 'Waiting for time sync' } : event));
   }
-  const reached = state.booting && state.withoutCluster ? reachedAtFirst(id, all) : reachedWhileBooting(id, all);
+  const reached =
+    state.booting && state.withoutCluster ? findFirstBootEventIndex(id, all) : findBootingEventIndex(id, all);
   if (state.booting || (id === 'etcd' && state.etcdWaits)) return all.slice(reached);
   const { bootFinishedAt } = state;
   if (bootFinishedAt === null) return all;
@@ -144,81 +152,92 @@ export function bootEvents(state: NodeState, id: string): readonly ServiceEvent[
 }
 
 /** Returns the index of the last event before the boot completes, when etcd prepares and the kubelet waits. */
-function reachedWhileBooting(id: string, events: readonly ServiceEvent[]): number {
+function findBootingEventIndex(id: string, events: readonly ServiceEvent[]): number {
   if (id === 'etcd') return events.findIndex(({ state }) => state === 'Preparing') + 1;
   return id === 'kubelet' ? events.findIndex(({ state }) => state === 'Waiting') : 0;
 }
 
 /** etcd and the kubelet never start for the first time while the clock is wrong. */
-function waitsForTime({ clockOff, withoutCluster, booting, etcdWaits }: NodeState, id: string): boolean {
+function isWaitingForTimeSync(
+  { clockOff, withoutCluster, booting, etcdWaits }: SimulatedNodeState,
+  id: string,
+): boolean {
   const isNew = etcdWaits || withoutCluster === 'etcd';
   return clockOff && isNew && !booting && ['etcd', 'kubelet'].includes(id);
 }
 
 /** On the first boot, before etcd is bootstrapped, only the container runtime starts and the others wait for it. */
-function reachedAtFirst(id: string, events: readonly ServiceEvent[]): number {
+function findFirstBootEventIndex(id: string, events: readonly ServiceEvent[]): number {
   if (id === 'cri') return events.findIndex(({ state }) => state === 'Preparing');
   return ['etcd', 'kubelet'].includes(id) ? events.findIndex(({ state }) => state === 'Waiting') : 0;
 }
 
-function laterEvents(state: NodeState, id: string, now: number): readonly ServiceEvent[] {
-  const courses = state.serviceTransitions.filter(({ service }) => service === id);
+function listEventsSinceBoot(state: SimulatedNodeState, id: string, now: number): readonly ServiceEvent[] {
+  const transitions = state.serviceTransitions.filter(({ service }) => service === id);
   // The result is reversed to put the newest first, because the caller sorts by time only.
-  const ofQuorum = id === 'etcd' ? quorumEvents(state) : [];
-  const commanded = courses.flatMap(({ events }) => events);
-  return [...withoutCommands(state, id, courses, now), ...ofQuorum, ...commanded].toReversed();
+  const fromQuorum = id === 'etcd' ? listQuorumEvents(state) : [];
+  const commanded = transitions.flatMap(({ events }) => events);
+  return [...listSpontaneousEvents(state, id, transitions, now), ...fromQuorum, ...commanded].toReversed();
 }
 
-function withoutCommands(
-  state: NodeState,
+function listSpontaneousEvents(
+  state: SimulatedNodeState,
   id: string,
-  courses: readonly ServiceTransition[],
+  transitions: readonly ServiceTransition[],
   now: number,
 ): readonly ServiceEvent[] {
   const { restart, kubeletChangedAt, kubeletFailed } = state;
-  const restarted = restart?.service === id ? restartEvents(state, id, restart.at) : [];
-  const sofar = { waiting: 1, started: 2, healthy: 3 }[restart?.phase ?? 'waiting'];
-  const known = restarted.slice(0, sofar);
+  const restarted = restart?.service === id ? listAutoRestartEvents(state, id, restart.at) : [];
+  const eventCount = { waiting: 1, started: 2, healthy: 3 }[restart?.phase ?? 'waiting'];
+  const known = restarted.slice(0, eventCount);
   if (id !== 'kubelet') return known;
   if (kubeletFailed) {
-    return [...known, ...crashLoop(state, kubeletChangedAt ?? state.bootFinishedAt ?? state.bootedAt, now, 16)];
+    return [
+      ...known,
+      ...listKubeletCrashEvents(state, kubeletChangedAt ?? state.bootFinishedAt ?? state.bootedAt, now, 16),
+    ];
   }
   // A kubelet that a command restarted already has its own events.
-  const isCommanded = courses.some(({ at }) => at === kubeletChangedAt);
+  const isCommanded = transitions.some(({ at }) => at === kubeletChangedAt);
   if (kubeletChangedAt === null || isCommanded) return known;
-  return [...known, ...recoveryEvents(kubeletChangedAt).slice(-1)];
+  return [...known, ...listKubeletRecoveryEvents(kubeletChangedAt).slice(-1)];
 }
 
 /** Talos logs this event when a service exits and will be restarted (system/runner/restart). */
-export const crashEvent = (id: string, at: number, exitCode = 1): ServiceEvent => ({
+export const buildCrashEvent = (id: string, at: number, exitCode = 1): ServiceEvent => ({
   state: 'Waiting',
   message: `Error running Containerd(${id}), going to restart forever: task "${id}" failed: exit code ${exitCode}`,
   at,
 });
 
 /** The interval comes from the recording real-kubelet-restart-loop. */
-const crashesEvery = 7000;
+const kubeletCrashIntervalMs = 7000;
 
 /**
  * Returns the events of a kubelet that exits at every start, oldest first. Only the last `maxStarts` starts are
  * included. If the scenario's `life` is off, only the first exit is reported.
  */
-export function crashLoop(
-  { node, life }: NodeState,
+export function listKubeletCrashEvents(
+  { node, life }: SimulatedNodeState,
   from: number,
   to: number,
   maxStarts: number,
 ): readonly ServiceEvent[] {
-  const starts = life ? Math.max(0, Math.floor((to - from) / crashesEvery)) : 0;
-  const again = Array.from({ length: Math.min(starts, maxStarts) }, (_, back) => from + (starts - back) * crashesEvery);
+  const starts = life ? Math.max(0, Math.floor((to - from) / kubeletCrashIntervalMs)) : 0;
+  const restartTimes = Array.from(
+    { length: Math.min(starts, maxStarts) },
+    (_, back) => from + (starts - back) * kubeletCrashIntervalMs,
+  );
   return [
-    crashEvent('kubelet', from),
-    ...again.toReversed().flatMap((at) => [startedAgain(node.address, 'kubelet', at), crashEvent('kubelet', at)]),
+    buildCrashEvent('kubelet', from),
+    ...restartTimes
+      .toReversed()
+      .flatMap((at) => [buildTaskStartedEvent(node.address, 'kubelet', at), buildCrashEvent('kubelet', at)]),
   ];
 }
 
 /** Returns the events of a kubelet that recovers from a fault, oldest first. */
-export function recoveryEvents(at: number): readonly ServiceEvent[] {
+export function listKubeletRecoveryEvents(at: number): readonly ServiceEvent[] {
   return [
     { state: 'Preparing', message: 'Running pre state', at },
     { state: 'Preparing', message: 'Creating service runner', at },
@@ -228,21 +247,21 @@ export function recoveryEvents(at: number): readonly ServiceEvent[] {
 }
 
 /** Returns the events of a crash and restart, oldest first. The messages are from Talos's restart runner. */
-export function restartEvents({ node }: NodeState, id: string, at: number): readonly ServiceEvent[] {
+export function listAutoRestartEvents({ node }: SimulatedNodeState, id: string, at: number): readonly ServiceEvent[] {
   return [
-    crashEvent(id, at, 255),
-    startedAgain(node.address, id, at + restartDelaysMs.started),
+    buildCrashEvent(id, at, 255),
+    buildTaskStartedEvent(node.address, id, at + restartDelaysMs.started),
     { state: 'Running', message: healthyMessage, at: at + restartDelaysMs.healthy },
   ];
 }
 
 /** Each start gets a different process ID. */
-export function startedAgain(address: string, id: string, at: number): ServiceEvent {
-  const pid = 5000 + (seeded(address, id, at) % 60_000);
+export function buildTaskStartedEvent(address: string, id: string, at: number): ServiceEvent {
+  const pid = 5000 + (seededRandom(address, id, at) % 60_000);
   return { state: 'Running', message: `Started task ${id} (PID ${pid}) for container ${id}`, at };
 }
 
-function startEvents(entry: Entry, bootedAt: number): readonly ServiceEvent[] {
+function buildStartupEvents(entry: ServiceDefinition, bootedAt: number): readonly ServiceEvent[] {
   const { id, up, pid, needs } = entry;
   const event = (state: string, message: string, before: number): ServiceEvent => ({
     state,

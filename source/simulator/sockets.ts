@@ -1,11 +1,11 @@
-import { type Call, requestAllNodes } from './call.ts';
+import { requestAllNodes, type TalosctlCall } from './call.ts';
 import { findPidByName } from './commands/processes.ts';
-import { table } from './go-format.ts';
-import { seeded } from './seeded.ts';
-import type { NodeState, World } from './world-state.ts';
+import { formatGoTable } from './go-format.ts';
+import { seededRandom } from './seeded.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** `state` is empty for a UDP socket. */
-interface Socket {
+interface SimulatedSocket {
   /** This is null for a socket that the kernel owns. */
   readonly program: string | null;
   readonly protocol: 'tcp' | 'tcp6' | 'udp';
@@ -14,7 +14,7 @@ interface Socket {
   readonly state: string;
 }
 
-const listeners: readonly (readonly [program: string | null, local: string, isOfControlPlane?: true])[] = [
+const listeningPorts: readonly (readonly [program: string | null, local: string, isOfControlPlane?: true])[] = [
   ['init', '127.0.0.1:7445'],
   ['apid', ':::50000'],
   ['trustd', ':::50001', true],
@@ -29,23 +29,24 @@ const listeners: readonly (readonly [program: string | null, local: string, isOf
   ['kube-scheduler', '127.0.0.1:10259', true],
 ];
 
-const isControlPlane = ({ node }: NodeState): boolean => node.role === 'controlplane';
+const isControlPlane = ({ node }: SimulatedNodeState): boolean => node.role === 'controlplane';
 
 /** The port looks random, but stays the same for the lifetime of the connection. */
-const chancePort = (...parts: readonly (string | number)[]): number => 32_768 + (seeded(...parts) % 28_000);
+const pickEphemeralPort = (...parts: readonly (string | number)[]): number =>
+  32_768 + (seededRandom(...parts) % 28_000);
 
-function listening(state: NodeState): readonly Socket[] {
-  const tcp = listeners
-    .filter(([, , isOfControlPlane]) => !isOfControlPlane || isControlPlane(state))
-    .map(([program, local]): Socket => {
-      const isOpen = local.startsWith(':::');
-      const [protocol, remote] = isOpen ? (['tcp6', ':::*'] as const) : (['tcp', '0.0.0.0:*'] as const);
+function listListeningSockets(state: SimulatedNodeState): readonly SimulatedSocket[] {
+  const tcp = listeningPorts
+    .filter(([, , isControlPlaneOnly]) => !isControlPlaneOnly || isControlPlane(state))
+    .map(([program, local]): SimulatedSocket => {
+      const isWildcard = local.startsWith(':::');
+      const [protocol, remote] = isWildcard ? (['tcp6', ':::*'] as const) : (['tcp', '0.0.0.0:*'] as const);
       return { program, protocol, local, remote, state: 'LISTEN' };
     });
   return [...tcp, { program: null, protocol: 'udp', local: '0.0.0.0:4789', remote: '0.0.0.0:*', state: '' }];
 }
 
-interface Between {
+interface ConnectionGroup {
   readonly program: string;
   readonly from: string;
   readonly to: string;
@@ -54,88 +55,97 @@ interface Between {
 }
 
 /** If the other side does not respond, there is a single socket in SYN_SENT. */
-function outgoing({ program, from, to, port, count }: Between, isAnswered = true): readonly Socket[] {
-  return Array.from({ length: isAnswered ? count : 1 }, (_, at) => ({
+function buildOutgoingSockets(
+  { program, from, to, port, count }: ConnectionGroup,
+  isAccepted = true,
+): readonly SimulatedSocket[] {
+  return Array.from({ length: isAccepted ? count : 1 }, (_, at) => ({
     program,
     protocol: 'tcp',
-    local: `${from}:${chancePort(from, to, port, at)}`,
+    local: `${from}:${pickEphemeralPort(from, to, port, at)}`,
     remote: `${to}:${port}`,
-    state: isAnswered ? 'ESTABLISHED' : 'SYN_SENT',
+    state: isAccepted ? 'ESTABLISHED' : 'SYN_SENT',
   }));
 }
 
-function incoming({ program, from, to, port, count }: Between): readonly Socket[] {
+function buildIncomingSockets({ program, from, to, port, count }: ConnectionGroup): readonly SimulatedSocket[] {
   return Array.from({ length: count }, (_, at) => ({
     program,
     protocol: 'tcp6',
     local: `${to}:${port}`,
-    remote: `${from}:${chancePort(from, to, port, at)}`,
+    remote: `${from}:${pickEphemeralPort(from, to, port, at)}`,
     state: 'ESTABLISHED',
   }));
 }
 
 /** Returns both ends of the connections between two programs on the same machine. */
-function within(client: string, server: string, port: number, count: number): readonly Socket[] {
+function buildLoopbackSockets(client: string, server: string, port: number, count: number): readonly SimulatedSocket[] {
   const own = { from: '127.0.0.1', to: '127.0.0.1', port, count };
-  return [...outgoing({ ...own, program: client }), ...incoming({ ...own, program: server })];
+  return [...buildOutgoingSockets({ ...own, program: client }), ...buildIncomingSockets({ ...own, program: server })];
 }
 
 /** Each node keeps this many connections open to every API server. */
-const perNode = 6;
+const apiConnectionsPerNode = 6;
 
-function ofControlPlane(state: NodeState, { nodes }: World): readonly Socket[] {
+function listControlPlaneSockets(state: SimulatedNodeState, { nodes }: World): readonly SimulatedSocket[] {
   const own = state.node.address;
   const others = nodes.filter(({ node }) => node.address !== own);
   const etcd = { program: 'etcd', port: 2380, count: 2 };
   return [
-    ...within('kube-apiserver', 'etcd', 2379, 12),
+    ...buildLoopbackSockets('kube-apiserver', 'etcd', 2379, 12),
     ...others
       .filter(isControlPlane)
       .flatMap(({ node, reachability }) => [
-        ...outgoing({ ...etcd, from: own, to: node.address }, reachability === 'answers'),
-        ...(reachability === 'answers' ? incoming({ ...etcd, from: node.address, to: own }) : []),
+        ...buildOutgoingSockets({ ...etcd, from: own, to: node.address }, reachability === 'answers'),
+        ...(reachability === 'answers' ? buildIncomingSockets({ ...etcd, from: node.address, to: own }) : []),
       ]),
     ...others
       .filter(({ reachability }) => reachability === 'answers')
       .flatMap(({ node }) =>
-        incoming({ program: 'kube-apiserver', from: node.address, to: own, port: 6443, count: perNode }),
+        buildIncomingSockets({
+          program: 'kube-apiserver',
+          from: node.address,
+          to: own,
+          port: 6443,
+          count: apiConnectionsPerNode,
+        }),
       ),
   ];
 }
 
 /** Talos API clients connect briefly, so their sockets change every ten seconds. */
-function ofVisitors(state: NodeState, { now }: World): readonly Socket[] {
-  const moment = Math.floor(now / 10_000);
+function listTalosClientSockets(state: SimulatedNodeState, { now }: World): readonly SimulatedSocket[] {
+  const timeSlot = Math.floor(now / 10_000);
   const own = state.node.address;
   const from = own.replace(/\d+$/, '251');
-  const gone = Array.from({ length: 1 + (seeded(own, moment) % 6) }, (_, at) => ({
+  const closed = Array.from({ length: 1 + (seededRandom(own, timeSlot) % 6) }, (_, at) => ({
     program: null,
     protocol: 'tcp6' as const,
     local: `${own}:50000`,
-    remote: `${from}:${chancePort(own, moment, at)}`,
+    remote: `${from}:${pickEphemeralPort(own, timeSlot, at)}`,
     state: 'TIME_WAIT',
   }));
-  return [...incoming({ program: 'apid', from, to: own, port: 50_000, count: 1 }), ...gone];
+  return [...buildIncomingSockets({ program: 'apid', from, to: own, port: 50_000, count: 1 }), ...closed];
 }
 
-function connected(state: NodeState, world: World): readonly Socket[] {
+function listConnectedSockets(state: SimulatedNodeState, world: World): readonly SimulatedSocket[] {
   const own = state.node.address;
   const servers = world.nodes.filter((one) => isControlPlane(one) && one.node.address !== own);
   return [
-    ...within('kubelet', 'init', 7445, 2),
+    ...buildLoopbackSockets('kubelet', 'init', 7445, 2),
     ...servers.flatMap(({ node, reachability }) =>
-      outgoing(
-        { program: 'init', from: own, to: node.address, port: 6443, count: perNode },
+      buildOutgoingSockets(
+        { program: 'init', from: own, to: node.address, port: 6443, count: apiConnectionsPerNode },
         reachability === 'answers',
       ),
     ),
-    ...(isControlPlane(state) ? ofControlPlane(state, world) : []),
-    ...ofVisitors(state, world),
+    ...(isControlPlane(state) ? listControlPlaneSockets(state, world) : []),
+    ...listTalosClientSockets(state, world),
   ];
 }
 
 /** The recorded machine reported only these sockets, whichever flags were given. */
-function recorded({ node: { address } }: NodeState): readonly Socket[] {
+function listRecordedSockets({ node: { address } }: SimulatedNodeState): readonly SimulatedSocket[] {
   const common = { program: null, protocol: 'tcp' } as const;
   return [
     { ...common, local: `${address}:50000`, remote: '0.0.0.0:*', state: 'LISTEN' },
@@ -143,29 +153,29 @@ function recorded({ node: { address } }: NodeState): readonly Socket[] {
   ];
 }
 
-function listNodeSockets(state: NodeState, world: World, isAll: boolean): readonly Socket[] {
-  if (!state.life) return recorded(state);
-  return [...(isAll ? listening(state) : []), ...connected(state, world)];
+function listNodeSockets(state: SimulatedNodeState, world: World, isAll: boolean): readonly SimulatedSocket[] {
+  if (!state.life) return listRecordedSockets(state);
+  return [...(isAll ? listListeningSockets(state) : []), ...listConnectedSockets(state, world)];
 }
 
 /** Simulates `netstat [--all] [--programs]`. A program is printed as PID/name (cmd/talosctl/cmd/talos/netstat.go). */
-export async function netstat(call: Call): Promise<number> {
+export async function runNetstatCommand(call: TalosctlCall): Promise<number> {
   const { all, programs } = call.line;
-  const answers = await requestAllNodes(call, '', (state) => listNodeSockets(state, call.world, all));
-  if (!answers) return 1;
-  const rows = answers.flatMap(({ target, state: node, value }) => {
+  const responses = await requestAllNodes(call, '', (state) => listNodeSockets(state, call.world, all));
+  if (!responses) return 1;
+  const rows = responses.flatMap(({ target, state: node, value }) => {
     const pids = new Map<string, number | null>();
-    const named = (program: string | null): string => {
+    const formatProgram = (program: string | null): string => {
       if (program === null) return '-';
       if (!pids.has(program)) pids.set(program, findPidByName(call.world, node, program));
       return `${pids.get(program) ?? 0}/${program}`;
     };
     return value.map(({ program, protocol, local, remote, state }) => [
       ...[target, protocol, '0', '0', local, remote, state],
-      ...(programs ? [named(program)] : []),
+      ...(programs ? [formatProgram(program)] : []),
     ]);
   });
   const header = ['NODE', 'Proto', 'Recv-Q', 'Send-Q', 'Local Address', 'Foreign Address', 'State'];
-  call.stdout(table([[...header, ...(programs ? ['PID/Program name'] : [])], ...rows]));
+  call.stdout(formatGoTable([[...header, ...(programs ? ['PID/Program name'] : [])], ...rows]));
   return 0;
 }

@@ -1,48 +1,56 @@
 import { isDeepStrictEqual } from 'node:util';
-import { changeInUse, controlPlanePods, hasNoQuorum, podsUnready, type Resource, sinceBoot } from './resource-specs.ts';
+import {
+  controlPlanePodNames,
+  findActiveConfigChange,
+  hasNoQuorum,
+  listUnreadyStaticPods,
+  resourceSinceBoot,
+  type SimulatedResource,
+} from './resource-specs.ts';
 import { parseMinorVersion, type SimulatedNode } from './scenario.ts';
-import type { NodeState, World } from './world-state.ts';
+import type { SimulatedNodeState, World } from './world-state.ts';
 
-type PodName = (typeof controlPlanePods)[number];
+type StaticPodName = (typeof controlPlanePodNames)[number];
 
-const parts: Readonly<Record<PodName, string>> = {
+const configKeyByPod: Readonly<Record<StaticPodName, string>> = {
   'kube-apiserver': 'apiServer',
   'kube-controller-manager': 'controllerManager',
   'kube-scheduler': 'scheduler',
 };
 
 /** The API server gets this flag if it has its own configuration document. */
-const authentication = '--authentication-config=/system/config/kubernetes/kube-apiserver/authentication-config.yaml';
-const roots = { name: 'ca-roots', path: '/etc/ssl/certs' };
+const authenticationConfigFlag =
+  '--authentication-config=/system/config/kubernetes/kube-apiserver/authentication-config.yaml';
+const caRootsVolume = { name: 'ca-roots', path: '/etc/ssl/certs' };
 
 /** Returns the container that the node's configuration specifies. */
-function buildContainerSpec({ declared }: NodeState, name: PodName, { components = {} }: SimulatedNode) {
-  const { image, extraArgs = {}, hasDocument } = components[parts[name]] ?? {};
+function buildContainerSpec({ declared }: SimulatedNodeState, name: StaticPodName, { components = {} }: SimulatedNode) {
+  const { image, extraArgs = {}, hasDocument } = components[configKeyByPod[name]] ?? {};
   const flags = Object.entries(extraArgs).map(([flag, value]) => `--${flag}=${value}`);
   // The default image has the cluster's initial version, which is independent of the kubelet's.
-  const standard = `registry.k8s.io/${name}:${declared.kubernetesVersion}`;
+  const defaultImage = `registry.k8s.io/${name}:${declared.kubernetesVersion}`;
   const hasBothForms = name === 'kube-apiserver' && parseMinorVersion(declared.talosVersion) >= 14;
-  const own = hasBothForms ? [hasDocument ? authentication : '--anonymous-auth=false'] : [];
+  const own = hasBothForms ? [hasDocument ? authenticationConfigFlag : '--anonymous-auth=false'] : [];
   return {
     command: [`/usr/local/bin/${name}`, ...own, ...flags],
-    image: image ?? standard,
+    image: image ?? defaultImage,
     name,
-    ...(hasDocument && { volumeMounts: [{ mountPath: roots.path, name: roots.name, readOnly: true }] }),
+    ...(hasDocument && { volumeMounts: [{ mountPath: caRootsVolume.path, name: caRootsVolume.name, readOnly: true }] }),
   };
 }
 
 /** These are the pods that Talos tells the kubelet to run. They follow a configuration change immediately. */
-export function staticPods(state: NodeState): readonly Resource[] {
+export function buildStaticPodResources(state: SimulatedNodeState): readonly SimulatedResource[] {
   if (state.node.role === 'worker') return [];
-  return controlPlanePods.map((name) => {
-    const change = changeInUse(state, (node) => buildContainerSpec(state, name, node));
+  return controlPlanePodNames.map((name) => {
+    const change = findActiveConfigChange(state, (node) => buildContainerSpec(state, name, node));
     const annotations = {
       'talos.dev/config-file-version': '1',
       'talos.dev/config-version': String(change.version),
       'talos.dev/secrets-version': '1',
     };
     const container = buildContainerSpec(state, name, state.node);
-    const volumes = container.volumeMounts && [{ hostPath: { path: roots.path }, name: roots.name }];
+    const volumes = container.volumeMounts && [{ hostPath: { path: caRootsVolume.path }, name: caRootsVolume.name }];
     const spec = {
       apiVersion: 'v1',
       kind: 'Pod',
@@ -54,13 +62,13 @@ export function staticPods(state: NodeState): readonly Resource[] {
 }
 
 /** After a change, the old status remains until `told`, then the pod is unready until `done`. `pace` scales both. */
-const restartTakes = { told: 12_000, done: 25_000 } as const;
+const podRestartTimesMs = { told: 12_000, done: 25_000 } as const;
 
 /** A pod restarts when its container or the kubelet changes. An API server also restarts for a new scheduler. */
-function findLastPodRestart(state: NodeState, name: PodName) {
-  const own = changeInUse(state, (node) => buildContainerSpec(state, name, node));
-  const scheduler = changeInUse(state, (node) => buildContainerSpec(state, 'kube-scheduler', node).image);
-  const kubelet = changeInUse(state, (node) => node.kubernetesVersion);
+function findLastPodRestart(state: SimulatedNodeState, name: StaticPodName) {
+  const own = findActiveConfigChange(state, (node) => buildContainerSpec(state, name, node));
+  const scheduler = findActiveConfigChange(state, (node) => buildContainerSpec(state, 'kube-scheduler', node).image);
+  const kubelet = findActiveConfigChange(state, (node) => node.kubernetesVersion);
   const all = [own, kubelet, ...(name === 'kube-apiserver' ? [scheduler] : [])];
   const changes = all.filter(({ version }) => version > 1).map(({ at }) => at);
   return {
@@ -71,22 +79,22 @@ function findLastPodRestart(state: NodeState, name: PodName) {
 }
 
 /** An API server that cannot reach etcd exits after this time, which is scaled by `pace`. */
-const crashesAfter = 22_000;
+const apiServerCrashDelayMs = 22_000;
 
 /** Counts the exits of a changed API server under `api-server-never-serves`. Returns null if it is unaffected. */
-export function apiServerExits(state: NodeState, { now, scenario }: World): number | null {
+export function countApiServerExits(state: SimulatedNodeState, { now, scenario }: World): number | null {
   if (!state.has('api-server-never-serves')) return null;
   const [own, first] = [state.node, state.declared].map((node) => buildContainerSpec(state, 'kube-apiserver', node));
   if (isDeepStrictEqual(own, first)) return null;
-  const age = (now - findLastPodRestart(state, 'kube-apiserver').ownAt) / scenario.pace - restartTakes.done;
-  return Math.max(0, Math.floor(age / crashesAfter));
+  const age = (now - findLastPodRestart(state, 'kube-apiserver').ownAt) / scenario.pace - podRestartTimesMs.done;
+  return Math.max(0, Math.floor(age / apiServerCrashDelayMs));
 }
 
 /** As in the recording real-api-server-ready-but-not-serving, the pod stays ready throughout. */
-function getNeverServesFields(state: NodeState, world: World): object {
-  const exits = apiServerExits(state, world);
+function getNeverServesFields(state: SimulatedNodeState, world: World): object {
+  const exits = countApiServerExits(state, world);
   if (!exits) return {};
-  const ran = (restartTakes.done + exits * crashesAfter) * world.scenario.pace;
+  const ran = (podRestartTimesMs.done + exits * apiServerCrashDelayMs) * world.scenario.pace;
   const at = new Date(findLastPodRestart(state, 'kube-apiserver').ownAt + ran).toISOString().replace(/\.\d+/, '');
   const toContainerId = (count: number) => `containerd://${String(count).padStart(64, 'c')}`;
   return {
@@ -100,14 +108,14 @@ function getNeverServesFields(state: NodeState, world: World): object {
 }
 
 /** The container has always just restarted when it is read, so it counts as ready. */
-function getCrashLoopFields(state: NodeState, { now }: World): object {
+function getCrashLoopFields(state: SimulatedNodeState, { now }: World): object {
   if (!state.has('api-server-crashes')) return {};
   const at = (ago: number): string => new Date(now - ago).toISOString().replace(/\.\d+/, '');
   const containerID = `containerd://${'c'.repeat(64)}`;
   const terminated = {
     containerID,
     exitCode: 255,
-    startedAt: at(crashesAfter),
+    startedAt: at(apiServerCrashDelayMs),
     finishedAt: at(2000),
     reason: 'Error',
   };
@@ -120,16 +128,17 @@ function getCrashLoopFields(state: NodeState, { now }: World): object {
 }
 
 /** Returns the status that the kubelet reports. The recorded machines reported fewer fields. */
-export function staticPodStatus(state: NodeState, name: PodName, world: World): Resource {
+export function buildStaticPodStatus(state: SimulatedNodeState, name: StaticPodName, world: World): SimulatedResource {
   const { now, scenario } = world;
   const restart = findLastPodRestart(state, name);
   const age = (now - restart.at) / scenario.pace;
-  const isRestarting = age >= restartTakes.told && age < restartTakes.done;
+  const isRestarting = age >= podRestartTimesMs.told && age < podRestartTimesMs.done;
   const hasQuorum = !(hasNoQuorum(state) && name === 'kube-scheduler');
-  const isReady = !podsUnready(state).includes(name) && !isRestarting && !(state.kubeletFailed && restart.at > 0);
+  const isReady =
+    !listUnreadyStaticPods(state).includes(name) && !isRestarting && !(state.kubeletFailed && restart.at > 0);
   const status = isReady ? 'True' : 'False';
   const unready = isReady ? {} : { reason: 'ContainersNotReady', message: `containers with unready status: [${name}]` };
-  const isOld = restart.isOwn && (now - restart.ownAt) / scenario.pace < restartTakes.told;
+  const isOld = restart.isOwn && (now - restart.ownAt) / scenario.pace < podRestartTimesMs.told;
   const before = state.configHistory.findLast(({ at }) => at < restart.ownAt)?.active?.applied.components;
   const image = buildContainerSpec(
     state,
@@ -158,14 +167,14 @@ export function staticPodStatus(state: NodeState, name: PodName, world: World): 
       }
     : {};
   const spec = { conditions: [{ status, type: 'Ready', ...unready }], phase: 'Running', ...own };
-  return sinceBoot(state, `kube-system/${name}-${state.hostname}`, spec);
+  return resourceSinceBoot(state, `kube-system/${name}-${state.hostname}`, spec);
 }
 
 /** Returns whether the node's API server responds, regardless of the status that the kubelet reports. */
-export function servesKubernetes(state: NodeState, world: World): boolean {
+export function isApiServerServing(state: SimulatedNodeState, world: World): boolean {
   const { now, scenario } = world;
-  if (apiServerExits(state, world) !== null || state.has('api-server-crashes')) return false;
+  if (countApiServerExits(state, world) !== null || state.has('api-server-crashes')) return false;
   const { reachability, booting, rebooting, goingDown } = state;
   if (reachability !== 'answers' || booting || rebooting || goingDown !== null) return false;
-  return (now - findLastPodRestart(state, 'kube-apiserver').at) / scenario.pace >= restartTakes.done;
+  return (now - findLastPodRestart(state, 'kube-apiserver').at) / scenario.pace >= podRestartTimesMs.done;
 }

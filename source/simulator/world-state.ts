@@ -1,14 +1,14 @@
-import type { Action, Period, PullAction, ServiceAction, Stretch } from './actions.ts';
+import type { FaultPeriod, PullAction, RecordedAction, ServiceAction, TimeInterval } from './actions.ts';
 import type { NodeConfigurationState } from './configurations.ts';
-import type { EtcdState } from './etcd-members.ts';
+import type { SimulatedRaftState } from './etcd-members.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 import type { Reachability } from './faults.ts';
-import type { Installed } from './installed.ts';
+import type { EffectiveInstallation } from './installed.ts';
 import type { ServiceRestart } from './life.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 
 /** The Talos version, schematic and extensions that an installer image puts on a machine. */
-export type Release = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extensions'> & {
+export type InstalledRelease = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extensions'> & {
   /** The text of a schematic that was posted to the factory. */
   readonly contents?: string;
 };
@@ -17,10 +17,10 @@ export type Release = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extens
  * `before` is the other release on the disk, and `next` is the boot loader's default if that differs from `running`.
  * Either is null if there is none.
  */
-export interface Releases {
-  readonly running: Release;
-  readonly before: Release | null;
-  readonly next: Release | null;
+export interface MachineReleases {
+  readonly running: InstalledRelease;
+  readonly before: InstalledRelease | null;
+  readonly next: InstalledRelease | null;
 }
 
 export interface ServiceEvent {
@@ -45,14 +45,14 @@ export interface ServiceTransition {
 }
 
 /** The state of one machine at a point in time. All times are in ms since the epoch. */
-export interface NodeState {
+export interface SimulatedNodeState {
   /** The node with the version, schematic and extensions that it currently runs. */
   readonly node: SimulatedNode;
   /** The same as `node`, but without the configurations that were applied to it. */
   readonly declared: SimulatedNode;
   /** The node's configurations so far, oldest first. */
   readonly configHistory: readonly NodeConfigurationState[];
-  readonly releases: Releases;
+  readonly releases: MachineReleases;
   /** The scenario's hostname, or a malicious one while the `garbage` fault is active. */
   readonly hostname: string;
   readonly reachability: Reachability;
@@ -86,7 +86,7 @@ export interface NodeState {
   /** Whether the machine's etcd member is no longer in the cluster. */
   readonly etcdLost: boolean;
   /** The intervals in which etcd lacked quorum for long enough to fail its health check, oldest first. */
-  readonly etcdUnhealthy: readonly Stretch[];
+  readonly etcdUnhealthy: readonly TimeInterval[];
   /** Whether etcd still runs with data from before the cluster was restored, and so finds no leader. */
   readonly etcdStranded: boolean;
   /** Whether etcd has no data and is waiting to join the cluster. */
@@ -101,12 +101,12 @@ export interface NodeState {
   readonly drained: boolean;
   /** The number of raft entries by which this etcd member lags behind the others. */
   readonly raftLag: number;
-  readonly installed: Installed;
+  readonly installed: EffectiveInstallation;
   /** Returns whether the fault is active on this machine. */
   readonly has: (fault: FaultName) => boolean;
   /** These two give metadata.version and metadata.updated of `machinestatus` and `nodestatus`. */
-  readonly machineStatusChange: Change;
-  readonly nodeStatusChange: Change;
+  readonly machineStatusChange: ResourceRevision;
+  readonly nodeStatusChange: ResourceRevision;
   /** The times at which the machine went offline or came back, which Kubernetes notices. */
   readonly reachabilityChanges: readonly number[];
 }
@@ -115,7 +115,7 @@ export interface ObservedRestart extends ServiceRestart {
   readonly phase: 'waiting' | 'started' | 'healthy';
 }
 
-export interface Change {
+export interface ResourceRevision {
   /** The version is 1 at boot and increases with every change. */
   readonly version: number;
   readonly at: number;
@@ -125,17 +125,17 @@ export interface Change {
 export interface World {
   readonly scenario: Scenario;
   /** All recorded actions, including those after `now`. */
-  readonly actions: readonly Action[];
+  readonly actions: readonly RecordedAction[];
   readonly now: number;
   /** The periods from the scenario's start to `now`. */
-  readonly history: readonly Period[];
+  readonly history: readonly FaultPeriod[];
   readonly faults: readonly ActiveFault[];
   /** The service restarts up to `now`, except those that fell in a disruptive fault of their node. */
   readonly restarts: readonly ServiceRestart[];
-  readonly nodes: readonly NodeState[];
+  readonly nodes: readonly SimulatedNodeState[];
   /** Each node is indexed by both its address and its hostname. */
-  readonly byName: ReadonlyMap<string, NodeState>;
-  readonly etcd: EtcdState;
+  readonly byName: ReadonlyMap<string, SimulatedNodeState>;
+  readonly etcd: SimulatedRaftState;
   /** The images that were pulled manually, up to `now`. */
   readonly pulled: readonly PullAction[];
 }

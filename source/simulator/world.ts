@@ -1,34 +1,41 @@
-import { type Action, isPull, type Membership, type Period, type Stretch } from './actions.ts';
-import { clusterAt } from './bare/cluster.ts';
-import { configuredWith, listConfigurationStates } from './configurations.ts';
-import { etcdState, restoredAt, unhealthyTimes } from './etcd-members.ts';
+import {
+  type EtcdMembership,
+  type FaultPeriod,
+  isPullAction,
+  type RecordedAction,
+  type TimeInterval,
+} from './actions.ts';
+import { withFormedCluster } from './bare/cluster.ts';
+import { listConfigurationStates, withActiveConfiguration } from './configurations.ts';
+import { computeRaftState, getLastRestoreTime, listUnhealthyPeriods } from './etcd-members.ts';
 import type { FaultName } from './fault-catalogue.ts';
-import { holds, type Reachability, reachability } from './faults.ts';
-import { installed } from './installed.ts';
-import { restartDelaysMs, restarts, type ServiceRestart } from './life.ts';
-import { periods, stretches } from './periods.ts';
+import { getReachability, isFaultActive, type Reachability } from './faults.ts';
+import { getEffectiveInstallation } from './installed.ts';
+import { listServiceRestarts, restartDelaysMs, type ServiceRestart } from './life.ts';
+import { buildFaultHistory, findFaultIntervals } from './periods.ts';
 import { getMachineReleases } from './releases.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
-import { serviceCourses } from './service-actions.ts';
-import type { Change, NodeState, ObservedRestart, ServiceTransition, World } from './world-state.ts';
+import { listServiceTransitions } from './service-actions.ts';
+import type { ObservedRestart, ResourceRevision, ServiceTransition, SimulatedNodeState, World } from './world-state.ts';
 
 /** The world is cached because many calls request it for the same time. */
-let last: { readonly declared: Scenario; readonly world: World } | null = null;
+let cachedWorld: { readonly declared: Scenario; readonly world: World } | null = null;
 
-export function worldAt(declared: Scenario, actions: readonly Action[], now: number): World {
-  const isSame = last?.declared === declared && last.world.actions === actions && last.world.now === now;
-  if (!last || !isSame) last = { declared, world: makeWorld(declared, actions, now) };
-  return last.world;
+export function getWorldAt(declared: Scenario, actions: readonly RecordedAction[], now: number): World {
+  const isSame =
+    cachedWorld?.declared === declared && cachedWorld.world.actions === actions && cachedWorld.world.now === now;
+  if (!cachedWorld || !isSame) cachedWorld = { declared, world: buildWorld(declared, actions, now) };
+  return cachedWorld.world;
 }
 
-function makeWorld(declared: Scenario, actions: readonly Action[], now: number): World {
-  const scenario = clusterAt(declared, actions, now);
-  const history = periods(scenario, actions, now);
+function buildWorld(declared: Scenario, actions: readonly RecordedAction[], now: number): World {
+  const scenario = withFormedCluster(declared, actions, now);
+  const history = buildFaultHistory(scenario, actions, now);
   const faults = history.at(-1)?.faults ?? [];
-  const undisturbed = restarts(scenario, now).filter((restart) => !isDisturbed(history, restart));
-  const etcd = etcdState(history, now);
+  const undisturbed = listServiceRestarts(scenario, now).filter((restart) => !isDuringDisruption(history, restart));
+  const etcd = computeRaftState(history, now);
   const past = { scenario, actions, history, faults, now, restarts: undisturbed, etcd };
-  const nodes = scenario.nodes.map((node) => nodeState(node, past));
+  const nodes = scenario.nodes.map((node) => buildNodeState(node, past));
   return {
     scenario,
     actions,
@@ -39,7 +46,7 @@ function makeWorld(declared: Scenario, actions: readonly Action[], now: number):
     nodes,
     byName: new Map(nodes.flatMap((state) => [state.node.hostname, state.node.address].map((name) => [name, state]))),
     etcd,
-    pulled: actions.filter(isPull).filter(({ at }) => at <= now),
+    pulled: actions.filter(isPullAction).filter(({ at }) => at <= now),
   };
 }
 
@@ -48,12 +55,12 @@ const disruptiveFaults: readonly FaultName[] = [
   ...(['shutting-down', 'resetting', 'powered-off', 'maintenance'] as const),
 ];
 
-function isDisturbed(history: readonly Period[], { at, address }: ServiceRestart): boolean {
+function isDuringDisruption(history: readonly FaultPeriod[], { at, address }: ServiceRestart): boolean {
   const faults = history.findLast((period) => period.at <= at)?.faults ?? [];
-  return disruptiveFaults.some((name) => holds(faults, name, address));
+  return disruptiveFaults.some((name) => isFaultActive(faults, name, address));
 }
 
-const farBehind = 48_213;
+const raftLagEntries = 48_213;
 
 /** If `waits` is set, adds an extension whose service waits for a driver from a missing extension. */
 function getNodeExtensions({ extensions }: SimulatedNode, waits: boolean): SimulatedNode['extensions'] {
@@ -68,145 +75,150 @@ function getNodeExtensions({ extensions }: SimulatedNode, waits: boolean): Simul
 }
 
 /** The time from boot until all static pods are ready, before scaling by `pace`. Real ones take a minute. */
-const podsTake = 8000;
+const staticPodStartupMs = 8000;
 
 /** Returns the time in ms since the epoch, or null if the pods have been ready since the simulation started. */
-export function podsReadyAt(
-  { node: { role }, life }: Pick<NodeState, 'node' | 'life'>,
+export function getStaticPodsReadyTime(
+  { node: { role }, life }: Pick<SimulatedNodeState, 'node' | 'life'>,
   { pace }: Scenario,
   bootFinishedAt: number | null,
 ): number | null {
-  return life && role === 'controlplane' && bootFinishedAt !== null ? bootFinishedAt + podsTake * pace : null;
+  return life && role === 'controlplane' && bootFinishedAt !== null ? bootFinishedAt + staticPodStartupMs * pace : null;
 }
 
-const isRebooting: readonly FaultName[] = ['rebooting', 'reboot-hangs'];
+const rebootingFaults: readonly FaultName[] = ['rebooting', 'reboot-hangs'];
 
 /** With any of these faults, the kubelet reports its node as not ready. */
-const isUnready: readonly FaultName[] = ['not-ready', 'booting', 'cni-missing', 'image-missing', 'reboot-hangs'];
+const notReadyFaults: readonly FaultName[] = ['not-ready', 'booting', 'cni-missing', 'image-missing', 'reboot-hangs'];
 
-const awayWith: readonly FaultName[] = ['node-down', 'node-refused', 'node-blackholed', 'powered-off'];
+const unreachableFaults: readonly FaultName[] = ['node-down', 'node-refused', 'node-blackholed', 'powered-off'];
 
-interface Past extends Pick<World, 'scenario' | 'history' | 'faults' | 'now' | 'restarts' | 'etcd'> {
-  readonly actions: readonly Action[];
+interface WorldHistory extends Pick<World, 'scenario' | 'history' | 'faults' | 'now' | 'restarts' | 'etcd'> {
+  readonly actions: readonly RecordedAction[];
 }
 
-const getIntervalEnd = (stretch: Stretch | null): number | null =>
-  stretch && Number.isFinite(stretch.to) ? stretch.to : null;
+const getIntervalEnd = (interval: TimeInterval | null): number | null =>
+  interval && Number.isFinite(interval.to) ? interval.to : null;
 
-function nodeState(original: SimulatedNode, past: Past): NodeState {
+function buildNodeState(original: SimulatedNode, past: WorldHistory): SimulatedNodeState {
   const { scenario, actions, history, faults } = past;
   const { address } = original;
   const releases = getMachineReleases(original, actions, history, past.now);
   const membership = history.at(-1)?.members.find((one) => one.address === address) ?? null;
-  const now = (name: FaultName) => holds(faults, name, address);
+  const now = (name: FaultName) => isFaultActive(faults, name, address);
   const installedNode = { ...original, ...releases.running, etcdMemberId: membership?.id ?? null };
   const declared = { ...installedNode, extensions: getNodeExtensions(installedNode, now('extension-waits')) };
-  const boots = stretches(history, 'booting', address);
+  const boots = findFaultIntervals(history, 'booting', address);
   const boot = boots.at(-1) ?? null;
   const all = listConfigurationStates(
     address,
     actions,
     boots.map(({ from }) => from),
   );
-  const standings = all.filter(({ at }) => at <= past.now);
-  const node = configuredWith(declared, standings.at(-1)?.active ?? null);
+  const configHistory = all.filter(({ at }) => at <= past.now);
+  const node = withActiveConfiguration(declared, configHistory.at(-1)?.active ?? null);
   const bootedAt = boot?.from ?? node.bootedAt;
-  const changes = (...names: FaultName[]) => changesSince(history, names, address, bootedAt);
+  const changes = (...names: FaultName[]) => listFaultChangeTimes(history, names, address, bootedAt);
   const kubeletFailed = now('service-failed');
-  const courses = coursesSince(bootedAt, past, address);
-  const withoutCluster = missingPart(scenario, past.now);
-  const restart = kubeletFailed ? null : lastRestart(past, address, bootedAt);
-  const etcdUnhealthy = unhealthySince(bootedAt, past, membership);
+  const transitions = listTransitionsSinceBoot(bootedAt, past, address);
+  const withoutCluster = findUnstartedComponent(scenario, past.now);
+  const restart = kubeletFailed ? null : findLastServiceRestart(past, address, bootedAt);
+  const etcdUnhealthy = listEtcdUnhealthyIntervals(bootedAt, past, membership);
   const bootFinishedAt = getIntervalEnd(boot);
-  const podsAt = podsReadyAt({ node, life: scenario.life }, scenario, bootFinishedAt) ?? bootedAt;
+  const podsAt = getStaticPodsReadyTime({ node, life: scenario.life }, scenario, bootFinishedAt) ?? bootedAt;
   return {
     node,
     declared,
-    configHistory: standings,
+    configHistory,
     releases,
-    hostname: now('garbage') ? hostile(node.hostname) : node.hostname,
-    reachability: reachabilityNow(past, address),
+    hostname: now('garbage') ? makeMaliciousHostname(node.hostname) : node.hostname,
+    reachability: getCurrentReachability(past, address),
     booting: now('booting'),
-    rebooting: isRebooting.some(now) && !now('booting'),
-    goingDown: goingDown(now),
+    rebooting: rebootingFaults.some(now) && !now('booting'),
+    goingDown: getPowerDownStage(now),
     bootedAt,
     bootFinishedAt,
     arePodsStarting: past.now < podsAt,
     restart,
     life: scenario.life,
-    serviceTransitions: courses,
+    serviceTransitions: transitions,
     kubeletFailed,
     kubeletChangedAt: changes('service-failed').at(-1) ?? null,
     clockOff: now('clock-off'),
     cordoned: now('cordoned'),
-    kubernetesReady: !isUnready.some(now) && withoutCluster === null,
+    kubernetesReady: !notReadyFaults.some(now) && withoutCluster === null,
     withoutCluster,
     learner: now('etcd-learner'),
     alarm: now('etcd-alarm'),
-    defragmented: hasHappened(past, address, 'defragmented'),
-    ...memberState(membership, { isLost: now('etcd-lost'), waits: now('etcd-not-joining') }),
+    defragmented: hasRecordedAction(past, address, 'defragmented'),
+    ...getEtcdMemberFields(membership, { isLost: now('etcd-lost'), waits: now('etcd-not-joining') }),
     etcdUnhealthy,
-    nodeDeleted: hasHappened(past, address, 'nodeDeleted', Math.max(bootedAt, restoredAt(actions, past.now))),
+    nodeDeleted: hasRecordedAction(
+      past,
+      address,
+      'nodeDeleted',
+      Math.max(bootedAt, getLastRestoreTime(actions, past.now)),
+    ),
     drained:
       (now('cordoned') && isDrained(past, address)) ||
-      hasHappened(past, address, 'wiped', restoredAt(actions, past.now)),
-    raftLag: now('etcd-behind') ? farBehind : 0,
-    installed: installed(node, faults),
+      hasRecordedAction(past, address, 'wiped', getLastRestoreTime(actions, past.now)),
+    raftLag: now('etcd-behind') ? raftLagEntries : 0,
+    installed: getEffectiveInstallation(node, faults),
     has: now,
-    machineStatusChange: change(bootedAt, [
+    machineStatusChange: toResourceRevision(bootedAt, [
       ...changes('service-failed', 'booting', 'rebooting', 'shutting-down', 'resetting'),
-      ...restartChanges(past, address, bootedAt),
-      ...listTransitionTimes(courses, past.now),
+      ...listRestartChangeTimes(past, address, bootedAt),
+      ...listTransitionTimes(transitions, past.now),
       ...[podsAt, ...etcdUnhealthy.flatMap(({ from, to }) => [from, to])].filter(
         (at) => at > bootedAt && at <= past.now,
       ),
     ]),
-    nodeStatusChange: change(bootedAt, changes('cordoned', 'not-ready', 'booting')),
-    reachabilityChanges: changes(...awayWith),
+    nodeStatusChange: toResourceRevision(bootedAt, changes('cordoned', 'not-ready', 'booting')),
+    reachabilityChanges: changes(...unreachableFaults),
   };
 }
 
 /** Other machines keep sending to a powered-off machine for this long, before scaling by `pace`. */
-const missedFor = 20_000;
+const blackholeAfterPowerOffMs = 20_000;
 
 /** As recorded, packets to a powered-off machine are dropped at first, and later there is no route to it. */
-function reachabilityNow({ scenario, history, faults, now }: Past, address: string): Reachability {
-  const fromFaults = reachability(faults, address);
-  if (fromFaults !== 'no-route' || !scenario.life || !holds(faults, 'powered-off', address)) return fromFaults;
-  const since = stretches(history, 'powered-off', address).at(-1)?.from ?? now;
-  return now - since < missedFor * scenario.pace ? 'blackholed' : fromFaults;
+function getCurrentReachability({ scenario, history, faults, now }: WorldHistory, address: string): Reachability {
+  const fromFaults = getReachability(faults, address);
+  if (fromFaults !== 'no-route' || !scenario.life || !isFaultActive(faults, 'powered-off', address)) return fromFaults;
+  const since = findFaultIntervals(history, 'powered-off', address).at(-1)?.from ?? now;
+  return now - since < blackholeAfterPowerOffMs * scenario.pace ? 'blackholed' : fromFaults;
 }
 
-function unhealthySince(
+function listEtcdUnhealthyIntervals(
   bootedAt: number,
-  { scenario, etcd, now }: Past,
-  membership: Membership | null,
-): readonly Stretch[] {
+  { scenario, etcd, now }: WorldHistory,
+  membership: EtcdMembership | null,
+): readonly TimeInterval[] {
   if (membership?.state === 'stranded') return [{ from: bootedAt, to: Number.POSITIVE_INFINITY }];
-  const isMember = membership?.state === 'member' && missingPart(scenario, now) === null;
+  const isMember = membership?.state === 'member' && findUnstartedComponent(scenario, now) === null;
   if (!scenario.life || !isMember) return [];
-  return unhealthyTimes(etcd, now).filter(({ from }) => from > bootedAt);
+  return listUnhealthyPeriods(etcd, now).filter(({ from }) => from > bootedAt);
 }
 
 /** This is the time from the bootstrap until the first node is ready, before scaling by `pace`. */
-const kubernetesTakes = 9000;
+const kubernetesStartupMs = 9000;
 
-function missingPart({ bootstrappedAt, pace }: Scenario, now: number): NodeState['withoutCluster'] {
+function findUnstartedComponent({ bootstrappedAt, pace }: Scenario, now: number): SimulatedNodeState['withoutCluster'] {
   if (bootstrappedAt === undefined) return null;
   if (bootstrappedAt === null) return 'etcd';
-  return now < bootstrappedAt + kubernetesTakes * pace ? 'kubernetes' : null;
+  return now < bootstrappedAt + kubernetesStartupMs * pace ? 'kubernetes' : null;
 }
 
-function goingDown(now: (name: FaultName) => boolean): NodeState['goingDown'] {
+function getPowerDownStage(now: (name: FaultName) => boolean): SimulatedNodeState['goingDown'] {
   if (now('booting')) return null;
   if (now('resetting')) return 'resetting';
   return now('shutting-down') ? 'shutting down' : null;
 }
 
-function memberState(
-  membership: Membership | null,
+function getEtcdMemberFields(
+  membership: EtcdMembership | null,
   byFault: { readonly isLost: boolean; readonly waits: boolean },
-): Pick<NodeState, 'etcdLost' | 'etcdStranded' | 'etcdWaits' | 'staleMembers'> {
+): Pick<SimulatedNodeState, 'etcdLost' | 'etcdStranded' | 'etcdWaits' | 'staleMembers'> {
   return {
     etcdLost: byFault.isLost || byFault.waits || (membership !== null && membership.state !== 'member'),
     etcdStranded: membership?.state === 'stranded',
@@ -216,24 +228,30 @@ function memberState(
 }
 
 /** Returns whether an action of this kind was recorded for the machine after `since`. */
-function hasHappened(
-  { actions, now }: Past,
+function hasRecordedAction(
+  { actions, now }: WorldHistory,
   address: string,
-  what: 'nodeDeleted' | 'wiped' | 'defragmented',
+  actionKey: 'nodeDeleted' | 'wiped' | 'defragmented',
   since = 0,
 ): boolean {
-  return actions.some((action) => what in action && action.node === address && action.at > since && action.at <= now);
+  return actions.some(
+    (action) => actionKey in action && action.node === address && action.at > since && action.at <= now,
+  );
 }
 
 /** Returns whether the node's pods have been evicted since it was cordoned. */
-function isDrained({ actions, history, now }: Past, address: string): boolean {
-  const cordonedAt = stretches(history, 'cordoned', address).at(-1)?.from ?? Number.POSITIVE_INFINITY;
+function isDrained({ actions, history, now }: WorldHistory, address: string): boolean {
+  const cordonedAt = findFaultIntervals(history, 'cordoned', address).at(-1)?.from ?? Number.POSITIVE_INFINITY;
   return actions.some(
     (action) => 'evicted' in action && action.node === address && action.at >= cordonedAt && action.at <= now,
   );
 }
 
-function lastRestart({ restarts: all, now }: Past, address: string, bootedAt: number): ObservedRestart | null {
+function findLastServiceRestart(
+  { restarts: all, now }: WorldHistory,
+  address: string,
+  bootedAt: number,
+): ObservedRestart | null {
   const last = all.findLast((restart) => restart.address === address && restart.at > bootedAt);
   if (!last) return null;
   const age = now - last.at;
@@ -242,37 +260,41 @@ function lastRestart({ restarts: all, now }: Past, address: string, bootedAt: nu
 }
 
 /** Each restart changes the machine's status twice: to unready, and back to ready. */
-function restartChanges({ restarts: all, now }: Past, address: string, bootedAt: number): readonly number[] {
+function listRestartChangeTimes(
+  { restarts: all, now }: WorldHistory,
+  address: string,
+  bootedAt: number,
+): readonly number[] {
   return all
     .filter((restart) => restart.address === address && restart.at > bootedAt)
     .flatMap(({ at }) => [at, at + restartDelaysMs.healthy].filter((moment) => moment <= now));
 }
 
 /** etcd is only stopped in order to leave the cluster, so its transitions are dropped once it has rejoined. */
-function coursesSince(
+function listTransitionsSinceBoot(
   bootedAt: number,
-  { actions, history, faults, now }: Past,
+  { actions, history, faults, now }: WorldHistory,
   address: string,
 ): readonly ServiceTransition[] {
   const own = history.at(-1)?.members.find((one) => one.address === address);
-  const isMember = own?.state === 'member' && !holds(faults, 'etcd-lost', address);
-  const all = serviceCourses(actions, address, bootedAt, now);
+  const isMember = own?.state === 'member' && !isFaultActive(faults, 'etcd-lost', address);
+  const all = listServiceTransitions(actions, address, bootedAt, now);
   return isMember ? all.filter(({ service }) => service !== 'etcd') : all;
 }
 
 /** A start makes the machine unready and then ready again. A stop leaves it unready. */
-function listTransitionTimes(courses: readonly ServiceTransition[], now: number): readonly number[] {
-  return courses.flatMap(({ at, settledAt }) => [at, settledAt].filter((moment) => moment <= now));
+function listTransitionTimes(transitions: readonly ServiceTransition[], now: number): readonly number[] {
+  return transitions.flatMap(({ at, settledAt }) => [at, settledAt].filter((moment) => moment <= now));
 }
 
 /** Adds escape codes that try to colour, retitle and overwrite the terminal and to reverse the text direction. */
-function hostile(hostname: string): string {
+function makeMaliciousHostname(hostname: string): string {
   return `\u001b[31m${hostname}\u001b[0m\u001b]0;owned\u0007\r\u001b[2J\u202e\n${hostname}\u0000`;
 }
 
 /** Returns the times since the node's boot at which any of the named faults started or ended. */
-function changesSince(
-  history: readonly Period[],
+function listFaultChangeTimes(
+  history: readonly FaultPeriod[],
   names: readonly FaultName[],
   address: string,
   bootedAt: number,
@@ -280,13 +302,13 @@ function changesSince(
   const times: number[] = [];
   let before = '';
   for (const period of history) {
-    const present = names.filter((name) => holds(period.faults, name, address)).join();
+    const present = names.filter((name) => isFaultActive(period.faults, name, address)).join();
     if (present !== before && period.at > bootedAt && period.at !== times.at(-1)) times.push(period.at);
     before = present;
   }
   return times;
 }
 
-function change(bootedAt: number, times: readonly number[]): Change {
+function toResourceRevision(bootedAt: number, times: readonly number[]): ResourceRevision {
   return { version: 1 + new Set(times).size, at: Math.max(bootedAt, ...times) };
 }

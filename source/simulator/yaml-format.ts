@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
  * Formats a resource as talosctl does. As recorded, a machine configuration is one annotated string. It is a block, or
  * one quoted line if any line ends with a space, as the comments of `talosctl gen config` do.
  */
-export function resourceYaml(document: {
+export function formatResourceYaml(document: {
   readonly node: string;
   readonly metadata: Readonly<Record<string, string | number | null>>;
   readonly spec: unknown;

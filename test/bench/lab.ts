@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createPractice, type Practice, type Scenario } from '../../source/simulator/practice.ts';
+import { createPracticeCluster, type PracticeCluster, type Scenario } from '../../source/simulator/practice.ts';
 import { openTerminal, type Terminal } from '../helpers/pty.ts';
 import { type Usage, usageOf } from './processes.ts';
 
@@ -19,7 +19,7 @@ export const executableFile = join(bundleFolder, `talos-tui-${process.platform}-
 /** The program in a terminal, on a simulated cluster, with every start of talosctl counted. */
 export interface Lab {
   readonly terminal: Terminal;
-  readonly practice: Practice;
+  readonly practice: PracticeCluster;
   /** The program's own folder. */
   readonly folder: string;
   /** How often talosctl was started so far. */
@@ -76,7 +76,7 @@ export interface LabOptions {
 export function openLab(options: LabOptions = {}): Lab {
   const { scenario = {}, columns = 120, rows = 40, delayMs = 0, logs = () => [] } = options;
   const home = makeHome();
-  const practice = createPractice({ scenario });
+  const practice = createPracticeCluster({ scenario });
   const log = join(home.folder, 'talosctl.log');
   const talosctl = writeCountingTalosctl(home.folder, log, logs(home.folder));
   const terminal = openTerminal({

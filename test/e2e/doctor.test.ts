@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { ownScenario } from '../../source/simulator/practice.ts';
+import { createMirroredScenario } from '../../source/simulator/practice.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { quit } from '../helpers/live-view.ts';
 import { runProgram } from '../helpers/program.ts';
@@ -85,7 +85,7 @@ interface Told {
 // Concurrent: the upgrade waits for its machine most of the time.
 describe.concurrent('talos-tui doctor', { timeout: 300_000 }, () => {
   it('names the cause of each trouble that people report most, all at once', async () => {
-    const scenario = ownScenario({ name: 'ward', nodes }, Date.now());
+    const scenario = createMirroredScenario({ name: 'ward', nodes }, Date.now());
     const faults = [
       ...Object.entries(ofMachines).map(([node, [fault]]) => `${fault}:${node}`),
       ...Object.keys(ofCluster),

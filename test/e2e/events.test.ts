@@ -1,7 +1,7 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { homelab, type Scenario } from '../../source/simulator/practice.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/practice.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import {
   addresses,
@@ -187,7 +187,7 @@ const loads = (terminal: Terminal): boolean =>
 /** The homelab, whose counters of processor time go on (every 30 s since the boot) 15 s from now: once is enough. */
 function countedSoon(): Scenario['nodes'] {
   const now = Date.now();
-  return homelab(now).nodes.map((node) => {
+  return createHomelabScenario(now).nodes.map((node) => {
     const sinceCounted = (now - node.bootedAt) % 30_000;
     return { ...node, bootedAt: node.bootedAt + sinceCounted - 15_000 };
   });

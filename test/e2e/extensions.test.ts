@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from 'vitest';
 import { simulateImageFactory } from '../../source/simulator/factory.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { withHashedSchematics } from '../../source/simulator/schematics.ts';
 import { type Reply, serveReleases } from '../helpers/release-server.ts';
 import { drive } from '../helpers/run-driver.ts';
@@ -11,7 +11,7 @@ afterAll(closeRunPractices);
 it('adds an extension on the screen, also after the factory has lost its answer', async () => {
   const files: Record<string, Reply> = {};
   const factory = await serveReleases(files);
-  const { nodes } = withHashedSchematics(homelab(Date.now()));
+  const { nodes } = withHashedSchematics(createHomelabScenario(Date.now()));
   const lab = await openRunPractice({
     pace: 0.02,
     scenario: { nodes },

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { quit, selectedNode } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -18,7 +18,7 @@ const faults = ['service-failed:worker-117', 'not-ready:worker-233', 'cordoned:w
 
 describe('a fleet of 500 nodes', () => {
   it('is sorted and filtered, and the selection stays', async () => {
-    const lab = openLab({ scenario: fleetScenario(500, Date.now()), faults, poll: {} });
+    const lab = openLab({ scenario: createFleetScenario(500, Date.now()), faults, poll: {} });
     const terminal = lab.view({ columns: 150, rows: 40 });
     await terminal.waitFor(/^ fleet · 500 nodes · .* ✖ 1 unhealthy {3}▲ 2 degraded$/m);
     // The worst node is selected, until the user selects one.

@@ -5,7 +5,7 @@ import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { getConfirmationWord, listAvailableChoices } from '../../source/domain/run/choices.ts';
 import { getCurrentStep, hasRunSucceeded } from '../../source/domain/run/turn.ts';
 import type { Workload } from '../../source/domain/run/workloads.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../domain/run/power-lab.ts';
 import { passUntil } from '../helpers/hands-lab.ts';
 import { applyRun, openWholeLab, type Program, stateIn, talosRun, type WholeLab } from '../helpers/whole-lab.ts';
@@ -119,7 +119,7 @@ function breakMachines(lab: WholeLab, breakage: Breakage | null): void {
 
 async function openCluster({ task }: RunKind): Promise<WholeLab> {
   const versions = task.kind === 'upgrade' ? { talosVersion: task.from, kubernetesVersion: 'v1.34.1' } : {};
-  const nodes = homelab(Date.UTC(2026, 11, 21)).nodes.map((node) => ({ ...node, ...versions }));
+  const nodes = createHomelabScenario(Date.UTC(2026, 11, 21)).nodes.map((node) => ({ ...node, ...versions }));
   const lab = await openWholeLab({ nodes });
   if (task.kind !== 'rollback') return lab;
   // A rollback needs a previous installation.

@@ -4,10 +4,10 @@ import { builtInReleases } from '../../source/domain/releases.ts';
 import { listAvailableChoices } from '../../source/domain/run/choices.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { planUpgradeStages, type UpgradeStage } from '../../source/domain/upgrade-k8s/path.ts';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import { startApiServers } from '../../source/simulator/kubernetes-api.ts';
-import { machineConfiguration } from '../../source/simulator/machine-configuration.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { getNodeConfigurationText } from '../../source/simulator/machine-configuration.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { privateFileArgument } from '../../source/talosctl/private-file.ts';
 import { askServers } from '../helpers/ask-servers.ts';
@@ -35,8 +35,8 @@ async function nextStage({ state, feed }: WholeLab): Promise<UpgradeStage | unde
 
 it('Kubernetes goes up three minors with the Talos upgrades in between, and one API server at most is down', async () => {
   const versions = { talosVersion: 'v1.12.12', kubernetesVersion: 'v1.34.1' };
-  const worker = fleetScenario(4, 0).nodes.slice(-1);
-  const nodes = [...homelab(0).nodes, ...worker].map((node) => ({ ...node, ...versions }));
+  const worker = createFleetScenario(4, 0).nodes.slice(-1);
+  const nodes = [...createHomelabScenario(0).nodes, ...worker].map((node) => ({ ...node, ...versions }));
   const lab = await openWholeLab({ nodes });
   const servers = await startApiServers(() => ({ world: lab.runner.world(), token: '', record: () => {} }));
   onTestFinished(servers.stop);
@@ -69,7 +69,7 @@ it('Kubernetes goes up three minors with the Talos upgrades in between, and one 
 
 /** A new control plane, and workers whose kubelets are all that is left. */
 function openLastStep(workers = 1): Promise<WholeLab> {
-  const [server] = homelab(0).nodes;
+  const [server] = createHomelabScenario(0).nodes;
   if (!server) throw new Error('no nodes');
   const image = (part: string) => ({ image: `registry.k8s.io/${part}:v1.35.8`, extraArgs: {} });
   const components = {
@@ -78,7 +78,10 @@ function openLastStep(workers = 1): Promise<WholeLab> {
     scheduler: image('kube-scheduler'),
   };
   return openWholeLab({
-    nodes: [{ ...server, kubernetesVersion: 'v1.35.8', components }, ...fleetScenario(3 + workers, 0).nodes.slice(3)],
+    nodes: [
+      { ...server, kubernetesVersion: 'v1.35.8', components },
+      ...createFleetScenario(3 + workers, 0).nodes.slice(3),
+    ],
   });
 }
 
@@ -86,7 +89,7 @@ function openLastStep(workers = 1): Promise<WholeLab> {
 async function tryElsewhere({ runner }: WholeLab, address: string): Promise<void> {
   const world = runner.world();
   const state = world.byName.get(address);
-  const text = state ? machineConfiguration(world, state, 'active') : '';
+  const text = state ? getNodeConfigurationText(world, state, 'active') : '';
   const tried = text.replace(/^cluster:$/m, '    sysfs: { module.test: "1" }\n$&');
   const words = ['apply-config', '--file', privateFileArgument, '--mode', 'try', '--timeout', '60s'];
   await passUntil(runner.supervise([...words, '-e', '192.168.1.101', '-n', address], tried, () => {}));
@@ -177,8 +180,8 @@ const momentOf = ({ at, phase, action, step }: RunState): string =>
 const isTried = ({ at, phase }: RunState): boolean => ![1, 2].includes(at) || phase === 'working';
 
 it('an upgrade of Kubernetes that is killed at every step, and at its report, gives each node each image once', async () => {
-  const [server] = homelab(0).nodes;
-  const worker = fleetScenario(4, 0).nodes.at(-1);
+  const [server] = createHomelabScenario(0).nodes;
+  const worker = createFleetScenario(4, 0).nodes.at(-1);
   const lab = await openWholeLab({ nodes: [server, worker].filter((node) => node !== undefined) });
   let program = lab.open();
   const upgrade = await kubernetesRun(lab, program, 'v1.35.8', true);

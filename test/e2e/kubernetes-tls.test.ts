@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import { folderFiles } from '../../source/simulator/folder.ts';
+import { getPracticePaths } from '../../source/simulator/folder.ts';
 import { kubeconfigOf, openApiServer, pem } from '../helpers/api-server.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 
@@ -14,7 +14,7 @@ it('reads the nodes of an API server that wants a client certificate', async () 
     response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify({ kind: 'NodeList', metadata: {}, items: [node] }));
   });
-  const { talosconfig, kubeconfig } = folderFiles(lab.practice.directory);
+  const { talosconfig, kubeconfig } = getPracticePaths(lab.practice.directory);
   const certificate = Buffer.from(pem('talos-client.crt')).toString('base64');
   writeFileSync(talosconfig, readFileSync(talosconfig, 'utf8').replace(/crt: .*/, `crt: ${certificate}`));
   writeFileSync(kubeconfig, kubeconfigOf({ server: `https://127.0.0.1:${port}` }));

@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { builtInReleases, findLatestKubernetesPatch } from '../../source/domain/releases.ts';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { drive } from '../helpers/run-driver.ts';
 import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
 
@@ -16,10 +16,10 @@ it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with it
     controllerManager: image('kube-controller-manager'),
     scheduler: image('kube-scheduler'),
   };
-  const servers = homelab(Date.now()).nodes.slice(0, 1);
+  const servers = createHomelabScenario(Date.now()).nodes.slice(0, 1);
   const nodes = [
     ...servers.map((node) => ({ ...node, kubernetesVersion: version, components })),
-    ...fleetScenario(4, Date.now()).nodes.slice(3),
+    ...createFleetScenario(4, Date.now()).nodes.slice(3),
   ];
   const endpoints = servers.map(({ address }) => address);
   const lab = await openRunPractice({ pace: 0.05, scenario: { nodes, endpoints } });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
-import { agedScenario, homelab, type Scenario } from '../../source/simulator/practice.ts';
+import { createAgedScenario, createHomelabScenario, type Scenario } from '../../source/simulator/practice.ts';
 import type { AuditEntry } from '../../source/state/audit.ts';
 import { openProgram } from '../helpers/program.ts';
 import type { Exit, Expectation } from '../helpers/pty.ts';
@@ -398,12 +398,12 @@ it.concurrent('what Talos itself does not allow has left the node untouched', as
 });
 
 const older: readonly (readonly [string, Partial<Scenario>, readonly [string, string]])[] = [
-  ['1.6.4', agedScenario(Date.now()), ['elm', 'ash']],
+  ['1.6.4', createAgedScenario(Date.now()), ['elm', 'ash']],
   [
     '1.9.5',
     {
       talosctlVersion: '1.9.5',
-      nodes: homelab(Date.now()).nodes.map((node) => ({ ...node, talosVersion: 'v1.9.5' })),
+      nodes: createHomelabScenario(Date.now()).nodes.map((node) => ({ ...node, talosVersion: 'v1.9.5' })),
     },
     ['intel', 'm1mac'],
   ],

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import { folderFiles } from '../../source/simulator/folder.ts';
+import { getPracticePaths } from '../../source/simulator/folder.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { quit, typeName } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -56,7 +56,7 @@ it('a backup from the screen is restored on the screen, once, also if talos-tui 
   await restore(second);
   await confirm(second, 'ryzen', 'ryzen to restore etcd');
   await second.waitFor('etcd is restored, and all control planes', patience);
-  const happened = readFileSync(folderFiles(lab.practice.directory).actions, 'utf8');
+  const happened = readFileSync(getPracticePaths(lab.practice.directory).actions, 'utf8');
   expect([happened.match(/"wiped"/g), happened.match(/"restored"/g)]).toEqual([['"wiped"'], ['"restored"']]);
   await step(second, 'q', /NODE +ADDRESS/);
   await quit(second);

@@ -5,10 +5,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/actions.ts';
-import { bareScenario } from '../../source/simulator/bare/machines.ts';
-import { appendAction, folderFiles } from '../../source/simulator/folder.ts';
-import { type KubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { createBareScenario } from '../../source/simulator/bare/machines.ts';
+import { appendAction, getPracticePaths } from '../../source/simulator/folder.ts';
+import { type SimulatedKubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import { generateAll, openWorkbench } from '../helpers/bare-machines.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
@@ -17,7 +17,7 @@ import { start } from '../helpers/simulate.ts';
 const patience = { timeoutMs: 120_000 };
 const hour = 3_600_000;
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
-const apis: KubernetesApi[] = [];
+const apis: SimulatedKubernetesApi[] = [];
 const factory = createServer(async (request, response) => {
   const id = createHash('sha256')
     .update(await text(request))
@@ -48,7 +48,7 @@ async function deployed() {
   for (const what of ['endpoint', 'node']) await bench.run(`config ${what} ${ryzen} ${intel} ${m1mac}`);
   const later = Date.now() - hour - start;
   return {
-    actions: bench.actions.map((action) => ({ ...action, at: action.at + later }) as Action),
+    actions: bench.actions.map((action) => ({ ...action, at: action.at + later }) as RecordedAction),
     talosconfig: bench.files.get('talosconfig') ?? '',
   };
 }
@@ -56,13 +56,13 @@ async function deployed() {
 /** That cluster, with a dead control plane. A fourth machine waits for a configuration. */
 async function labWithDeadPlane(): Promise<Lab> {
   const { actions, talosconfig } = await deployed();
-  const scenario = bareScenario(Date.now() - hour);
+  const scenario = createBareScenario(Date.now() - hour);
   // The fourth machine has no Talos on its disk.
   const bare = scenario.bare?.map((one) => (one.kind === 'halted' ? { ...one, kind: 'waiting' as const } : one));
   const lab = openLab({ scenario: { ...scenario, ...(bare && { bare }), life: true, pace: 0.1 } });
   const { directory, talosconfigPath } = lab.practice;
   for (const action of actions) appendAction(directory, action);
-  writeFileSync(folderFiles(directory).talosconfig, talosconfig);
+  writeFileSync(getPracticePaths(directory).talosconfig, talosconfig);
   apis.push(await startKubernetesApi(directory));
   const { port } = factory.address() as AddressInfo;
   lab.sandbox.configure({

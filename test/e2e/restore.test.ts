@@ -3,7 +3,7 @@ import path from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, expect, it } from 'vitest';
 import { buildSnapshotFile } from '../../source/simulator/etcd-data.ts';
-import { folderFiles } from '../../source/simulator/folder.ts';
+import { getPracticePaths } from '../../source/simulator/folder.ts';
 import { parseFault } from '../../source/simulator/practice.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
@@ -54,7 +54,7 @@ it('an encrypted snapshot brings its data back, once, also if talos-tui is kille
   await third.waitFor(/etcd is restored, and all control planes that respond are members/, patience);
   expect((await third.waitForExit()).exitCode).toBe(0);
   expect(existsSync(decrypted)).toBe(false);
-  const happened = readFileSync(folderFiles(lab.practice.directory).actions, 'utf8');
+  const happened = readFileSync(getPracticePaths(lab.practice.directory).actions, 'utf8');
   expect([happened.match(/"wiped"/g), happened.match(/"restored"/g)]).toEqual([['"wiped"'], ['"restored"']]);
 
   expect(JSON.parse((await lab.run('nodes', '--json')).stdout).nodes.map(cordonOf)).toEqual([

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { hasUpgraded } from '../../source/commands/run/update-folder.ts';
 import { listAvailableChoices } from '../../source/domain/run/choices.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
-import { servesKubernetes } from '../../source/simulator/static-pods.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
+import { isApiServerServing } from '../../source/simulator/static-pods.ts';
 import {
   applyRun,
   kubernetesRun,
@@ -42,7 +42,7 @@ it.each([
     expect(listAvailableChoices(end)).toEqual(['retry', 'skip', 'abort']);
     expect(applied(lab)).toEqual([`${first} try`]);
     const world = () => lab.runner.world();
-    await lab.until(() => world().nodes.every((node) => servesKubernetes(node, world())), 'serving', 60_000);
+    await lab.until(() => world().nodes.every((node) => isApiServerServing(node, world())), 'serving', 60_000);
     expect(lab.down.max).toBe(1);
   },
 );
@@ -73,7 +73,7 @@ it('a confirmed step does not start if another API server has gone down since it
 });
 
 it('the steps of the only control plane do not say that etcd goes down', async () => {
-  const lab = await openWholeLab({ nodes: homelab(0).nodes.slice(0, 1) });
+  const lab = await openWholeLab({ nodes: createHomelabScenario(0).nodes.slice(0, 1) });
   const program = lab.open();
   await upgrade(lab, program);
   const end = await runToEnd(lab, program);

@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { homelab } from '../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../source/simulator/practice.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { nodeAt, readSnapshot, replaySnapshot, unknownFacts } from '../helpers/snapshot.ts';
 
 afterEach(closeLabs);
 
-const { nodes } = homelab(Date.now());
+const { nodes } = createHomelabScenario(Date.now());
 const [first] = nodes;
 if (!first) throw new Error('no nodes');
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
-import { actionReader, readScenario } from '../../source/simulator/folder.ts';
-import { servesKubernetes } from '../../source/simulator/static-pods.ts';
-import { worldAt } from '../../source/simulator/world.ts';
+import { createActionReader, readScenario } from '../../source/simulator/folder.ts';
+import { isApiServerServing } from '../../source/simulator/static-pods.ts';
+import { getWorldAt } from '../../source/simulator/world.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import { askServers } from '../helpers/ask-servers.ts';
 import { closeRunPractices, killAll, openRunPractice, type RunPractice } from '../helpers/run-practice.ts';
@@ -21,10 +21,10 @@ const applied = ({ talosctl }: RunPractice): readonly string[] =>
 
 /** Whose API servers were down together, in turn. From the cluster's own record, so a busy machine misses none. */
 function outagesSince(begun: number, { practice: { directory } }: RunPractice): readonly string[] {
-  const [scenario, actions] = [readScenario(directory), actionReader(directory)()];
+  const [scenario, actions] = [readScenario(directory), createActionReader(directory)()];
   const moments = Array.from({ length: (Date.now() - begun) / 100 }, (_, index) => {
-    const world = worldAt(scenario, actions, begun + index * 100);
-    const down = world.nodes.filter((state) => !servesKubernetes(state, world));
+    const world = getWorldAt(scenario, actions, begun + index * 100);
+    const down = world.nodes.filter((state) => !isApiServerServing(state, world));
     return down.map(({ hostname }) => hostname).join(' and ');
   });
   return moments.filter((names, index) => names !== '' && names !== moments[index - 1]);

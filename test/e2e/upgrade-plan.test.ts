@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
 import { builtInReleases } from '../../source/domain/releases.ts';
-import { homelab } from '../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../source/simulator/practice.ts';
 import { saveOwnCordons } from '../../source/state/run/own-cordons.ts';
 import { isLocalCommand, isReadOnlyCommand } from '../../source/talosctl/commands.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
@@ -360,7 +360,7 @@ describe.concurrent('upgrade in a terminal', () => {
 it.concurrent('knows the cordons that an interrupted run has left, as the wizard does', async () => {
   const lab = await openRunPractice({ faults: ['cordoned:intel'] });
   const intel = '192.168.1.102';
-  saveOwnCordons(lab.stateFolder, homelab(0).clusterId, { [intel]: true });
+  saveOwnCordons(lab.stateFolder, createHomelabScenario(0).clusterId, { [intel]: true });
   const { stdout } = await lab.run('upgrade', '--dry-run', '--to', 'v1.13.3');
   expect(stdout).toContain('intel is still cordoned from an interrupted run');
   // It is drained like any other.

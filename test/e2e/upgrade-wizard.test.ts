@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { folderFiles } from '../../source/simulator/folder.ts';
+import { getPracticePaths } from '../../source/simulator/folder.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
 import { canary } from '../helpers/canary.ts';
 import { closeLabs, type Lab, type LabOptions, type LabView, openLab } from '../helpers/lab.ts';
@@ -355,7 +355,7 @@ it('the secrets of the cluster are nowhere to be seen, whatever breaks', async (
   const lab = openLab({ poll: {} });
   const api = await startKubernetesApi(lab.practice.directory);
   onTestFinished(api.stop);
-  const kubeconfig = readFileSync(folderFiles(lab.practice.directory).kubeconfig, 'utf8');
+  const kubeconfig = readFileSync(getPracticePaths(lab.practice.directory).kubeconfig, 'utf8');
   const token = /token: ([0-9a-f]{32})/.exec(kubeconfig)?.[1] ?? 'no token';
   const terminal = lab.view(size);
   await terminal.waitFor(/Talos v1\.13\.1 .*etcd 3\/3/);

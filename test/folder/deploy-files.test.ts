@@ -5,7 +5,7 @@ import { buildDefaultChoices } from '../../source/domain/deploy/choices.ts';
 import { builtInReleases } from '../../source/domain/releases.ts';
 import { planDeployFiles, readFolderContract, writePlannedFiles } from '../../source/folder/deploy-files.ts';
 import { generateSecrets, withRenderedConfig } from '../../source/folder/render-machine.ts';
-import { generate } from '../../source/simulator/generate/commands.ts';
+import { runOfflineCommand } from '../../source/simulator/generate/commands.ts';
 import type { ProgramRunner } from '../../source/talosctl/child.ts';
 import { imageOf, machineOf } from '../helpers/machines.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
@@ -83,7 +83,7 @@ it('takes the network and the virtual IP of a running cluster into a new folder,
 const run: ProgramRunner = async ({ arguments: argv }) => {
   const out = { stdout: [] as string[], stderr: [] as string[] };
   const read = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8') : null);
-  const exitCode = generate(argv, {
+  const exitCode = runOfflineCommand(argv, {
     files: { has: existsSync, read, write: (file, text) => writeFileSync(file, text), makeFolder: () => {} },
     stdout: (text) => void out.stdout.push(text),
     stderr: (text) => void out.stderr.push(text),

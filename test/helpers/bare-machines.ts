@@ -1,11 +1,11 @@
-import type { Action } from '../../source/simulator/actions.ts';
-import { bareScenario } from '../../source/simulator/bare/machines.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { createBareScenario } from '../../source/simulator/bare/machines.ts';
 import type { Scenario, TalosctlVersion } from '../../source/simulator/scenario.ts';
 import { type Simulated, simulate, start } from './simulate.ts';
 
 /** The practice machines at the addresses of the recorded ones; the fourth was no Talos. */
 export function recordedMachines(version: string): Scenario {
-  const scenario = bareScenario(start);
+  const scenario = createBareScenario(start);
   const [ryzen, intel, m1mac, , , other] = scenario.bare ?? [];
   const machines = [ryzen, intel, m1mac, other].flatMap((machine) => machine ?? []);
   return {
@@ -19,9 +19,9 @@ export function recordedMachines(version: string): Scenario {
 }
 
 /** Machines, a folder of files and a clock that only `pass` moves. */
-export function openWorkbench(scenario: Scenario = bareScenario(start)) {
+export function openWorkbench(scenario: Scenario = createBareScenario(start)) {
   const files = new Map<string, string>();
-  const actions: Action[] = [];
+  const actions: RecordedAction[] = [];
   let now = start;
   return {
     files,

@@ -1,4 +1,4 @@
-import type { Action } from '../../source/simulator/actions.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { start } from './simulate.ts';
 
@@ -8,16 +8,16 @@ export const all = '192.168.1.101,192.168.1.102,192.168.1.103';
 export const minute = 60_000;
 
 /** The fault holds from `at` on, which is the beginning when it is left out. */
-export const on = (fault: FaultName, node: string | null = null, at = start): Action => ({ at, fault, node });
+export const on = (fault: FaultName, node: string | null = null, at = start): RecordedAction => ({ at, fault, node });
 
-export const off = (clear: FaultName | 'all', at: number, node: string | null = null): Action => ({
+export const off = (clear: FaultName | 'all', at: number, node: string | null = null): RecordedAction => ({
   at,
   clear,
   node,
 });
 
 /** A minute after the beginning, with these actions. */
-export const during = (...actions: Action[]) => ({ actions, now: start + minute });
+export const during = (...actions: RecordedAction[]) => ({ actions, now: start + minute });
 
 /** `get nodestatus -o json`. */
 export interface KubernetesStatus {

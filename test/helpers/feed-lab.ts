@@ -1,6 +1,6 @@
 import { configSchema } from '../../source/config/schema.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
-import { type Fault, homelab, type Scenario } from '../../source/simulator/practice.ts';
+import { createHomelabScenario, type Fault, type Scenario } from '../../source/simulator/practice.ts';
 import { type ClusterState, createInitialClusterState } from '../../source/state/cluster.ts';
 import { type ClusterFeed, createClusterFeed } from '../../source/state/feed.ts';
 import type { PollIntervals } from '../../source/state/schedule.ts';
@@ -66,7 +66,7 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
     intercept = (_, answer) => answer(),
     writesFiles = false,
   } = options;
-  const simulated = simulatedRunner({ ...homelab(Date.now()), ...scenario, faults }, { writesFiles });
+  const simulated = simulatedRunner({ ...createHomelabScenario(Date.now()), ...scenario, faults }, { writesFiles });
   const { addresses: odd } = options;
   const runner = odd ? { ...simulated, run: (call: RunnerCall) => odd.run(call, simulated) } : simulated;
   const store = createClusterStore(

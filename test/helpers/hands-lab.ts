@@ -8,7 +8,7 @@ import { buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
 import type { RunPlanNode, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { GateOptions, GateResult } from '../../source/run-step/run-gate.ts';
-import { servesKubernetes } from '../../source/simulator/static-pods.ts';
+import { isApiServerServing } from '../../source/simulator/static-pods.ts';
 import {
   type ConfigPreparer,
   type ConfigPreparerOptions,
@@ -107,7 +107,9 @@ export function openHands(
     const world = runner.world();
     const own = world.byName.get(host);
     const isReached = own && !world.faults.some(({ name }) => name === 'api-down');
-    return isReached && servesKubernetes(own, world) ? { kind: 'serving' } : { kind: 'silent', problem: 'no response' };
+    return isReached && isApiServerServing(own, world)
+      ? { kind: 'serving' }
+      : { kind: 'silent', problem: 'no response' };
   };
   const { requestReadyz = askPractice } = options;
   const survey: SurveyReader = createSurveyReader({

@@ -6,7 +6,7 @@ import {
   type PercentSeries,
   toEpochMinute,
 } from '../../source/domain/meters/series.ts';
-import { busySeconds, memoryShare } from '../../source/simulator/meters/load.ts';
+import { getBusySeconds, getUsedMemoryShare } from '../../source/simulator/meters/load.ts';
 import type { Scenario, SimulatedNode } from '../../source/simulator/scenario.ts';
 
 const minuteMs = 60_000;
@@ -22,8 +22,8 @@ export function inventedMeters({ nodes, startedAt }: Scenario): ClusterMeters {
       return at >= bootedAt - downMs && at < bootedAt ? outageMark : Math.round(100 * share(at));
     });
   const entries = nodes.map((node) => {
-    const cpu = seriesOf(node, (at) => busySeconds(node, at, at + minuteMs) / 60);
-    const memory = seriesOf(node, (at) => memoryShare(node, at - node.bootedAt, at));
+    const cpu = seriesOf(node, (at) => getBusySeconds(node, at, at + minuteMs) / 60);
+    const memory = seriesOf(node, (at) => getUsedMemoryShare(node, at - node.bootedAt, at));
     return [node.address, { ...emptyGauges, cpu, memory }];
   });
   return { minute, watched: emptySeries.map(() => 0), byAddress: Object.fromEntries(entries) };

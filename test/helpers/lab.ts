@@ -1,6 +1,6 @@
 import { appendAction } from '../../source/simulator/folder.ts';
 import type { Scenario } from '../../source/simulator/practice.ts';
-import { createPractice, type Practice, parseFault } from '../../source/simulator/practice.ts';
+import { createPracticeCluster, type PracticeCluster, parseFault } from '../../source/simulator/practice.ts';
 import { cleanUp, type Ended, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';
@@ -9,7 +9,7 @@ import { installSimulator, type TalosctlProgram } from './talosctl-programs.ts';
 /** talos-tui on a practice cluster of the test's own: its folder, faults and calls are known. */
 export interface Lab {
   readonly sandbox: Sandbox;
-  readonly practice: Practice;
+  readonly practice: PracticeCluster;
   readonly talosctl: TalosctlProgram;
   /** Sets faults as typed: `node-down:m1mac`. */
   fault(...names: string[]): void;
@@ -37,7 +37,7 @@ const labs: Lab[] = [];
 
 export function openLab({ faults = [], scenario = {}, poll = fastPoll }: LabOptions = {}): Lab {
   const sandbox = openSandbox();
-  const practice = createPractice({ faults: faults.map(parseFault), scenario });
+  const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const talosctl = installSimulator(sandbox, practice.directory);
   sandbox.configure({ poll, talosconfig: practice.talosconfigPath, talosctl: { path: talosctl.path } });
   const lab: Lab = {

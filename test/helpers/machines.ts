@@ -1,6 +1,6 @@
 import type { BareMachine, BootedImage } from '../../source/domain/deploy/machine.ts';
 import type { DiskView } from '../../source/domain/disks.ts';
-import { bareScenario, type Scenario } from '../../source/simulator/practice.ts';
+import { createBareScenario, type Scenario } from '../../source/simulator/practice.ts';
 
 /** An empty NVMe disk. */
 export const diskOf = (change: Partial<DiskView> = {}): DiskView => ({
@@ -66,7 +66,7 @@ export const machineOf = ({ address = '192.168.1.101', ...change }: Partial<Bare
  * @param pace - 1 is as in a practice cluster, less is quicker
  */
 export const loopbackMachines = (pace: number): Scenario => ({
-  ...(JSON.parse(JSON.stringify(bareScenario(Date.now())).replaceAll('192.168.1.', '127.0.0.')) as Scenario),
+  ...(JSON.parse(JSON.stringify(createBareScenario(Date.now())).replaceAll('192.168.1.', '127.0.0.')) as Scenario),
   life: true,
   pace,
 });

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
-import { execute } from '../../source/simulator/execute.ts';
-import { encoded, inFolder, readScenario } from '../../source/simulator/folder.ts';
+import { executeTalosctl } from '../../source/simulator/execute.ts';
+import { encodeOutputBytes, openPracticeEnvironment, readScenario } from '../../source/simulator/folder.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 
 /**
@@ -30,7 +30,7 @@ async function answer(directory: string, scenario: Scenario, question: Question)
     leave();
     return new Promise(() => {});
   };
-  const { files, ...found } = inFolder(directory, scenario, question.talosconfig);
+  const { files, ...found } = openPracticeEnvironment(directory, scenario, question.talosconfig);
   /** A file that only the caller has open. */
   const read: typeof files.read = (path) => {
     if (!path.startsWith('/dev/fd/')) return files.read(path);
@@ -39,9 +39,9 @@ async function answer(directory: string, scenario: Scenario, question: Question)
   };
   const stdout: Buffer[] = [];
   const stderr: Buffer[] = [];
-  const answered = execute(question.argv, {
+  const answered = executeTalosctl(question.argv, {
     ...found,
-    stdout: (text) => stdout.push(encoded(text)),
+    stdout: (text) => stdout.push(encodeOutputBytes(text)),
     stderr: (text) => stderr.push(Buffer.from(text)),
     files: { ...files, read, write: leave },
     record: leave,

@@ -1,12 +1,17 @@
-import type { Action } from '../../source/simulator/actions.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { homelab, type Scenario, type SimulatedNode, type TalosctlVersion } from '../../source/simulator/scenario.ts';
+import {
+  createHomelabScenario,
+  type Scenario,
+  type SimulatedNode,
+  type TalosctlVersion,
+} from '../../source/simulator/scenario.ts';
 import { type Recording, readRecordings } from './recordings.ts';
 
 /** The simulator's inputs under which it must print what was recorded. */
 export interface RecordedLab {
   readonly scenario: Scenario;
-  readonly actions: readonly Action[];
+  readonly actions: readonly RecordedAction[];
   readonly now: number;
   readonly hasTalosconfig: boolean;
 }
@@ -44,7 +49,7 @@ const faults: Readonly<Record<string, readonly (readonly [FaultName, string])[]>
 /** The lab as it was when the recording was made: its versions, ids, faults and ages. */
 export function recordedLab(version: string, scenario: string, recording: Recording): RecordedLab {
   const all = [...readRecordings(version, scenario), ...readRecordings(version, 'healthy')];
-  const base = homelab(now);
+  const base = createHomelabScenario(now);
   return {
     scenario: {
       ...base,
@@ -62,13 +67,13 @@ export function recordedLab(version: string, scenario: string, recording: Record
   };
 }
 
-function actionsBefore(scenario: string, { argv }: Recording): readonly Action[] {
+function actionsBefore(scenario: string, { argv }: Recording): readonly RecordedAction[] {
   if (scenario === 'role-reader') return kubeletRecovered;
   return scenario === 'actions' && argv[0] === 'services' ? etcdStopped : [];
 }
 
 /** These services were recorded just after etcd was stopped and the kubelet restarted. */
-const etcdStopped: readonly Action[] = [
+const etcdStopped: readonly RecordedAction[] = [
   { at: now - 400, node: '192.168.1.101', removedMember: 'f629db32dffa6e3a' },
   { at: now - 400, node: '192.168.1.101', service: 'etcd', verb: 'stop', ending: 'stopped', settles: 0 },
   {
@@ -82,7 +87,7 @@ const etcdStopped: readonly Action[] = [
 ];
 
 /** The role-reader recordings were made just after the degraded ones. */
-const kubeletRecovered: readonly Action[] = [
+const kubeletRecovered: readonly RecordedAction[] = [
   { at: now - 60_000, fault: 'service-failed', node: '192.168.1.101' },
   { at: now - 2_000, clear: 'service-failed', node: '192.168.1.101' },
 ];

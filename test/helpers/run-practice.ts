@@ -1,9 +1,15 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../source/domain/run/types.ts';
-import { actionReader } from '../../source/simulator/folder.ts';
-import { type KubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
-import { createPractice, homelab, type Practice, parseFault, type Scenario } from '../../source/simulator/practice.ts';
+import { createActionReader } from '../../source/simulator/folder.ts';
+import { type SimulatedKubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
+import {
+  createHomelabScenario,
+  createPracticeCluster,
+  type PracticeCluster,
+  parseFault,
+  type Scenario,
+} from '../../source/simulator/practice.ts';
 import { parseJournal, type RunRecord } from '../../source/state/run/journal.ts';
 import { cleanUp, type Ended, isRunning, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
@@ -12,7 +18,7 @@ import { installSimulator, type TalosctlProgram } from './talosctl-programs.ts';
 
 /** A practice cluster that belongs to the test: it survives the death of the program, and is upgraded for real. */
 export interface RunPractice {
-  readonly practice: Practice;
+  readonly practice: PracticeCluster;
   readonly sandbox: Sandbox;
   readonly talosctl: TalosctlProgram;
   /** Where the program keeps journals, steps, reports, locks and snapshots. */
@@ -49,7 +55,7 @@ export interface RunPracticeOptions {
 }
 
 interface Opened extends RunPractice {
-  readonly api: KubernetesApi;
+  readonly api: SimulatedKubernetesApi;
 }
 
 const opened: Opened[] = [];
@@ -61,8 +67,8 @@ const size = { columns: 120, rows: 40 };
 export async function openRunPractice(options: RunPracticeOptions = {}): Promise<RunPractice> {
   const { faults = [], pace = 0.1, config = {} } = options;
   const sandbox = openSandbox();
-  const scenario = { ...homelab(Date.now()), ...options.scenario, pace, life: false };
-  const practice = createPractice({ faults: faults.map(parseFault), scenario });
+  const scenario = { ...createHomelabScenario(Date.now()), ...options.scenario, pace, life: false };
+  const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const api = await startKubernetesApi(practice.directory);
   const talosctl = installSimulator(sandbox, practice.directory);
   sandbox.configure({ poll: fastPoll, ...config, upgrade: { steadyTime: 0, ...(config.upgrade as object) } });
@@ -114,8 +120,11 @@ function journalOf(folder: string): Pick<RunPractice, 'journals' | 'journal' | '
   return { journals, journal, events: () => journal()?.entries.map(({ event }) => event.type) ?? [] };
 }
 
-function upgradesOf(practice: Practice, talosctl: TalosctlProgram): Pick<RunPractice, 'installs' | 'upgradeCalls'> {
-  const read = actionReader(practice.directory);
+function upgradesOf(
+  practice: PracticeCluster,
+  talosctl: TalosctlProgram,
+): Pick<RunPractice, 'installs' | 'upgradeCalls'> {
+  const read = createActionReader(practice.directory);
   return {
     // Taking back what was installed is no installation.
     installs: () =>

@@ -1,5 +1,5 @@
-import type { Action } from '../../source/simulator/actions.ts';
-import { execute } from '../../source/simulator/execute.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { executeTalosctl } from '../../source/simulator/execute.ts';
 import { createActionObserver } from '../../source/simulator/folder.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 import { start } from './simulate.ts';
@@ -12,12 +12,12 @@ export interface Run {
   /** When it ended, in ms since the epoch. */
   readonly now: number;
   /** Those from before, and what it did to the cluster. */
-  readonly actions: readonly Action[];
+  readonly actions: readonly RecordedAction[];
 }
 
 interface Lab {
   readonly scenario: Scenario;
-  readonly actions?: readonly Action[];
+  readonly actions?: readonly RecordedAction[];
   readonly now?: number;
   /** The paths that are there for talosctl. */
   readonly files?: readonly string[];
@@ -26,7 +26,7 @@ interface Lab {
   /** `SIGTERM`, which talosctl still answers, or `SIGKILL`. */
   readonly signal?: 'SIGTERM' | 'SIGKILL';
   /** Called at every wait, with what is printed so far: what it returns happens then. */
-  readonly meanwhile?: (stderr: string, now: number) => readonly Action[];
+  readonly meanwhile?: (stderr: string, now: number) => readonly RecordedAction[];
 }
 
 /** Runs one command to its end. */
@@ -47,7 +47,7 @@ export async function simulateOverTime(command: string, lab: Lab): Promise<Run> 
     now += milliseconds;
     return true;
   };
-  const run = execute(command.split(' '), {
+  const run = executeTalosctl(command.split(' '), {
     scenario: lab.scenario,
     look: createActionObserver(
       () => actions,

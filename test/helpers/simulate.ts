@@ -1,8 +1,8 @@
-import type { Action } from '../../source/simulator/actions.ts';
-import type { Moment } from '../../source/simulator/call.ts';
-import { execute } from '../../source/simulator/execute.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import type { ActionLogSnapshot } from '../../source/simulator/call.ts';
+import { executeTalosctl } from '../../source/simulator/execute.ts';
 import { createActionObserver } from '../../source/simulator/folder.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 
 /** What one simulated command printed, and how long it would have waited, in ms. */
 export interface Simulated {
@@ -14,7 +14,7 @@ export interface Simulated {
 
 interface Lab {
   readonly scenario?: Scenario;
-  readonly actions?: readonly Action[];
+  readonly actions?: readonly RecordedAction[];
   readonly now?: number;
   readonly hasTalosconfig?: boolean;
   /** The kubeconfig that the cluster hands out; none when it is not given. */
@@ -22,9 +22,9 @@ interface Lab {
   /** The files there are, by path; what the command writes is added. */
   readonly files?: Map<string, string>;
   /** What the command does to the cluster is added. */
-  readonly recorded?: Action[];
+  readonly recorded?: RecordedAction[];
   /** How the world is at the later looks of a stream, which ends by a signal after the last one. */
-  readonly later?: readonly Moment[];
+  readonly later?: readonly ActionLogSnapshot[];
 }
 
 /** When the practice of the tests began. */
@@ -36,8 +36,8 @@ export async function simulate(command: string, lab: Lab = {}): Promise<Simulate
   const hang = new Error('hangs');
   const moments = [{ actions: lab.actions ?? [], now: lab.now ?? start }, ...(lab.later ?? [])];
   let at = 0;
-  const run = execute(command.split(' '), {
-    scenario: lab.scenario ?? homelab(start),
+  const run = executeTalosctl(command.split(' '), {
+    scenario: lab.scenario ?? createHomelabScenario(start),
     look: createActionObserver(
       () => moments[at]?.actions ?? [],
       () => moments[at]?.now ?? start,

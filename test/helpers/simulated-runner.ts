@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import type { Action } from '../../source/simulator/actions.ts';
-import type { Files } from '../../source/simulator/call.ts';
-import { execute } from '../../source/simulator/execute.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import type { CallerFileSystem } from '../../source/simulator/call.ts';
+import { executeTalosctl } from '../../source/simulator/execute.ts';
 import type { Fault, FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { createActionObserver, encoded } from '../../source/simulator/folder.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
-import { worldAt } from '../../source/simulator/world.ts';
+import { createActionObserver, encodeOutputBytes } from '../../source/simulator/folder.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
+import { getWorldAt } from '../../source/simulator/world.ts';
 import type { World } from '../../source/simulator/world-state.ts';
 import { privateFileArgument } from '../../source/talosctl/private-file.ts';
 import type { CallResult, RunnerCall, StreamCall, StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
@@ -64,18 +64,18 @@ export function simulatedRunner(
   changes: Partial<Scenario> = {},
   { cutAfter = () => null, writesFiles = false }: SimulatedRunnerOptions = {},
 ): SimulatedRunner {
-  const scenario = { ...homelab(Date.now()), ...changes };
-  let actions: readonly Action[] = [];
+  const scenario = { ...createHomelabScenario(Date.now()), ...changes };
+  let actions: readonly RecordedAction[] = [];
   const calls: SimulatedRunner['calls'] = [];
 
   const stopping = new AbortController();
   const look = () => ({ actions, now: Date.now() });
-  const record = (action: Action): void => {
+  const record = (action: RecordedAction): void => {
     actions = [...actions, action];
   };
 
   /** @param input - what it reads as the file that nobody else can open */
-  const filesWith = (input: string | null): Files => ({
+  const filesWith = (input: string | null): CallerFileSystem => ({
     has: (path) => writesFiles && existsSync(path),
     read: (path) => (path === privateFileArgument ? input : null),
     readBytes: (path) => (writesFiles && existsSync(path) ? readFileSync(path) : null),
@@ -93,7 +93,7 @@ export function simulatedRunner(
     const argv = [...call.command, '-e', call.endpoint ?? '', '-n', call.nodes.join(',')];
     try {
       await pause(latencyMs, signal);
-      const exitCode = await execute(argv, {
+      const exitCode = await executeTalosctl(argv, {
         scenario,
         look,
         hasTalosconfig: () => true,
@@ -137,7 +137,7 @@ export function simulatedRunner(
       return { stderr, exitCode, durationMs, failure: exitCode === null ? cancelled : null };
     };
     const print = (text: string): void => {
-      const bytes = encoded(text);
+      const bytes = encodeOutputBytes(text);
       if (!signal.aborted) call.onBytes(bytes.subarray(0, left));
       left -= bytes.length;
       if (left <= 0) broken.abort();
@@ -145,7 +145,7 @@ export function simulatedRunner(
     const argv = [...call.command, '-e', call.endpoint ?? '', '-n', call.nodes.join(',')];
     try {
       await pause(latencyMs, signal);
-      const exitCode = await execute(argv, {
+      const exitCode = await executeTalosctl(argv, {
         scenario,
         look: createActionObserver(() => actions, Date.now),
         hasTalosconfig: () => true,
@@ -184,10 +184,10 @@ export function simulatedRunner(
     clear: (clear = 'all', node = null) => {
       actions = [...actions, { at: Date.now(), clear, node }];
     },
-    world: () => worldAt(scenario, actions, Date.now()),
+    world: () => getWorldAt(scenario, actions, Date.now()),
     supervise(argv, input, onStderr, killed) {
       const signal = killed ? AbortSignal.any([killed, stopping.signal]) : stopping.signal;
-      return execute(argv, {
+      return executeTalosctl(argv, {
         scenario,
         look: createActionObserver(() => actions, Date.now),
         hasTalosconfig: () => true,

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
-import { folderVariable } from '../../source/simulator/folder.ts';
+import { practiceFolderEnvName } from '../../source/simulator/folder.ts';
 import { answerQuickly, quickProgram } from './quick-answers.ts';
 import type { Sandbox } from './sandbox.ts';
 
@@ -29,13 +29,13 @@ export function installReplay(sandbox: Sandbox, place: string): TalosctlProgram 
 export function installSimulator(sandbox: Sandbox, practiceFolder: string): TalosctlProgram {
   const log = join(sandbox.binaries, 'calls');
   const portFile = join(sandbox.binaries, 'port');
-  const script = sandbox.put('bin/talosctl.cjs', nodeProgram('simulator', folderVariable, practiceFolder, null));
+  const script = sandbox.put('bin/talosctl.cjs', nodeProgram('simulator', practiceFolderEnvName, practiceFolder, null));
   const executable = process.env.TALOS_TUI_COMMAND?.split(' ').at(-1);
   // On a machine without Node, the executable has the simulator in it. It goes by the name of talosctl, as the script does.
   const own =
     executable === undefined
       ? `exec '${process.execPath}' '${script}'`
-      : `${folderVariable}='${practiceFolder}' exec -a "$0" ${executable} /dev/null/talos-tui/simulated-talosctl.js`;
+      : `${practiceFolderEnvName}='${practiceFolder}' exec -a "$0" ${executable} /dev/null/talos-tui/simulated-talosctl.js`;
   const path = sandbox.put('bin/talosctl', quickProgram(log, portFile, own), 0o755);
   return program(path, log, answerQuickly(practiceFolder, portFile).stop);
 }

@@ -14,7 +14,7 @@ import { getCurrentStep } from '../../source/domain/run/turn.ts';
 import type { RunPlan, RunState } from '../../source/domain/run/types.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
-import { servesKubernetes } from '../../source/simulator/static-pods.ts';
+import { isApiServerServing } from '../../source/simulator/static-pods.ts';
 import { openAuditLog } from '../../source/state/audit.ts';
 import { buildPlanInput } from '../../source/state/preflight/plan-input.ts';
 import type { RunTimings } from '../../source/state/run/run-tools.ts';
@@ -82,7 +82,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
   /** As somebody else sees it who asks each API server once a second. */
   const asking = setInterval(() => {
     const world = talosctl.world();
-    const away = world.nodes.filter((state) => state.node.role === 'controlplane' && !servesKubernetes(state, world));
+    const away = world.nodes.filter((state) => state.node.role === 'controlplane' && !isApiServerServing(state, world));
     down.max = Math.max(down.max, away.length);
     down.seconds += away.length;
   }, 1000);

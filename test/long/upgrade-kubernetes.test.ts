@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import type { JsonSnapshot } from '../../source/state/snapshot.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -44,7 +44,7 @@ it('Kubernetes is upgraded from the first API server to the last kubelet', async
 });
 
 it('a worker is drained for its kubelet after the only control plane', async () => {
-  const fleet = fleetScenario(4, Date.now());
+  const fleet = createFleetScenario(4, Date.now());
   const nodes = fleet.nodes.filter(({ hostname }) => ['control-1', 'worker-001'].includes(hostname));
   const endpoints = fleet.endpoints.slice(0, 1);
   const lab = await openRunPractice({ pace: 0.05, scenario: { ...fleet, nodes, endpoints } });

@@ -7,7 +7,7 @@ import { getLastValue } from '../../source/domain/loaded.ts';
 import { startEngine, waitForAllNodesRead } from '../../source/program/engine.ts';
 import { getSearchedPathsIfMissing } from '../../source/program/find.ts';
 import type { Transport } from '../../source/program/way.ts';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { standardPoll } from '../helpers/feed-lab.ts';
@@ -67,7 +67,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
 }
 
 it('has read the cluster for --once after 5 s, though two of four machines have no power', async () => {
-  const scenario = fleetScenario(4, now);
+  const scenario = createFleetScenario(4, now);
   const faults = [1, 3].map((at) => ({ name: 'node-blackholed', node: scenario.nodes[at]?.address ?? '' }) as const);
   const { tookMs, read } = await readOnce({ ...scenario, faults });
   expect(tookMs).toBeLessThanOrEqual(5000);
@@ -76,7 +76,10 @@ it('has read the cluster for --once after 5 s, though two of four machines have 
 });
 
 it('asks the workers of a large cluster less for a snapshot, and knows the same of them', async () => {
-  const [brief, whole] = [await readOnce(fleetScenario(110, now), true), await readOnce(fleetScenario(110, now))];
+  const [brief, whole] = [
+    await readOnce(createFleetScenario(110, now), true),
+    await readOnce(createFleetScenario(110, now)),
+  ];
   const known = ({ read }: typeof brief) =>
     read.map(({ facts }) =>
       [facts.machineType, facts.identity, facts.etcdMemberId, facts.hostname].map((one) => getLastValue<unknown>(one)),

@@ -6,7 +6,7 @@ import { readKubeconfig } from '../../source/kubernetes/kubeconfig.ts';
 import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
 import { createRequester } from '../../source/kubernetes/requests.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
-import { createPractice, parseFault } from '../../source/simulator/practice.ts';
+import { createPracticeCluster, parseFault } from '../../source/simulator/practice.ts';
 import { addNode, addPod } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
 import { addBudget, unhurried } from './helpers/objects.ts';
@@ -82,7 +82,7 @@ async function pages(kubeconfig: string): Promise<readonly unknown[]> {
 
 describe.skipIf(lacksKubernetes)('the Kubernetes API of the practice cluster', () => {
   it('answers as a real one with the same objects', async () => {
-    const cluster = createPractice({ faults: [parseFault('budget:intel')] });
+    const cluster = createPracticeCluster({ faults: [parseFault('budget:intel')] });
     onTestFinished(cluster.remove);
     onTestFinished((await startKubernetesApi(cluster.directory)).stop);
     const practice = readFileSync(join(cluster.directory, 'kubeconfig'), 'utf8');

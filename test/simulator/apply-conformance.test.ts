@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { homelab, type TalosctlVersion } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario, type TalosctlVersion } from '../../source/simulator/scenario.ts';
 import { appliedFiles } from '../helpers/applied-files.ts';
 import { openWorkbench } from '../helpers/bare-machines.ts';
 import { readRecordings } from '../helpers/recordings.ts';
@@ -7,7 +7,7 @@ import { documents, start } from '../helpers/simulate.ts';
 
 /** The cluster of the recordings, and its files. */
 function recordedBench(version: string) {
-  const scenario = homelab(start);
+  const scenario = createHomelabScenario(start);
   const nodes = scenario.nodes.map((node) => ({ ...node, talosVersion: version }));
   const bench = openWorkbench({ ...scenario, nodes, talosctlVersion: version.slice(1) as TalosctlVersion });
   for (const [name, text] of Object.entries(appliedFiles)) bench.files.set(name, text);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
+import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { configurationFiles } from '../../source/simulator/machine-configuration.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
+import { buildConfigurationFiles } from '../../source/simulator/machine-configuration.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { openWorkbench } from '../helpers/bare-machines.ts';
 import { documents, start } from '../helpers/simulate.ts';
 
@@ -15,10 +15,10 @@ interface Kept {
 }
 
 /** ryzen, whose own file lies in `own.yaml`; `tuned.yaml` and `other.yaml` have one more setting each. */
-function opened(scenario: Scenario = homelab(start), node = ryzen) {
+function opened(scenario: Scenario = createHomelabScenario(start), node = ryzen) {
   const bench = openWorkbench(scenario);
   const { hostname = '' } = scenario.nodes.find(({ address }) => address === node) ?? {};
-  const own = configurationFiles(scenario).get(`${hostname}.yaml`) ?? '';
+  const own = buildConfigurationFiles(scenario).get(`${hostname}.yaml`) ?? '';
   bench.files.set('own.yaml', own);
   for (const [name, value] of Object.entries({ tuned: '111', other: '222' })) {
     bench.files.set(`${name}.yaml`, `${own}`.replace(/"262144"/, `"${value}"`));
@@ -124,13 +124,13 @@ describe('a configuration on a node', () => {
   });
 
   it('has one id on an old Talos', async () => {
-    const { applied, kept } = opened(agedScenario(start), '192.168.7.11');
+    const { applied, kept } = opened(createAgedScenario(start), '192.168.7.11');
     expect(await applied('own.yaml', '--mode try')).toBe('taken');
     expect((await kept()).map(({ metadata }) => metadata.id)).toEqual(['v1alpha1']);
   });
 
   it('needs os:admin', async () => {
-    const { applied } = opened({ ...homelab(start), role: 'os:operator' });
+    const { applied } = opened({ ...createHomelabScenario(start), role: 'os:operator' });
     expect(await applied('own.yaml')).toContain('code = PermissionDenied desc = not authorized');
   });
 });
@@ -205,7 +205,7 @@ describe('what can go wrong', () => {
   it.each(['1.13.3', '1.14.0-rc.1'] as const)(
     'a black-holed node holds talosctl %s for the dial timeout',
     async (talosctlVersion) => {
-      const { run, fault } = opened({ ...homelab(start), talosctlVersion, dialTimeout: 300 });
+      const { run, fault } = opened({ ...createHomelabScenario(start), talosctlVersion, dialTimeout: 300 });
       fault('node-blackholed');
       const { waited, stderr } = await run(`apply-config -n ${ryzen} -e 192.168.1.102 -f own.yaml`);
       expect(waited).toBe(300);
@@ -251,11 +251,11 @@ describe('what can go wrong', () => {
 });
 
 it('the files of the practice folder bring their nodes in line', async () => {
-  const fleet = livedInFleet(start);
+  const fleet = createFleetWithFaults(start);
   const few = { ...fleet, nodes: fleet.nodes.filter((_, at) => at < 4 || at === 87), faults: [] };
-  for (const scenario of [homelab(start), few]) {
+  for (const scenario of [createHomelabScenario(start), few]) {
     const bench = openWorkbench(scenario);
-    const files = configurationFiles(scenario);
+    const files = buildConfigurationFiles(scenario);
     for (const { address, hostname, role } of scenario.nodes) {
       const text = files.get(`${hostname}.yaml`) ?? files.get(`${role}.yaml`) ?? '';
       bench.files.set('own.yaml', text);

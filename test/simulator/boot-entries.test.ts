@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/actions.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import { defaultBootEntryPath, parseDefaultBootVersion } from '../../source/talosctl/parse/boot-entries.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
@@ -9,12 +9,12 @@ import { documents, simulate, start } from '../helpers/simulate.ts';
 import { simulateOverTime } from '../helpers/simulate-over-time.ts';
 
 const node = '192.168.1.103';
-const scenario = homelab(start);
+const scenario = createHomelabScenario(start);
 const [recorded] = readRecordings('v1.13.3', 'real-vm-old-entry-chosen');
 const specOf = (stdout = '') => documents<{ spec: { bootedEntry: string } }>(stdout)[0]?.spec;
 
 /** Runs the commands two minutes apart. @returns the booted entry and the default version after each */
-async function entriesAfter(commands: readonly string[], given: readonly Action[] = []) {
+async function entriesAfter(commands: readonly string[], given: readonly RecordedAction[] = []) {
   let lab = { scenario, actions: given, now: start };
   const seen: string[] = [];
   for (const command of commands) {
@@ -42,7 +42,7 @@ it('a version that panics stays the default until a rollback', async () => {
     scenario,
     now: start - 600_000,
   });
-  const actions: readonly Action[] = [...first.actions, { at: start, fault: 'upgrade-panics', node }];
+  const actions: readonly RecordedAction[] = [...first.actions, { at: start, fault: 'upgrade-panics', node }];
   const real = specOf(recorded?.stdout)?.bootedEntry;
   expect(await entriesAfter([upgradeTo('v1.13.5'), 'rollback'], actions)).toEqual([
     `${real} v1.13.5`,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
 
 const all = '192.168.1.101,192.168.1.102,192.168.1.103';
 const second = 1000;
-const living = { ...homelab(start), life: true };
+const living = { ...createHomelabScenario(start), life: true };
 
 interface ProcessorSample {
   readonly metadata: { readonly version: number };
@@ -65,7 +65,7 @@ describe('the answers are a function of scenario, actions and clock', () => {
   });
 
   it('keeps load and memory as they are where there is no life', async () => {
-    const still = homelab(start);
+    const still = createHomelabScenario(start);
     const [before, between, after] = await Promise.all(
       [0, 90, 300].map((seconds) => samples(start + seconds * second, still)),
     );

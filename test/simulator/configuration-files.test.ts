@@ -1,19 +1,23 @@
 import { expect, it } from 'vitest';
 import { formatConfigLocation } from '../../source/domain/drift/difference.ts';
 import { computeNodeDrift } from '../../source/domain/drift/node-drift.ts';
-import type { Action } from '../../source/simulator/actions.ts';
-import { livedInFleet } from '../../source/simulator/clusters.ts';
-import { configurationFiles } from '../../source/simulator/machine-configuration.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
-import { worldAt } from '../../source/simulator/world.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { createFleetWithFaults } from '../../source/simulator/clusters.ts';
+import { buildConfigurationFiles } from '../../source/simulator/machine-configuration.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
+import { getWorldAt } from '../../source/simulator/world.ts';
 import { parseNodeConfigurations } from '../../source/talosctl/configuration-client.ts';
 import { parseConfigDocuments } from '../../source/talosctl/parse/configuration-documents.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 /** What the folder and the nodes of a practice cluster do not agree on, by host name. */
-async function differences(scenario: Scenario, fileOf: (hostname: string) => string, actions: readonly Action[] = []) {
+async function differences(
+  scenario: Scenario,
+  fileOf: (hostname: string) => string,
+  actions: readonly RecordedAction[] = [],
+) {
   const now = start + 600_000;
-  const files = configurationFiles(scenario);
+  const files = buildConfigurationFiles(scenario);
   const addresses = scenario.nodes.map(({ address }) => address);
   const { stdout } = await simulate(`get machineconfig -n ${addresses.join()} -o yaml`, {
     scenario,
@@ -21,7 +25,7 @@ async function differences(scenario: Scenario, fileOf: (hostname: string) => str
     now,
   });
   const printed = parseNodeConfigurations(stdout);
-  const found = worldAt(scenario, actions, now).nodes.map(({ node }) => {
+  const found = getWorldAt(scenario, actions, now).nodes.map(({ node }) => {
     const folder = parseConfigDocuments(files.get(fileOf(node.hostname)) ?? '');
     const [disk = null, active = null] = printed.filter((one) => one.node === node.address);
     const running = {
@@ -39,7 +43,7 @@ async function differences(scenario: Scenario, fileOf: (hostname: string) => str
 }
 
 it('a homelab has a file for each node, and two nodes that differ', async () => {
-  expect(await differences(homelab(start), (hostname) => `${hostname}.yaml`)).toEqual({
+  expect(await differences(createHomelabScenario(start), (hostname) => `${hostname}.yaml`)).toEqual({
     intel: [
       'machine.kubelet.image: ghcr.io/siderolabs/kubelet:v1.33.5 → ghcr.io/siderolabs/kubelet:v1.34.1',
       'machine.features.diskQuotaSupport: true → undefined',
@@ -50,7 +54,7 @@ it('a homelab has a file for each node, and two nodes that differ', async () => 
 });
 
 it('a fleet has one file for all workers, and few nodes that differ', async () => {
-  const fleet = livedInFleet(start);
+  const fleet = createFleetWithFaults(start);
   const part = { ...fleet, nodes: fleet.nodes.slice(0, 100), faults: [] };
   const fileOf = (hostname: string) => (hostname.startsWith('control') ? 'controlplane.yaml' : 'worker.yaml');
   expect(await differences(part, fileOf)).toEqual({
@@ -67,6 +71,6 @@ it('an upgrade leaves the configuration as it is: the folder is behind then', as
     { at: start, node, install },
     { at: start + 1, node, ...reboot },
   ];
-  const found = await differences(homelab(start), (hostname) => `${hostname}.yaml`, actions);
+  const found = await differences(createHomelabScenario(start), (hostname) => `${hostname}.yaml`, actions);
   expect(found.ryzen).toEqual(['running: Talos: v1.13.1 → v1.13.9']);
 });

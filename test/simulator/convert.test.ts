@@ -11,9 +11,9 @@ import {
 } from '../../source/domain/convert/derived.ts';
 import { convertFolder } from '../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../source/folder/convert/read-folder.ts';
-import { upgradedScenario } from '../../source/simulator/clusters.ts';
-import { configurationFiles } from '../../source/simulator/machine-configuration.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createUpgradedScenario } from '../../source/simulator/clusters.ts';
+import { buildConfigurationFiles } from '../../source/simulator/machine-configuration.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import type { ProgramRunner } from '../../source/talosctl/child.ts';
 import { openWorkbench } from '../helpers/bare-machines.ts';
 import { answer } from '../helpers/fake-runner.ts';
@@ -22,14 +22,14 @@ import { documents, start } from '../helpers/simulate.ts';
 const folder = mkdtempSync(join(tmpdir(), 'practice-convert-'));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const scenario = { ...upgradedScenario(start), life: true };
+const scenario = { ...createUpgradedScenario(start), life: true };
 const talosctl = { file: 'talosctl', leadingArguments: [], environment: {} };
 const { signal } = new AbortController();
 
 it('a practice cluster of Talos 1.14 takes its converted configuration, and makes the same of it after a reboot', async () => {
   const bench = openWorkbench(scenario);
   const node = '192.168.1.101';
-  for (const [name, text] of configurationFiles(scenario)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of buildConfigurationFiles(scenario)) writeFileSync(join(folder, name), text);
   const run: ProgramRunner = async ({ arguments: words }) => {
     for (const file of words.filter(existsSync)) bench.files.set(file, readFileSync(file, 'utf8'));
     const { exitCode, stdout, stderr } = await bench.run(words.join(' '));
@@ -89,7 +89,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
 });
 
 it('a node of Talos 1.13 does not know the new documents', async () => {
-  const bench = openWorkbench(homelab(start));
+  const bench = openWorkbench(createHomelabScenario(start));
   bench.files.set('new.yaml', 'apiVersion: v1alpha1\nkind: SysctlConfig\nparams: {a: b}\n');
   const { stderr } = await bench.run('apply-config -n 192.168.1.101 -f new.yaml');
   expect(stderr).toContain('"SysctlConfig" "v1alpha1": not registered');

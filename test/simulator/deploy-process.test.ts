@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { afterEach, expect, it, vi } from 'vitest';
 import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
-import { bareScenario, createPractice } from '../../source/simulator/practice.ts';
+import { createBareScenario, createPracticeCluster } from '../../source/simulator/practice.ts';
 import { compileCache } from '../helpers/sandbox.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
 const folder = mkdtempSync(join(tmpdir(), 'talos-tui-deploy-'));
-const practice = createPractice({ scenario: { ...bareScenario(Date.now()), life: true, pace: 0.02 } });
+const practice = createPracticeCluster({ scenario: { ...createBareScenario(Date.now()), life: true, pace: 0.02 } });
 
 afterEach(() => {
   practice.remove();

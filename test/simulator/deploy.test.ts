@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bareScenario } from '../../source/simulator/bare/machines.ts';
+import { createBareScenario } from '../../source/simulator/bare/machines.ts';
 import { getCertFingerprint } from '../../source/simulator/checksums.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { generateAll, openWorkbench, recordedMachines } from '../helpers/bare-machines.ts';
@@ -66,7 +66,7 @@ describe('a machine that gets its first configuration', () => {
     await generateAll(bench, [ryzen]);
     const apply = (fingerprint: string) =>
       bench.run(`apply-config --insecure --cert-fingerprint ${fingerprint} -n ${ryzen} -f ryzen.yaml`);
-    const [one, other] = (bareScenario(start).bare ?? []).map(({ node }) => getCertFingerprint(node));
+    const [one, other] = (createBareScenario(start).bare ?? []).map(({ node }) => getCertFingerprint(node));
     expect(await apply(other ?? '')).toMatchObject({
       exitCode: 1,
       stderr: expect.stringContaining("leaf peer certificate doesn't match the provided fingerprints"),
@@ -146,7 +146,7 @@ it('prints what talosctl printed on the way from bare machines to a cluster', as
 describe('faults on the way', () => {
   /** With the fault from the start, at the machine of that name. */
   async function withFault(name: FaultName, node: string) {
-    const bench = openWorkbench({ ...bareScenario(start), faults: [{ name, node }] });
+    const bench = openWorkbench({ ...createBareScenario(start), faults: [{ name, node }] });
     await generateAll(bench, [ryzen, intel, m1mac]);
     return bench;
   }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
-import { agedScenario } from '../../source/simulator/practice.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
+import { createAgedScenario } from '../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { practised } from '../helpers/practised.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
 
@@ -12,8 +12,8 @@ interface Sized {
 }
 
 describe.each([
-  { name: 'the homelab', scenario: homelab(start) },
-  { name: 'a fleet', scenario: fleetScenario(12, start) },
+  { name: 'the homelab', scenario: createHomelabScenario(start) },
+  { name: 'a fleet', scenario: createFleetScenario(12, start) },
 ])('the disks of $name', ({ scenario }) => {
   const nodes = scenario.nodes.map(({ address }) => address).join(',');
   const read = async (type: string) => {
@@ -42,7 +42,7 @@ describe.each([
 
 describe('older versions', () => {
   it('know no resource of disks before Talos 1.8', async () => {
-    const { exitCode, stderr } = await practised(agedScenario(start)).run('get volumestatus -n 192.168.7.11');
+    const { exitCode, stderr } = await practised(createAgedScenario(start)).run('get volumestatus -n 192.168.7.11');
     expect([exitCode, stderr]).toEqual([
       1,
       'rpc error: code = NotFound desc = resource "volumestatus" is not registered\n',
@@ -50,7 +50,7 @@ describe('older versions', () => {
   });
 
   it('tell of a node that is away in a warning', async () => {
-    const cluster = practised(agedScenario(start));
+    const cluster = practised(createAgedScenario(start));
     cluster.break({ fault: 'node-down', node: '192.168.7.13' });
     const { exitCode, stdout, stderr } = await cluster.run('disks');
     expect(exitCode).toBe(0);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { type Practised, practised } from '../helpers/practised.ts';
 import { start } from '../helpers/simulate.ts';
 
@@ -142,7 +142,10 @@ describe('etcd leave', () => {
   });
 
   it('is refused to the last one', async () => {
-    const cluster = practised({ ...homelab(start), nodes: homelab(start).nodes.slice(0, 1) });
+    const cluster = practised({
+      ...createHomelabScenario(start),
+      nodes: createHomelabScenario(start).nodes.slice(0, 1),
+    });
     const { stderr } = await cluster.run(`etcd leave -n ${ryzen}`);
     expect(stderr).toContain('re-configuration failed due to not enough started members');
   });
@@ -173,7 +176,7 @@ describe('who may change etcd', () => {
   it.each(Object.entries(commands).flatMap(([command, allowed]) => roles.map((role) => ({ command, role, allowed }))))(
     '$command as $role',
     async ({ command, role, allowed }) => {
-      const cluster = practised({ ...homelab(start), role });
+      const cluster = practised({ ...createHomelabScenario(start), role });
       const { exitCode, stderr } = await cluster.run(`${command} -n ${ryzen}`);
       const isAllowed = allowed.includes(role);
       expect(exitCode).toBe(isAllowed ? 0 : 1);
@@ -182,7 +185,7 @@ describe('who may change etcd', () => {
   );
 
   it('is no worker', async () => {
-    const { nodes, ...rest } = homelab(start);
+    const { nodes, ...rest } = createHomelabScenario(start);
     const worker = { role: 'worker', etcdMemberId: null } as const;
     const cluster = practised({
       ...rest,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/actions.ts';
-import { faultDescriptions, faultNames, isOfStorage } from '../../source/simulator/fault-catalogue.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { faultDescriptions, faultNames, isStorageFault } from '../../source/simulator/fault-catalogue.ts';
 import { all, during, type KubernetesStatus, minute, off, on } from '../helpers/fault-actions.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
 
@@ -175,7 +175,7 @@ describe('at run time', () => {
     ...['get extensions', 'get securitystate', 'get discoveredvolumes', 'get diagnostics', 'mounts'],
     `image pull --namespace system ${installer}:v1.13.9 -n 192.168.1.103`,
   ];
-  const answers = (actions: readonly Action[], now: number) =>
+  const answers = (actions: readonly RecordedAction[], now: number) =>
     Promise.all(commands.map((command) => simulate(command, { actions, now })));
 
   /** `log-cut` breaks streams only (streams.test.ts), the others are of Kubernetes, of upgrades (upgrade.test.ts), or of power (power.test.ts). */
@@ -193,7 +193,7 @@ describe('at run time', () => {
   const ofManifests = faultNames.filter((name) => name.startsWith('manifests-'));
   const unseen: readonly string[] = [
     ...ofManifests,
-    ...faultNames.filter(isOfStorage),
+    ...faultNames.filter(isStorageFault),
     ...['log-cut', 'budget', 'api-down', 'two-nodes', 'pod-security'],
     ...ofPower,
     ...ofActions,

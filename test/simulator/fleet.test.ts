@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { fleetScenario, livedInFleet } from '../../source/simulator/clusters.ts';
+import { createFleetScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
 import type { KubernetesStatus } from '../helpers/fault-actions.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
 
 describe('the fleet', () => {
   it('is 3 control planes and 497 workers, each with its own name, address and identity', () => {
-    const { nodes, endpoints } = livedInFleet(start);
+    const { nodes, endpoints } = createFleetWithFaults(start);
     expect(nodes).toHaveLength(500);
     expect(nodes.filter(({ role }) => role === 'controlplane').map(({ address }) => address)).toEqual(endpoints);
     for (const key of ['address', 'hostname', 'nodeId'] as const) {
@@ -14,7 +14,7 @@ describe('the fleet', () => {
   });
 
   it('is lived-in: a few nodes are not well, and three are on an older patch', async () => {
-    const scenario = livedInFleet(start);
+    const scenario = createFleetWithFaults(start);
     const all = scenario.nodes.map(({ address }) => address).join();
     const kubernetes = await simulate(`get nodestatus -o json -n ${all}`, { scenario });
     const specs = documents<KubernetesStatus>(kubernetes.stdout).map(({ spec }) => spec);
@@ -28,7 +28,7 @@ describe('the fleet', () => {
   });
 
   it('is healthy and still where it is measured', () => {
-    const { nodes, faults, life } = fleetScenario(20, start);
+    const { nodes, faults, life } = createFleetScenario(20, start);
     expect({ faults, life, count: nodes.length }).toEqual({ faults: [], life: false, count: 20 });
     expect(new Set(nodes.map(({ talosVersion }) => talosVersion)).size).toBe(1);
   });

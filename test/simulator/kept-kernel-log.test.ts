@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { parseBoots } from '../../source/domain/timeline/boots.ts';
-import { agedScenario, withNight } from '../../source/simulator/clusters.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createAgedScenario, withOvernightIncidents } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
-const scenario = { ...withNight(homelab(start)), life: true };
+const scenario = { ...withOvernightIncidents(createHomelabScenario(start)), life: true };
 const minute = 60_000;
 
 async function bootsOf(node: string, options: Parameters<typeof simulate>[1] = {}) {
@@ -38,5 +38,5 @@ it('a reboot in the practice is added', async () => {
 });
 
 it('an old Talos keeps no such file', async () => {
-  expect(await bootsOf('192.168.7.11', { scenario: agedScenario(start) })).toEqual([]);
+  expect(await bootsOf('192.168.7.11', { scenario: createAgedScenario(start) })).toEqual([]);
 });

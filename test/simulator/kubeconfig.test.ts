@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { homelab, type TalosctlVersion } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario, type TalosctlVersion } from '../../source/simulator/scenario.ts';
 import { during, on } from '../helpers/fault-actions.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
@@ -10,7 +10,7 @@ const command = 'kubeconfig --merge=false';
 
 function lab(version: TalosctlVersion, files: Readonly<Record<string, string>> = {}) {
   return {
-    scenario: { ...homelab(start), talosctlVersion: version },
+    scenario: { ...createHomelabScenario(start), talosctlVersion: version },
     kubeconfig: text,
     files: new Map(Object.entries(files)),
   };

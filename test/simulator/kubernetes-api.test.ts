@@ -6,15 +6,15 @@ import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
 import { listKubernetesMachines, readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
 import { readRemovedApiUsage } from '../../source/kubernetes/removed-apis.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
-import { createPractice, livedInFleet, parseFault } from '../../source/simulator/practice.ts';
+import { createFleetWithFaults, createPracticeCluster, parseFault } from '../../source/simulator/practice.ts';
 import { compileCache } from '../helpers/sandbox.ts';
 import { failureOf } from '../kubernetes/lab.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
 
 /** A practice cluster with its Kubernetes API, and what a client reads of it. */
-async function open(options: Parameters<typeof createPractice>[0] = {}) {
-  const practice = createPractice(options);
+async function open(options: Parameters<typeof createPracticeCluster>[0] = {}) {
+  const practice = createPracticeCluster(options);
   onTestFinished(practice.remove);
   const api = await startKubernetesApi(practice.directory);
   onTestFinished(api.stop);
@@ -113,7 +113,7 @@ describe('the Kubernetes API of the practice cluster', () => {
   });
 
   it('has 500 nodes in the fleet, a page after the other', async () => {
-    const { read } = await open({ scenario: livedInFleet(Date.now()) });
+    const { read } = await open({ scenario: createFleetWithFaults(Date.now()) });
     const { nodes, evictable, blocked } = await read();
     expect(nodes).toHaveLength(500);
     expect(Object.keys(evictable)).toHaveLength(500);

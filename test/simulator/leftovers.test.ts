@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { folderPrefix, removeLeftovers } from '../../source/simulator/folder.ts';
+import { practiceFolderPrefix, removeStalePracticeFolders } from '../../source/simulator/folder.ts';
 
 it('removes the folders of programs that are gone, and no others', () => {
   const parent = mkdtempSync(join(tmpdir(), 'talos-tui-test-'));
@@ -12,8 +12,8 @@ it('removes the folders of programs that are gone, and no others', () => {
     return folder;
   };
   const dead = make('talos-tui-practice-999999999-abc');
-  const alive = [make(`${folderPrefix}abc`), make('talos-tui-practice-1-abc'), make('another-999999999-abc')];
-  removeLeftovers(parent);
+  const alive = [make(`${practiceFolderPrefix}abc`), make('talos-tui-practice-1-abc'), make('another-999999999-abc')];
+  removeStalePracticeFolders(parent);
   expect(existsSync(dead)).toBe(false);
   expect(alive.map((folder) => existsSync(folder))).toEqual([true, true, true]);
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
-import { restarts } from '../../source/simulator/life.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
+import { listServiceRestarts } from '../../source/simulator/life.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { all, minute, on } from '../helpers/fault-actions.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
-const scenario = { ...homelab(start), life: true };
+const scenario = { ...createHomelabScenario(start), life: true };
 const hour = 60 * minute;
 
 const every200 = (from: number, to: number) =>
@@ -16,17 +16,17 @@ const every200 = (from: number, to: number) =>
 
 describe('a living cluster', () => {
   it('restarts a service somewhere every 6 to 9 minutes', () => {
-    const times = restarts(scenario, start + 24 * hour).map(({ at }) => at);
+    const times = listServiceRestarts(scenario, start + 24 * hour).map(({ at }) => at);
     const gaps = times.slice(1).map((at, index) => at - (times[index] ?? 0));
     expect(times.length).toBeGreaterThan(150);
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(6 * minute);
     expect(Math.max(...gaps)).toBeLessThanOrEqual(9 * minute);
-    expect(new Set(restarts(scenario, start + 24 * hour).map(({ address }) => address)).size).toBe(3);
-    expect(restarts(homelab(start), start + 24 * hour)).toEqual([]);
+    expect(new Set(listServiceRestarts(scenario, start + 24 * hour).map(({ address }) => address)).size).toBe(3);
+    expect(listServiceRestarts(createHomelabScenario(start), start + 24 * hour)).toEqual([]);
   });
 
   it('shows a restart in the services, the machine status, the events and the log', async () => {
-    const [restart] = restarts(scenario, start + hour);
+    const [restart] = listServiceRestarts(scenario, start + hour);
     if (!restart) throw new Error('no restart within an hour');
     const { address, service, at } = restart;
     const ask = (command: string, after: number) => simulate(`${command} -n ${address}`, { scenario, now: at + after });
@@ -64,7 +64,7 @@ describe('a living cluster', () => {
   });
 
   it('lets other troubles come first', async () => {
-    const restart = restarts(scenario, start + hour).find(({ service }) => service === 'kubelet');
+    const restart = listServiceRestarts(scenario, start + hour).find(({ service }) => service === 'kubelet');
     if (!restart) throw new Error('no restart of a kubelet within an hour');
     const actions = [on('service-failed', restart.address, restart.at - 1000)];
     const lab = { scenario, actions, now: restart.at + 2000 };
@@ -73,7 +73,7 @@ describe('a living cluster', () => {
   });
 
   it('ends with a restart that something worse overtakes', async () => {
-    const restart = restarts(scenario, start + hour).find(({ service }) => service === 'kubelet');
+    const restart = listServiceRestarts(scenario, start + hour).find(({ service }) => service === 'kubelet');
     if (!restart) throw new Error('no restart of a kubelet within an hour');
     const actions = [on('service-failed', restart.address, restart.at + 2000)];
     const lab = { scenario, actions, now: restart.at + 20_000 };
@@ -104,8 +104,8 @@ describe('a living cluster', () => {
   });
 
   it('lives in a fleet as well', async () => {
-    const fleet = { ...fleetScenario(500, start), life: true };
-    const [restart] = restarts(fleet, start + hour);
+    const fleet = { ...createFleetScenario(500, start), life: true };
+    const [restart] = listServiceRestarts(fleet, start + hour);
     const names = new Set(fleet.nodes.map(({ address }) => address));
     expect(names.has(restart?.address ?? '')).toBe(true);
   });

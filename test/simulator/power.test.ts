@@ -1,30 +1,30 @@
 import { describe, expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/actions.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
-import { worldAt } from '../../source/simulator/world.ts';
-import type { NodeState } from '../../source/simulator/world-state.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
+import { getWorldAt } from '../../source/simulator/world.ts';
+import type { SimulatedNodeState } from '../../source/simulator/world-state.ts';
 import { all, on } from '../helpers/fault-actions.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 import { type Run, simulateOverTime } from '../helpers/simulate-over-time.ts';
 
 const address = '192.168.1.103';
 const member = '71eba1bb55f23596';
-const scenario = homelab(start);
+const scenario = createHomelabScenario(start);
 
 const second = 1000;
 
 interface Lab {
   readonly scenario?: Scenario;
-  readonly actions?: readonly Action[];
+  readonly actions?: readonly RecordedAction[];
   readonly now?: number;
 }
 
 const run = (command: string, lab: Lab = {}) => simulateOverTime(`${command} -n ${address}`, { scenario, ...lab });
 
 /** As a later process computes it, from what was recorded alone. */
-function stateAfter({ actions, now }: Run, later = 0, of = address): NodeState {
-  const recorded = JSON.parse(JSON.stringify(actions)) as readonly Action[];
-  const state = worldAt(scenario, recorded, now + later).byName.get(of);
+function stateAfter({ actions, now }: Run, later = 0, of = address): SimulatedNodeState {
+  const recorded = JSON.parse(JSON.stringify(actions)) as readonly RecordedAction[];
+  const state = getWorldAt(scenario, recorded, now + later).byName.get(of);
   if (!state) throw new Error('no such node');
   return state;
 }
@@ -38,7 +38,7 @@ const phases = ({ stderr }: Run) => [...stderr.matchAll(/phase: (\w+) action: ST
 /** Two seconds later it is off, and switched on. */
 const switchedOn = ({ actions, now }: Run, clear: 'powered-off' | 'maintenance' | 'all' = 'powered-off'): Run => {
   const at = now + 2 * second;
-  const action: Action = { at, clear, node: clear === 'all' ? null : address };
+  const action: RecordedAction = { at, clear, node: clear === 'all' ? null : address };
   return { exitCode: 0, stdout: '', stderr: '', now: at, actions: [...actions, action] };
 };
 
@@ -93,8 +93,8 @@ describe('shutdown', () => {
       scenario,
       now: first.now + second,
     });
-    expect(worldAt(scenario, first.actions, first.now + second).etcd.leader).not.toBeNull();
-    expect(worldAt(scenario, both.actions, both.now + second).etcd.leader).toBeNull();
+    expect(getWorldAt(scenario, first.actions, first.now + second).etcd.leader).not.toBeNull();
+    expect(getWorldAt(scenario, both.actions, both.now + second).etcd.leader).toBeNull();
   });
 
   it('shutdown-hangs: the node stays up, and the command ends with its time alone', async () => {
@@ -125,18 +125,19 @@ describe('switching on', () => {
   it('a plug that was pulled, and a practice that began with it', () => {
     const began = { ...scenario, faults: [{ name: 'powered-off' as const, node: address }] };
     const at = start + 60 * second;
-    const later = (now: number) => worldAt(began, [{ at, clear: 'powered-off', node: null }], now).byName.get(address);
+    const later = (now: number) =>
+      getWorldAt(began, [{ at, clear: 'powered-off', node: null }], now).byName.get(address);
     expect(later(at - 1)?.reachability).toBe('no-route');
     expect(later(at)).toMatchObject({ reachability: 'answers', booting: true, bootedAt: at });
     expect(later(at + 12 * second)?.booting).toBe(false);
   });
 
   it('what clears nothing boots nothing', () => {
-    const actions: readonly Action[] = [
+    const actions: readonly RecordedAction[] = [
       { at: start, clear: 'powered-off', node: address },
       { at: start, clear: 'all', node: null },
     ];
-    expect(worldAt(scenario, actions, start + second).nodes.some(({ booting }) => booting)).toBe(false);
+    expect(getWorldAt(scenario, actions, start + second).nodes.some(({ booting }) => booting)).toBe(false);
   });
 });
 
@@ -213,9 +214,9 @@ describe('reset', () => {
   it('a member that stays counts for the quorum', async () => {
     const first = await run('reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL');
     const late = first.now + 60 * second;
-    const down: readonly Action[] = [...first.actions, on('node-down', '192.168.1.102', late)];
-    expect(worldAt(scenario, first.actions, late).etcd.leader).not.toBeNull();
-    expect(worldAt(scenario, down, late + second).etcd.leader).toBeNull();
+    const down: readonly RecordedAction[] = [...first.actions, on('node-down', '192.168.1.102', late)];
+    expect(getWorldAt(scenario, first.actions, late).etcd.leader).not.toBeNull();
+    expect(getWorldAt(scenario, down, late + second).etcd.leader).toBeNull();
   });
 
   it('etcd-stays: a graceful one that leaves its member behind', async () => {
@@ -271,7 +272,7 @@ describe('reset', () => {
     const failed = await run('reset', { scenario: alone });
     expect(failed.exitCode).toBe(1);
     expect(failed.stderr).toContain('failed to leave cluster: etcdserver: re-configuration failed');
-    expect(worldAt(alone, failed.actions, failed.now + second).nodes[0]).toMatchObject({
+    expect(getWorldAt(alone, failed.actions, failed.now + second).nodes[0]).toMatchObject({
       etcdLost: false,
       goingDown: 'resetting',
     });

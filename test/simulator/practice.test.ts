@@ -4,16 +4,16 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
-import type { Practice } from '../../source/simulator/practice.ts';
-import { createPractice, parseFault } from '../../source/simulator/practice.ts';
+import type { PracticeCluster } from '../../source/simulator/practice.ts';
+import { createPracticeCluster, parseFault } from '../../source/simulator/practice.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { compileCache } from '../helpers/sandbox.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
 
-const open: Practice[] = [];
-function practice(options: Parameters<typeof createPractice>[0] = {}): Practice {
-  const created = createPractice(options);
+const open: PracticeCluster[] = [];
+function practice(options: Parameters<typeof createPracticeCluster>[0] = {}): PracticeCluster {
+  const created = createPracticeCluster(options);
   open.push(created);
   return created;
 }
@@ -25,9 +25,9 @@ afterEach(() => {
   for (const one of open.splice(0)) one.remove();
 });
 
-const environmentOf = (own: Practice['environment']) => ({ ...own, NODE_COMPILE_CACHE: compileCache });
+const environmentOf = (own: PracticeCluster['environment']) => ({ ...own, NODE_COMPILE_CACHE: compileCache });
 
-function run({ environment }: Pick<Practice, 'environment'>, ...argv: string[]) {
+function run({ environment }: Pick<PracticeCluster, 'environment'>, ...argv: string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...argv], {
     env: environmentOf(environment),
     encoding: 'utf8',
@@ -42,7 +42,7 @@ const telltale =
   'data:text/javascript,process.on("newListener", (name) => name === "SIGTERM" && setImmediate(() => process.stderr.write("listening")))';
 
 /** A run of the program that goes on; a test may end it, and it ends with the test in any case. */
-function start({ environment }: Pick<Practice, 'environment'>, ...argv: string[]) {
+function start({ environment }: Pick<PracticeCluster, 'environment'>, ...argv: string[]) {
   const child = spawn(process.execPath, ['--import', telltale, program, ...argv], {
     env: environmentOf(environment),
   });
@@ -116,7 +116,7 @@ describe('parseFault', () => {
   });
 
   it('leaves the node to the practice cluster, which knows it', () => {
-    expect(() => createPractice({ faults: [parseFault('node-down:pi')] })).toThrow(AppError);
+    expect(() => createPracticeCluster({ faults: [parseFault('node-down:pi')] })).toThrow(AppError);
     expect(() => practice().applyFault(parseFault('hang:pi'))).toThrow('it has ryzen, intel, m1mac');
     expect(() => practice().applyFault(parseFault('role-reader:intel'))).toThrow('takes no node');
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { all, during, minute, off, on } from '../helpers/fault-actions.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
 
@@ -41,7 +41,7 @@ describe('a node that cannot be reached', () => {
   });
 
   it('holds `get` for the dial timeout of the scenario, once for the versions and once for itself', async () => {
-    const scenario = { ...homelab(start), dialTimeout: 300 };
+    const scenario = { ...createHomelabScenario(start), dialTimeout: 300 };
     const { waited } = await simulate(`get machinestatus -n ${all}`, {
       scenario,
       ...during(on('node-blackholed')),
@@ -108,7 +108,7 @@ describe('the connection of the whole cluster', () => {
     const lab = during(on('role-reader'));
     expect((await simulate('config info -o json', lab)).stdout).toContain('"os:reader"');
     expect((await simulate('etcd status -n 192.168.1.101', lab)).exitCode).toBe(0);
-    const base = homelab(start);
+    const base = createHomelabScenario(start);
     const old = { ...base, nodes: base.nodes.map((node) => ({ ...node, talosVersion: 'v1.9.5' })) };
     const refused = await simulate('etcd status -n 192.168.1.101', { ...lab, scenario: old });
     expect(refused.stderr).toContain('192.168.1.101: rpc error: code = PermissionDenied desc = not authorized');

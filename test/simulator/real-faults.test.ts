@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import type { Action } from '../../source/simulator/actions.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { readRecordings, realScenarios } from '../helpers/recordings.ts';
 import { documents, fieldsOf, simulate, start } from '../helpers/simulate.ts';
 
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
 const all = [ryzen, intel, m1mac].join();
-const scenario: Scenario = { ...homelab(start), life: true };
+const scenario: Scenario = { ...createHomelabScenario(start), life: true };
 const minute = 60_000;
 
-const on = (fault: FaultName, node = ryzen as string): Action => ({ at: start, fault, node });
+const on = (fault: FaultName, node = ryzen as string): RecordedAction => ({ at: start, fault, node });
 
-const ask = async (command: string, actions: readonly Action[], now = start + minute) =>
+const ask = async (command: string, actions: readonly RecordedAction[], now = start + minute) =>
   (await simulate(command, { scenario, actions, now })).stdout;
 
 function recorded(name: string, command: string) {
@@ -42,7 +42,7 @@ async function withCrashingServer(command: string): Promise<string> {
   const parts = parseAllDocuments(String(specsOf(active)[0]));
   parts[0]?.setIn(['cluster', 'apiServer', 'image'], 'registry.k8s.io/kube-apiserver:v1.34.9');
   const files = new Map([['new.yaml', parts.join('')]]);
-  const applied: Action[] = [];
+  const applied: RecordedAction[] = [];
   await simulate(`apply-config -f new.yaml -n ${ryzen}`, {
     scenario,
     actions,

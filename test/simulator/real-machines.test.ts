@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 import { documents, fieldsOf, simulate, start } from '../helpers/simulate.ts';
 
 const ryzen = '192.168.1.101';
-const practice: Scenario = { ...homelab(start - 3_600_000), life: true };
+const practice: Scenario = { ...createHomelabScenario(start - 3_600_000), life: true };
 const minute = 60_000;
 
 /** What a real machine printed, with the names of the practice cluster and without times and numbers. */

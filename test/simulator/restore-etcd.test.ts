@@ -1,27 +1,27 @@
 import { describe, expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/actions.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
-import { worldAt } from '../../source/simulator/world.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
+import { getWorldAt } from '../../source/simulator/world.ts';
 import { off, on } from '../helpers/fault-actions.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
-const scenario = homelab(start);
+const scenario = createHomelabScenario(start);
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
 const minute = 60_000;
 
 /** The practice cluster, in which a minute passes with each command. */
-function cluster(...initial: readonly Action[]) {
+function cluster(...initial: readonly RecordedAction[]) {
   const files = new Map<string, string>();
   const actions = [...initial];
   let now = start;
   return {
     files,
-    add: (...more: readonly Action[]) => void actions.push(...more),
+    add: (...more: readonly RecordedAction[]) => void actions.push(...more),
     now: () => now,
-    world: () => worldAt(scenario, [...actions], now),
+    world: () => getWorldAt(scenario, [...actions], now),
     async run(command: string) {
       now += minute;
-      const recorded: Action[] = [];
+      const recorded: RecordedAction[] = [];
       const run = await simulate(command, { scenario, actions: [...actions], now, files, recorded });
       actions.push(...recorded);
       now += minute;
@@ -149,6 +149,6 @@ it('a control plane that was off comes back with its old data, and finds no lead
 
 it('when the fault ends, the old data are there again', () => {
   const actions = [on('quorum-lost'), off('all', start + 1000)];
-  const { nodes } = worldAt(scenario, actions, start + minute);
+  const { nodes } = getWorldAt(scenario, actions, start + minute);
   expect(nodes.some(({ etcdWaits }) => etcdWaits)).toBe(false);
 });

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { listRuntimeEvents } from '../../source/simulator/events.ts';
-import { agedScenario } from '../../source/simulator/practice.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
-import { worldAt } from '../../source/simulator/world.ts';
+import { createAgedScenario } from '../../source/simulator/practice.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
+import { getWorldAt } from '../../source/simulator/world.ts';
 import { type Practised, practised } from '../helpers/practised.ts';
 import { documents, start } from '../helpers/simulate.ts';
 
 const ryzen = '192.168.1.101';
 const oak = '192.168.7.11';
 
-const operator: Scenario = { ...homelab(start), role: 'os:operator' };
+const operator: Scenario = { ...createHomelabScenario(start), role: 'os:operator' };
 
 /** The columns behind the name in the list of services, without the age. */
 async function stateOf(cluster: Practised, id: string, node = ryzen): Promise<string | undefined> {
@@ -60,7 +60,7 @@ describe('a service that is restarted', () => {
     const { actions, now } = cluster.moment();
     cluster.pass(10_000);
     for (const at of [now, cluster.moment().now]) {
-      const world = worldAt(homelab(start), actions, at);
+      const world = getWorldAt(createHomelabScenario(start), actions, at);
       const state = world.byName.get(ryzen);
       if (!state) throw new Error('there is no ryzen');
       const reported = listRuntimeEvents(world, state).filter((event) => event.at > start);
@@ -90,7 +90,7 @@ describe('a service that is restarted', () => {
   });
 
   it('takes as long as the pace of the practice says', async () => {
-    const cluster = practised({ ...homelab(start), pace: 0.1 });
+    const cluster = practised({ ...createHomelabScenario(start), pace: 0.1 });
     await cluster.run(`service kubelet restart -n ${ryzen}`);
     cluster.pass(300);
     expect(await stateOf(cluster, 'kubelet')).toMatch(/^Running OK/);
@@ -131,7 +131,7 @@ describe('a service that is restarted', () => {
   });
 
   it('is no longer what it was after a boot', async () => {
-    const cluster = practised(agedScenario(start));
+    const cluster = practised(createAgedScenario(start));
     await cluster.run(`service ext-tgtd stop -n ${oak}`);
     cluster.break({ fault: 'booting', node: oak });
     cluster.pass(20_000);
@@ -150,7 +150,7 @@ describe('a service that is restarted', () => {
 
 describe('a service of an extension', () => {
   it('stops and starts again', async () => {
-    const cluster = practised(agedScenario(start));
+    const cluster = practised(createAgedScenario(start));
     const stopped = await cluster.run(`service ext-iscsid stop -n ${oak}`);
     expect(stopped.stdout).toBe('NODE           RESPONSE\n192.168.7.11   Service "ext-iscsid" stopped\n');
     expect(await stateOf(cluster, 'ext-iscsid', oak)).toBe('Finished ? Service finished successfully');
@@ -162,7 +162,7 @@ describe('a service of an extension', () => {
   });
 
   it('fails with the fault', async () => {
-    const cluster = practised(agedScenario(start));
+    const cluster = practised(createAgedScenario(start));
     cluster.break({ fault: 'service-fails', node: oak });
     await cluster.run(`service ext-iscsid restart -n ${oak}`);
     cluster.pass(2000);
@@ -206,7 +206,7 @@ describe('Talos', () => {
 
   it('lets os:operator do it, and os:reader not', async () => {
     expect((await practised(operator).run(`service kubelet restart -n ${ryzen}`)).exitCode).toBe(0);
-    const cluster = practised({ ...homelab(start), role: 'os:reader' });
+    const cluster = practised({ ...createHomelabScenario(start), role: 'os:reader' });
     const { stderr } = await cluster.run(`service kubelet restart -n ${ryzen}`);
     expect(stderr).toContain(`${ryzen}: rpc error: code = PermissionDenied desc = not authorized`);
     expect(cluster.moment().actions).toEqual([]);

@@ -1,44 +1,44 @@
 import { describe, expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/actions.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { evictablePods } from '../../source/simulator/kubernetes-objects.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { listEvictablePods } from '../../source/simulator/kubernetes-objects.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import {
-  customObjects,
-  storageApis,
-  storageBudgets,
-  volumeAttachments,
+  listCustomObjects,
+  listStorageApis,
+  listStorageBudgets,
+  listVolumeAttachments,
 } from '../../source/simulator/storage/objects.ts';
-import { worldAt } from '../../source/simulator/world.ts';
+import { getWorldAt } from '../../source/simulator/world.ts';
 
 const start = Date.UTC(2026, 11, 1);
-const scenario = { ...homelab(start), storage: true } as const;
+const scenario = { ...createHomelabScenario(start), storage: true } as const;
 const node = '192.168.1.101';
 
-const on = (second: number, fault: FaultName, where: string | null = node): Action => ({
+const on = (second: number, fault: FaultName, where: string | null = node): RecordedAction => ({
   at: start + second * 1000,
   fault,
   node: where,
 });
-const off = (second: number, clear: FaultName): Action => ({ at: start + second * 1000, clear, node: null });
-const evict = (second: number, evictedPod: string): Action => ({
+const off = (second: number, clear: FaultName): RecordedAction => ({ at: start + second * 1000, clear, node: null });
+const evict = (second: number, evictedPod: string): RecordedAction => ({
   at: start + second * 1000,
   node,
   evictedPod,
 });
 
 /** The cluster so many seconds after its start. */
-function at(second: number, actions: readonly Action[]) {
-  const world = worldAt(scenario, actions, start + second * 1000);
-  const list = (api: string) => (resource: string) => customObjects(world, api, resource);
+function at(second: number, actions: readonly RecordedAction[]) {
+  const world = getWorldAt(scenario, actions, start + second * 1000);
+  const list = (api: string) => (resource: string) => listCustomObjects(world, api, resource);
   return {
     heldOnRyzen: world.nodes
       .slice(0, 1)
-      .flatMap((state) => evictablePods(world, state))
+      .flatMap((state) => listEvictablePods(world, state))
       .filter(({ isHeld }) => isHeld)
       .map(({ name }) => name),
-    attachedToRyzen: volumeAttachments(world).filter(({ spec }) => spec.nodeName === 'ryzen').length,
-    osdBudgets: storageBudgets(world)
+    attachedToRyzen: listVolumeAttachments(world).filter(({ spec }) => spec.nodeName === 'ryzen').length,
+    osdBudgets: listStorageBudgets(world)
       .map(({ metadata }) => metadata.name)
       .filter((name) => name.includes('osd')),
     longhorn: list('longhorn.io/v1beta2'),
@@ -54,7 +54,8 @@ const rebuildAt = (progress: number) => ({
 });
 
 it('has no storage in the plain homelab, until a fault needs it', () => {
-  const apis = (actions: readonly Action[]) => storageApis(worldAt(homelab(start), actions, start + 1000));
+  const apis = (actions: readonly RecordedAction[]) =>
+    listStorageApis(getWorldAt(createHomelabScenario(start), actions, start + 1000));
   expect(apis([])).toEqual([]);
   expect(apis([on(0, 'volume-faulted', null)])).toHaveLength(3);
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/actions.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
-import { brokenStream } from '../../source/simulator/stream.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
+import { brokenStreamMessage } from '../../source/simulator/stream.ts';
 import { all, minute, off, on } from '../helpers/fault-actions.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 /** What is seen every 200 ms for a minute and a half; each action as soon as it was recorded. */
-const looks = (actions: readonly Action[], seconds = 90) => {
+const looks = (actions: readonly RecordedAction[], seconds = 90) => {
   const versions = [[], ...actions.map((_, count) => actions.slice(0, count + 1))];
   return Array.from({ length: seconds * 5 }, (_, index) => {
     const now = start + (index + 1) * 200;
@@ -14,7 +14,7 @@ const looks = (actions: readonly Action[], seconds = 90) => {
   });
 };
 
-const stream = (command: string, ...actions: Action[]) => simulate(command, { later: looks(actions) });
+const stream = (command: string, ...actions: RecordedAction[]) => simulate(command, { later: looks(actions) });
 
 /** `intel kubelet: RUNNING …` in their order. */
 function reported(stdout: string): readonly string[] {
@@ -139,7 +139,7 @@ describe('talosctl events', () => {
     );
     expect({ exitCode, stderr }).toEqual({
       exitCode: 1,
-      stderr: `error streaming results: ${brokenStream}\n`,
+      stderr: `error streaming results: ${brokenStreamMessage}\n`,
     });
   });
 
@@ -183,7 +183,7 @@ describe('talosctl logs', () => {
   });
 
   it('is not registered where the service is not', async () => {
-    const { nodes, ...scenario } = homelab(start);
+    const { nodes, ...scenario } = createHomelabScenario(start);
     const worker = nodes.map((node, at) =>
       at === 2 ? { ...node, role: 'worker' as const, etcdMemberId: null } : node,
     );
@@ -250,7 +250,7 @@ describe('talosctl logs', () => {
       later: looks(actions).map(({ now }) => ({ actions, now })),
     });
     expect(cut.exitCode).toBe(1);
-    expect(cut.stderr).toBe(`error getting logs: ${brokenStream}\n`);
+    expect(cut.stderr).toBe(`error getting logs: ${brokenStreamMessage}\n`);
     const lines = cut.stdout.split('\n').length;
     expect(lines).toBeGreaterThan(3000);
     expect(lines).toBeLessThan(41_000);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { agedScenario } from '../../source/simulator/clusters.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
+import { createAgedScenario } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { getPart } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
@@ -8,7 +8,7 @@ async function diagnosticsOf(node: string, broken: string): Promise<unknown> {
   const part = getPart('diagnostics');
   if (part.kind !== 'read') throw new Error('it is not read');
   const { command, parse } = part.reader([]);
-  const scenario = { ...homelab(start), faults: [{ name: 'request-pending', node: broken } as const] };
+  const scenario = { ...createHomelabScenario(start), faults: [{ name: 'request-pending', node: broken } as const] };
   const { stdout } = await simulate(`${command.join(' ')} -n ${node}`, { scenario });
   return parse(stdout, [node], () => true, start).values.get(node);
 }
@@ -27,7 +27,7 @@ it('Talos finds the request that nobody approves, on the node that has it', asyn
 
 it('an old Talos does not know them', async () => {
   const { stderr } = await simulate('get diagnostics -n 192.168.7.11 -o json', {
-    scenario: agedScenario(start),
+    scenario: createAgedScenario(start),
   });
   expect(stderr).toContain('resource "diagnostics" is not registered');
 });

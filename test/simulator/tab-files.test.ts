@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { DiskUsageTree, FolderListing } from '../../source/domain/tabs/files.ts';
-import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
+import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { parseDiskUsage, parseFolderListing } from '../../source/talosctl/parse/files.ts';
 import { practised } from '../helpers/practised.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
-  homelab: { ...homelab(start), life: true },
-  fleet: { ...livedInFleet(start), life: true },
-  aged: { ...agedScenario(start), life: true },
+  homelab: { ...createHomelabScenario(start), life: true },
+  fleet: { ...createFleetWithFaults(start), life: true },
+  aged: { ...createAgedScenario(start), life: true },
 };
 
 async function list(path: string, scenario: Scenario, now = start): Promise<FolderListing | undefined> {

@@ -2,15 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { LinkAddress } from '../../source/domain/address.ts';
 import { type Connection, isListening } from '../../source/domain/tabs/connections.ts';
 import type { DeviceCounters, NetworkLink, NetworkRoute } from '../../source/domain/tabs/network.ts';
-import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
+import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
-  homelab: { ...homelab(start), life: true },
-  fleet: { ...livedInFleet(start), life: true },
-  aged: { ...agedScenario(start), life: true },
+  homelab: { ...createHomelabScenario(start), life: true },
+  fleet: { ...createFleetWithFaults(start), life: true },
+  aged: { ...createAgedScenario(start), life: true },
 };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
@@ -75,7 +75,7 @@ it('the control planes of the fleet have thousands of connections', async () => 
 it('a member of etcd that is away does not answer', async () => {
   const faults = [{ name: 'node-down', node: 'm1mac' }] as const;
   const all = await read<readonly Connection[]>('connections', '192.168.1.101', {
-    ...homelab(start),
+    ...createHomelabScenario(start),
     life: true,
     faults,
   });

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { TimeCheck } from '../../source/domain/tabs/overview.ts';
-import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
+import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
-  homelab: { ...homelab(start), life: true },
-  fleet: { ...livedInFleet(start), life: true },
-  aged: { ...agedScenario(start), life: true },
+  homelab: { ...createHomelabScenario(start), life: true },
+  fleet: { ...createFleetWithFaults(start), life: true },
+  aged: { ...createAgedScenario(start), life: true },
 };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */

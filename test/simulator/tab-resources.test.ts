@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { agedScenario, livedInFleet } from '../../source/simulator/clusters.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
+import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { recordedLab } from '../helpers/recorded-lab.ts';
 import { readRecordings, recordedVersions } from '../helpers/recordings.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
@@ -56,7 +56,7 @@ describe('a watch', () => {
 
   it('of a sensitive type is for admins only', async () => {
     const { stderr } = await simulate('get machineconfig -n 192.168.1.101 -o json --watch', {
-      scenario: { ...homelab(start), role: 'os:reader' },
+      scenario: { ...createHomelabScenario(start), role: 'os:reader' },
     });
     expect(stderr).toContain('code = PermissionDenied');
   });
@@ -64,9 +64,9 @@ describe('a watch', () => {
 
 describe('every type that is listed', () => {
   const scenarios: readonly (readonly [string, Scenario])[] = [
-    ['the homelab', homelab(start)],
-    ['the fleet', livedInFleet(start)],
-    ['old machines', agedScenario(start)],
+    ['the homelab', createHomelabScenario(start)],
+    ['the fleet', createFleetWithFaults(start)],
+    ['old machines', createAgedScenario(start)],
   ];
 
   it.each(scenarios)('can be opened on %s, and each of its resources', async (name, scenario) => {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { agedScenario } from '../../source/simulator/clusters.ts';
-import { homelab, type Scenario } from '../../source/simulator/scenario.ts';
+import { createAgedScenario } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
-const lived: Scenario = { ...homelab(start), life: true };
-const aged: Scenario = { ...agedScenario(start), life: true };
+const lived: Scenario = { ...createHomelabScenario(start), life: true };
+const aged: Scenario = { ...createAgedScenario(start), life: true };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
 async function read(name: PartName, node: string, scenario: Scenario): Promise<unknown> {

@@ -2,9 +2,9 @@ import { spawn, spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { actionReader, readScenario } from '../../source/simulator/folder.ts';
-import { createPractice, homelab, parseFault } from '../../source/simulator/practice.ts';
-import { worldAt } from '../../source/simulator/world.ts';
+import { createActionReader, readScenario } from '../../source/simulator/folder.ts';
+import { createHomelabScenario, createPracticeCluster, parseFault } from '../../source/simulator/practice.ts';
+import { getWorldAt } from '../../source/simulator/world.ts';
 import { readZipEntries } from '../../source/state/support/zip-names.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
@@ -12,8 +12,8 @@ const node = '192.168.1.103';
 const upgrade = ['upgrade', '-n', node, '-i', 'ghcr.io/siderolabs/installer:v1.13.3'];
 
 function open(faults: readonly string[], pace: number) {
-  const scenario = { ...homelab(Date.now()), pace };
-  const practice = createPractice({ scenario, faults: faults.map(parseFault) });
+  const scenario = { ...createHomelabScenario(Date.now()), pace };
+  const practice = createPracticeCluster({ scenario, faults: faults.map(parseFault) });
   onTestFinished(practice.remove);
   const env = { ...process.env, ...practice.environment };
   const run = (...argv: readonly string[]) =>
@@ -70,8 +70,8 @@ describe('the simulated talosctl as a process of its own', () => {
   ])('SIGKILL in the %s leaves it as recorded', async (_phase, words, expected) => {
     const { practice, endAfter } = open([], 0.1);
     const scenario = readScenario(practice.directory);
-    const read = actionReader(practice.directory);
-    const now = () => worldAt(scenario, read(), Date.now()).byName.get(node);
+    const read = createActionReader(practice.directory);
+    const now = () => getWorldAt(scenario, read(), Date.now()).byName.get(node);
     expect((await endAfter(words, 'SIGKILL', upgrade)).signal).toBe('SIGKILL');
     await vi.waitFor(() => expect(now()).toMatchObject({ rebooting: false, booting: false, reachability: 'answers' }), {
       timeout: 60_000,

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { Action } from '../../source/simulator/actions.ts';
-import { agedScenario } from '../../source/simulator/clusters.ts';
-import { homelab, type Scenario, type SimulatedNode } from '../../source/simulator/scenario.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
+import { createAgedScenario } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario, type Scenario, type SimulatedNode } from '../../source/simulator/scenario.ts';
 import { canary } from '../helpers/canary.ts';
 import { all, during, on } from '../helpers/fault-actions.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
 
 const scenario = (changes: Partial<SimulatedNode>): Scenario => {
-  const base = homelab(start);
+  const base = createHomelabScenario(start);
   return { ...base, nodes: base.nodes.map((node) => ({ ...node, ...changes })) };
 };
 
@@ -47,7 +47,7 @@ describe('the machine configuration', () => {
   });
 
   it('has what the scenario says: no image, a virtual IP', async () => {
-    const [first] = homelab(start).nodes;
+    const [first] = createHomelabScenario(start).nodes;
     if (!first) throw new Error('no node');
     const changes = { installImage: null, virtualAddress: '192.168.1.100' };
     const lab = { scenario: scenario({ installation: { ...first.installation, ...changes } }) };
@@ -155,11 +155,11 @@ const image = 'factory.talos.dev/metal-installer/ce4c980550dd2ab1b17bbf2b08801c7
 describe('image pull', () => {
   const pull = (tag: string, lab: Parameters<typeof simulate>[1] = {}) =>
     simulate(`image pull --namespace system ${image}:${tag} -n 192.168.1.103`, lab);
-  const listed = async (namespace: string, actions: readonly Action[]) =>
+  const listed = async (namespace: string, actions: readonly RecordedAction[]) =>
     (await simulate(`image list --namespace ${namespace} -n ${all}`, { actions })).stdout;
 
   it('is known from then on, on that node and in that namespace', async () => {
-    const recorded: Action[] = [];
+    const recorded: RecordedAction[] = [];
     const { exitCode, stdout, stderr } = await pull('v1.13.9', { recorded });
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
     expect(stderr).toMatch(
@@ -178,15 +178,15 @@ describe('image pull', () => {
       exitCode: 1,
       stderr: `error from node 192.168.1.103: rpc error: code = Unknown desc = failed to pull image "${reference}": failed to resolve reference "${reference}": ${reference}: not found\n`,
     });
-    const old = { ...agedScenario(start), nodes: scenario({ talosVersion: 'v1.6.4' }).nodes };
+    const old = { ...createAgedScenario(start), nodes: scenario({ talosVersion: 'v1.6.4' }).nodes };
     expect((await pull('v9.9.9', { scenario: old })).stderr).toBe(
       `error pulling image: rpc error: code = Unknown desc = failed to pull image "${reference}": 1 error(s) occurred:\n\tfailed to resolve reference "${reference}": ${reference}: not found\n`,
     );
   });
 
   it('is refused where it may not or cannot be, and records nothing', async () => {
-    const recorded: Action[] = [];
-    const lab = (...actions: Action[]) => ({ ...during(...actions), recorded });
+    const recorded: RecordedAction[] = [];
+    const lab = (...actions: RecordedAction[]) => ({ ...during(...actions), recorded });
     expect((await pull('v1.13.9', lab(on('role-reader')))).stderr).toContain('PermissionDenied');
     expect((await pull('v1.13.9', lab(on('pull-fails', 'm1mac')))).stderr).toContain('no such host');
     expect((await pull('v1.13.9', lab(on('node-down', 'm1mac')))).stderr).toContain('no route to host');
@@ -269,7 +269,7 @@ describe('health', () => {
 });
 
 describe('the aged cluster', () => {
-  const lab = { scenario: agedScenario(start) };
+  const lab = { scenario: createAgedScenario(start) };
   const nodes = '192.168.7.11,192.168.7.12,192.168.7.13';
 
   it('is of three control planes on Talos v1.6.4, with a talosctl of that age', async () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Action } from '../../source/simulator/actions.ts';
+import type { RecordedAction } from '../../source/simulator/actions.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { homelab } from '../../source/simulator/scenario.ts';
-import { worldAt } from '../../source/simulator/world.ts';
+import { createHomelabScenario } from '../../source/simulator/scenario.ts';
+import { getWorldAt } from '../../source/simulator/world.ts';
 import { off, on } from '../helpers/fault-actions.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 import { type Run, simulateOverTime } from '../helpers/simulate-over-time.ts';
@@ -14,13 +14,13 @@ const upgrade = (name: string, ...flags: string[]) =>
 
 const ryzen = '192.168.1.101';
 const m1mac = '192.168.1.103';
-const scenario = homelab(start);
+const scenario = createHomelabScenario(start);
 const old = { ...scenario, nodes: scenario.nodes.map((node) => ({ ...node, talosVersion: 'v1.12.4' })) };
 /** Long after everything that was under way. */
 const later = 600_000;
 
-function nodeAt(actions: readonly Action[], now: number, name = m1mac, from = scenario) {
-  const state = worldAt(from, actions, now).byName.get(name);
+function nodeAt(actions: readonly RecordedAction[], now: number, name = m1mac, from = scenario) {
+  const state = getWorldAt(from, actions, now).byName.get(name);
   if (!state) throw new Error(`no ${name}`);
   return state;
 }
@@ -68,7 +68,7 @@ describe('an upgrade changes what every other command sees', () => {
   });
 
   it('the etcd leader moves away from the node that goes down, with another term', async () => {
-    const leaderAt = (actions: readonly Action[], now: number) => worldAt(scenario, actions, now).etcd;
+    const leaderAt = (actions: readonly RecordedAction[], now: number) => getWorldAt(scenario, actions, now).etcd;
     const before = leaderAt([], start);
     expect(before.leader).toBe(scenario.nodes[0]?.etcdMemberId);
     const run = await simulateOverTime(upgrade(ryzen), { scenario });
@@ -222,7 +222,7 @@ describe('faults of upgrades', () => {
     expect(members.stdout).not.toContain('m1mac');
     const status = await simulate(`etcd status -n ${ryzen},${m1mac}`, { actions, now });
     expect(status.stderr).toContain(`${m1mac}: rpc error`);
-    expect(worldAt(scenario, actions, now).etcd.leader).not.toBeNull();
+    expect(getWorldAt(scenario, actions, now).etcd.leader).not.toBeNull();
   });
 
   it('upgrade-not-ready-after: a reboot without it heals the kubelet', async () => {
@@ -282,7 +282,7 @@ describe('what else changes the cluster', () => {
   it('etcd forfeit-leadership: of the leader alone', async () => {
     const leaderAfter = async (name: string) => {
       const { actions, now } = await simulateOverTime(`etcd forfeit-leadership -n ${name}`, { scenario });
-      return worldAt(scenario, actions, now + 1).etcd.leader;
+      return getWorldAt(scenario, actions, now + 1).etcd.leader;
     };
     expect(await leaderAfter(ryzen)).toBe(scenario.nodes[1]?.etcdMemberId);
     expect(await leaderAfter(m1mac)).toBe(scenario.nodes[0]?.etcdMemberId);

@@ -1,4 +1,4 @@
-import { pick, seeded } from '../../source/simulator/seeded.ts';
+import { pickBySeed, seededRandom } from '../../source/simulator/seeded.ts';
 
 /** Chance that repeats itself: the same seed gives the same numbers in the same order. */
 export interface Chance {
@@ -11,10 +11,10 @@ export function createChance(seed: number): Chance {
   let drawn = 0;
   const next = (): number => {
     drawn += 1;
-    return seeded('soak', seed, drawn);
+    return seededRandom('soak', seed, drawn);
   };
   return {
     below: (limit) => next() % limit,
-    of: (choices) => pick(choices, next()),
+    of: (choices) => pickBySeed(choices, next()),
   };
 }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../source/domain/loaded.ts';
-import { type Fault, homelab } from '../../source/simulator/practice.ts';
+import { createHomelabScenario, type Fault } from '../../source/simulator/practice.ts';
 import { selectClusterVerdict } from '../../source/state/findings.ts';
 import { selectEtcd, selectNodeVerdict } from '../../source/state/selectors.ts';
 import { isClusterFullyRead } from '../../source/state/settled.ts';
@@ -257,7 +257,7 @@ describe('faults of the answers', () => {
   });
 
   it('a reader’s role leaves “not allowed”, and the health as it is', async () => {
-    const nodes = homelab(Date.now()).nodes.map((node) => ({ ...node, talosVersion: 'v1.9.3' }));
+    const nodes = createHomelabScenario(Date.now()).nodes.map((node) => ({ ...node, talosVersion: 'v1.9.3' }));
     lab = startLab({ scenario: { talosctlVersion: '1.9.5', role: 'os:reader', nodes } });
     await pass(5 * second);
     expect(selectEtcd(lab.state()).notAllowed).toBe(true);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import { isClusterFullyRead } from '../../source/state/settled.ts';
 import { type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
@@ -27,7 +27,7 @@ function begunEvery(text: RegExp): number {
 describe('at idle', () => {
   it.each([
     ['three nodes', {}, undefined],
-    ['500 nodes', fleetScenario(500, now), ['10.64.0.1', '10.64.0.2', '10.64.0.3']],
+    ['500 nodes', createFleetScenario(500, now), ['10.64.0.1', '10.64.0.2', '10.64.0.3']],
   ])(
     '%s cost 8 starts of talosctl a minute at most, and what has no events is read every 30 s',
     async (_, scenario, nodes) => {
@@ -52,7 +52,7 @@ describe('at idle', () => {
 describe('500 nodes that nothing is known of', () => {
   it('are all read with a few dozen starts', async () => {
     const nodes = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
-    lab = startLab({ scenario: fleetScenario(500, now), poll: standardPoll, nodes, endpoints: nodes });
+    lab = startLab({ scenario: createFleetScenario(500, now), poll: standardPoll, nodes, endpoints: nodes });
     await vi.waitFor(
       () => {
         expect(lab.state().nodes.ids).toHaveLength(500);
@@ -64,7 +64,7 @@ describe('500 nodes that nothing is known of', () => {
   });
 
   it.each(['node-refused', 'node-blackholed'] as const)('take a few for each that is gone (%s)', async (name) => {
-    const scenario = fleetScenario(500, now);
+    const scenario = createFleetScenario(500, now);
     const gone = scenario.nodes.map(({ address }) => address).filter((_, index) => index % 10 === 9);
     const nodes = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
     const faults = gone.map((node) => ({ name, node }));

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import type { StreamCall, StreamResult } from '../../source/talosctl/runner.ts';
 import { createAddresses } from '../helpers/addresses.ts';
 import { type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
@@ -26,7 +26,7 @@ function createStreams() {
 }
 
 it('shows a worker that joins within seconds', async () => {
-  const scenario = fleetScenario(5, now);
+  const scenario = createFleetScenario(5, now);
   const [joining = ''] = scenario.nodes.slice(4).map(({ address }) => address);
   const odd = createAddresses();
   odd.listed.set(joining, null);

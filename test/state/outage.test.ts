@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import { applyReloadedTalosconfig } from '../../source/state/replaced.ts';
 import { isClusterFullyRead } from '../../source/state/settled.ts';
 import { updateStore } from '../../source/state/store.ts';
@@ -95,7 +95,7 @@ describe('an outage of the network', () => {
     ['3 nodes', 3],
     ['200 nodes', 200],
   ])('of %s costs a few calls, and all are back soon after it', async (_, count) => {
-    const scenario = fleetScenario(count, now);
+    const scenario = createFleetScenario(count, now);
     const nodes = scenario.nodes.slice(0, 3).map(({ address }) => address);
     lab = startLab({ scenario, nodes, endpoints: nodes, poll: standardPoll });
     await pass(2 * minute);
@@ -122,7 +122,7 @@ describe('an outage of the network', () => {
 
 describe('a node that comes back while many others are silent', () => {
   it('is read whole at once: it does not wait until none of them is being asked', async () => {
-    const scenario = fleetScenario(300, now);
+    const scenario = createFleetScenario(300, now);
     const all = scenario.nodes.map(({ address }) => address);
     const [back = ''] = all.slice(100);
     const faults = all.slice(101).map((node) => ({ name: 'node-blackholed', node }) as const);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { factNames } from '../../source/domain/node.ts';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import type { FaultName } from '../../source/simulator/fault-catalogue.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
@@ -33,7 +33,7 @@ describe('talosctl 1.14, which asks no node where one is away', () => {
     ['node-blackholed', 'no response within 5 s', 'later'],
   ])('reads the 19 others of 20 nodes with few starts: %s (%s), %s', async (name, reason, when) => {
     const endpoints = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
-    const scenario = { ...fleetScenario(20, now), talosctlVersion: '1.14.0-rc.1' } as const;
+    const scenario = { ...createFleetScenario(20, now), talosctlVersion: '1.14.0-rc.1' } as const;
     const fault = { name, node: dead } as const;
     lab = startLab({
       scenario,

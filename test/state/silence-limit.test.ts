@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { fleetScenario } from '../../source/simulator/clusters.ts';
-import { homelab } from '../../source/simulator/practice.ts';
+import { createFleetScenario } from '../../source/simulator/clusters.ts';
+import { createHomelabScenario } from '../../source/simulator/practice.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { waitUntilFullyRead } from '../../source/state/settled.ts';
 import { failSilentNodesEarly } from '../../source/state/silence-limit.ts';
@@ -26,7 +26,7 @@ it.each([
   ['200 of 500', 500, Array.from({ length: 200 }, (_, index) => 2 * index + 1)],
   ['the only one that was asked for', 1, [0]],
 ])('reads a cluster within seconds, though %s has no power', async (_, count, dead) => {
-  const scenario = fleetScenario(Math.max(3, count), now);
+  const scenario = createFleetScenario(Math.max(3, count), now);
   const all = scenario.nodes.map(({ address }) => address);
   const faults = dead.map((index) => ({ name: 'node-blackholed', node: all[index] ?? '' }) as const);
   const nodes = all.slice(0, count);
@@ -44,9 +44,9 @@ it.each([
 });
 
 it('does not take machines for dead because this one is busy', async () => {
-  const scenario = fleetScenario(300, now);
+  const scenario = createFleetScenario(300, now);
   const nodes = scenario.nodes.map(({ address }) => address);
-  const simulated = simulatedRunner({ ...homelab(now), ...scenario });
+  const simulated = simulatedRunner({ ...createHomelabScenario(now), ...scenario });
   const busy = { events: 5000, other: 300 };
   const late = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
   lab = startLab({

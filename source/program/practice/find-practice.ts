@@ -5,7 +5,7 @@ import { resolveSettings } from '../../config/resolve.ts';
 import type { Settings } from '../../config/settings.ts';
 import { simulateImageFactory } from '../../simulator/factory.ts';
 import { readScenario } from '../../simulator/folder.ts';
-import { neighbourMarks } from '../../simulator/practice.ts';
+import { extraContextSettings } from '../../simulator/practice.ts';
 import { getTimelineFolder } from '../../state/timeline/note-files.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterSetup } from '../find.ts';
@@ -38,7 +38,7 @@ async function resolvePracticeSettings(
   const talosconfig = existsSync(practice.talosconfigPath) ? practice.talosconfigPath : undefined;
   const flags = { ...applicableFlags, readOnly: options.flags.readOnly, talosconfig };
   const settings = await resolveSettings({ ...locations, flags, practice: true });
-  const marks = context === world.first ? undefined : neighbourMarks[context];
+  const marks = context === world.first ? undefined : extraContextSettings[context];
   return {
     ...settings,
     ...(await loadPracticeKeyBindings(locations, options.flags.config)),

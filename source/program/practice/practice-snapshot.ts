@@ -9,7 +9,7 @@ import {
 } from '../../config/names.ts';
 import { readConfigurationFile } from '../../config/read-file.ts';
 import { limitLines } from '../../domain/words.ts';
-import type { OwnCluster, OwnNode } from '../../simulator/practice.ts';
+import type { MirroredCluster, MirroredNode } from '../../simulator/practice.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
@@ -99,7 +99,7 @@ function describeSchemaIssues(issues: readonly z.core.$ZodIssue[], value: unknow
 }
 
 /** Finds problems across nodes, which validating each value on its own cannot catch. */
-function findNodeConflicts(nodes: readonly OwnNode[]): readonly string[] {
+function findNodeConflicts(nodes: readonly MirroredNode[]): readonly string[] {
   const describeDuplicates = (values: readonly (string | null)[], what: string): readonly string[] => {
     const known = values.filter((value) => value !== null);
     const duplicates = known.filter((value, index) => known.indexOf(value) !== index);
@@ -128,7 +128,7 @@ function parseSnapshotJson(file: string, text: string): unknown {
   throw createSnapshotError(file, [`it is not valid JSON: line ${line}, column ${column}: ${what}`]);
 }
 
-function toSnapshotNode(entry: z.output<typeof nodeSchema>): OwnNode {
+function toSnapshotNode(entry: z.output<typeof nodeSchema>): MirroredNode {
   return {
     address: entry.address,
     hostname: entry.hostname ?? entry.address,
@@ -147,7 +147,7 @@ function toSnapshotNode(entry: z.output<typeof nodeSchema>): OwnNode {
  * Reads and validates a snapshot printed by `--json`, to build a practice cluster from it.
  * @throws AppError `configuration` if the file is unreadable, is not a snapshot, or lacks required fields
  */
-export async function readSnapshotCluster(file: string): Promise<OwnCluster> {
+export async function readSnapshotCluster(file: string): Promise<MirroredCluster> {
   const text = await readConfigurationFile(file, 'snapshot', maxFileMebibytes);
   if (text === null) {
     throw new AppError('configuration', `The snapshot ${sanitizeLine(file)} does not exist.`, createSnapshotRemedy);

@@ -3,24 +3,24 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findSimilarName } from '../../config/names.ts';
 import { joinFirst } from '../../domain/words.ts';
-import { withNight } from '../../simulator/clusters.ts';
-import type { KubernetesApi } from '../../simulator/kubernetes-api.ts';
+import { withOvernightIncidents } from '../../simulator/clusters.ts';
+import type { SimulatedKubernetesApi } from '../../simulator/kubernetes-api.ts';
 import {
-  agedScenario,
-  bareScenario,
-  createPractice,
+  createAgedScenario,
+  createBareScenario,
+  createExtraScenarios,
+  createFleetWithFaults,
+  createHomelabScenario,
+  createMirroredScenario,
+  createPracticeCluster,
+  createUpgradedScenario,
   type Fault,
   faultDescriptions,
   faultNames,
-  homelab,
-  isOfCluster,
-  livedInFleet,
-  neighbours,
-  ownScenario,
-  type Practice,
+  isClusterWideFault,
+  type PracticeCluster,
   parseFault,
   type Scenario,
-  upgradedScenario,
 } from '../../simulator/practice.ts';
 import { withHashedSchematics } from '../../simulator/schematics.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
@@ -44,16 +44,16 @@ function getCompileCacheEnv(): Readonly<Record<string, string>> {
 }
 
 const scenarioBuilders = {
-  homelab: (now: number): Scenario => withNight(homelab(now)),
-  storage: (now: number): Scenario => ({ ...homelab(now), storage: true }),
-  fleet: livedInFleet,
-  aged: agedScenario,
-  bare: bareScenario,
-  '1.14': upgradedScenario,
+  homelab: (now: number): Scenario => withOvernightIncidents(createHomelabScenario(now)),
+  storage: (now: number): Scenario => ({ ...createHomelabScenario(now), storage: true }),
+  fleet: createFleetWithFaults,
+  aged: createAgedScenario,
+  bare: createBareScenario,
+  '1.14': createUpgradedScenario,
 } as const;
 
 interface RunningPractice {
-  readonly practice: Practice;
+  readonly practice: PracticeCluster;
   /** This is separate from the state of real clusters, and is deleted with the practice cluster. */
   readonly stateFolder: string;
   /** This folder holds the machine configurations of the nodes. */
@@ -65,7 +65,7 @@ interface RunningPractice {
 
 async function buildScenario(demo: DemoChoice): Promise<Scenario> {
   if (typeof demo === 'string') return withHashedSchematics(scenarioBuilders[demo](Date.now()));
-  return ownScenario(await readSnapshotCluster(demo.snapshot), Date.now());
+  return createMirroredScenario(await readSnapshotCluster(demo.snapshot), Date.now());
 }
 
 function startPracticeCluster(
@@ -73,13 +73,13 @@ function startPracticeCluster(
   faults: readonly Fault[],
   others: readonly Scenario[],
 ): RunningPractice {
-  const practice = createPractice({
+  const practice = createPracticeCluster({
     scenario: { ...scenario, life: true },
     faults: [...scenario.faults, ...faults],
     neighbours: others,
   });
   removeFolderOnExit(practice.directory);
-  let api: Promise<KubernetesApi | null> | null = null;
+  let api: Promise<SimulatedKubernetesApi | null> | null = null;
   let isRemoved = false;
   const program: TalosctlExecutable = {
     file: process.execPath,
@@ -134,7 +134,7 @@ export async function openPracticeWorld(demo: DemoChoice, faults: readonly strin
   const own = await buildScenario(demo);
   const { clusterName: first } = own;
   // Machines without a cluster have no talosconfig yet.
-  const others = own.bare ? [] : neighbours(Date.now()).filter(({ clusterName }) => clusterName !== first);
+  const others = own.bare ? [] : createExtraScenarios(Date.now()).filter(({ clusterName }) => clusterName !== first);
   const all = [own, ...others];
   const opened = new Map([[first, startPracticeCluster(own, faults.map(parseFaultArgument), others)]]);
   let isRemoved = false;
@@ -162,17 +162,17 @@ export async function openPracticeWorld(demo: DemoChoice, faults: readonly strin
 }
 
 /** Returns null if the server cannot listen. The practice cluster then reports its API as unreachable. */
-async function startPracticeApi({ directory }: Practice): Promise<KubernetesApi | null> {
+async function startPracticeApi({ directory }: PracticeCluster): Promise<SimulatedKubernetesApi | null> {
   // This is imported lazily, because only a plan needs Node's HTTP server.
   const { startKubernetesApi } = await import('../../simulator/kubernetes-api.ts');
   return startKubernetesApi(directory).catch(() => null);
 }
 
 /** Lets the screen list and toggle faults. A fault that affects one node applies to the selected node. */
-export function createFaultControls(practice: Practice): PracticeFaults {
+export function createFaultControls(practice: PracticeCluster): PracticeFaults {
   const toFault = (name: Fault['name'], address: string): Fault => ({
     name,
-    node: isOfCluster(name) ? null : address,
+    node: isClusterWideFault(name) ? null : address,
   });
   return {
     wereGiven: practice.activeFaults().length > 0,

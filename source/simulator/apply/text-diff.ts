@@ -1,12 +1,12 @@
 import { structuredPatch } from 'diff';
-import { type Fields, writeDocuments } from '../generate/documents.ts';
+import { stringifyTalosDocuments, type YamlMapping } from '../generate/documents.ts';
 
 /** Formats the range of a hunk. Talos omits a count of 1, and gives an empty range the line before it. */
 const formatRange = (start: number, count: number): string =>
   `${count === 0 ? start - 1 : start}${count === 1 ? '' : `,${count}`}`;
 
 /** Compares two texts in the unified format that Talos prints. The result is empty if they are equal. */
-export function textDiff(before: string, after: string): string {
+export function formatUnifiedDiff(before: string, after: string): string {
   const hunks = structuredPatch('a', 'b', before, after, '', '', { context: 3 }).hunks.map(
     ({ oldStart, oldLines, newStart, newLines, lines }) =>
       `@@ -${formatRange(oldStart, oldLines)} +${formatRange(newStart, newLines)} @@\n${lines.join('\n')}\n`,
@@ -14,7 +14,11 @@ export function textDiff(before: string, after: string): string {
   return hunks.length === 0 ? '' : `--- a\n+++ b\n${hunks.join('')}`;
 }
 
-export function dryRunSummary(details: string, before: readonly Fields[], after: readonly Fields[]): string {
-  const changes = textDiff(writeDocuments(before), writeDocuments(after)) || 'No changes.';
+export function formatDryRunSummary(
+  details: string,
+  before: readonly YamlMapping[],
+  after: readonly YamlMapping[],
+): string {
+  const changes = formatUnifiedDiff(stringifyTalosDocuments(before), stringifyTalosDocuments(after)) || 'No changes.';
   return `Dry run summary:\n${details} (skipped in dry-run).\nConfig diff:\n\n${changes}`;
 }

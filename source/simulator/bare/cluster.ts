@@ -1,39 +1,39 @@
-import type { Action } from '../actions.ts';
-import { installation } from '../installation.ts';
+import type { RecordedAction } from '../actions.ts';
+import { createInstallation } from '../installation.ts';
 import { parseInstallerVersion } from '../releases.ts';
 import type { BareMachine, Scenario, SimulatedNode } from '../scenario.ts';
 import type { BootstrapAction, ConfigureAction } from './configure.ts';
 import { getSchematicExtensions } from './machines.ts';
 import { getBareMachineStatus } from './standing.ts';
 
-interface Member {
+interface ConfiguredMachine {
   readonly machine: BareMachine;
   readonly action: ConfigureAction;
   readonly bootedAt: number;
 }
 
-const isBootstrap = (action: Action): action is BootstrapAction => 'bootstrapped' in action;
+const isBootstrapAction = (action: RecordedAction): action is BootstrapAction => 'bootstrapped' in action;
 
 /**
  * Adds the cluster that the bare machines form at `now`. Its members share the scenario's certificate authority, or
  * else that of the newest cluster. A scenario without bare machines is returned unchanged.
  */
-export function clusterAt(scenario: Scenario, actions: readonly Action[], now: number): Scenario {
+export function withFormedCluster(scenario: Scenario, actions: readonly RecordedAction[], now: number): Scenario {
   const { bare } = scenario;
   if (bare === undefined) return scenario;
-  const configured = bare.flatMap((machine): readonly Member[] => {
+  const configured = bare.flatMap((machine): readonly ConfiguredMachine[] => {
     const status = getBareMachineStatus(machine, actions, now);
     return status.stage === 'configured' ? [{ machine, ...status }] : [];
   });
-  const bootstraps = actions.filter(isBootstrap).filter(({ at }) => at <= now);
-  const authority = scenario.authority ?? newest(configured, bootstraps);
+  const bootstraps = actions.filter(isBootstrapAction).filter(({ at }) => at <= now);
+  const authority = scenario.authority ?? findNewestAuthority(configured, bootstraps);
   const members = configured.filter(({ action }) => action.configured.authority === authority);
   const first = members.find(({ action }) => action.configured.role === 'controlplane') ?? members[0];
-  const begun = bootstraps.find(({ node }) => members.some(({ action }) => action.node === node));
+  const bootstrap = bootstraps.find(({ node }) => members.some(({ action }) => action.node === node));
   return {
     ...scenario,
     nodes: members.map(toSimulatedNode),
-    bootstrappedAt: begun?.at ?? null,
+    bootstrappedAt: bootstrap?.at ?? null,
     ...(first && {
       clusterName: first.action.configured.clusterName,
       clusterId: first.action.configured.clusterId,
@@ -43,21 +43,24 @@ export function clusterAt(scenario: Scenario, actions: readonly Action[], now: n
 }
 
 /** Returns the CA of the cluster that was bootstrapped last, or else of the machine configured last. */
-function newest(members: readonly Member[], bootstraps: readonly BootstrapAction[]): string | null {
-  const begun = bootstraps.findLast(({ node }) => members.some(({ action }) => action.node === node));
+function findNewestAuthority(
+  members: readonly ConfiguredMachine[],
+  bootstraps: readonly BootstrapAction[],
+): string | null {
+  const bootstrap = bootstraps.findLast(({ node }) => members.some(({ action }) => action.node === node));
   const last = members.toSorted((a, b) => a.action.at - b.action.at).at(-1);
-  const chosen = members.find(({ action }) => action.node === begun?.node) ?? last;
+  const chosen = members.find(({ action }) => action.node === bootstrap?.node) ?? last;
   return chosen?.action.configured.authority ?? null;
 }
 
-function toSimulatedNode({ machine, action, bootedAt }: Member): SimulatedNode {
+function toSimulatedNode({ machine, action, bootedAt }: ConfiguredMachine): SimulatedNode {
   const { node } = machine;
   const { configured, disk } = action;
   const { installImage, virtualAddress, role } = configured;
   const schematic = /\/([0-9a-f]{64})[:@]/.exec(installImage ?? '')?.[1] ?? null;
   const systemDisk = disk ?? '';
   const bytes = node.hardware?.disks.find(({ id }) => id === systemDisk)?.bytes ?? 0;
-  const totalBytes = Math.max(0, bytes - notForPods);
+  const totalBytes = Math.max(0, bytes - systemPartitionBytes);
   return {
     ...node,
     hostname: configured.hostname ?? node.hostname,
@@ -66,7 +69,7 @@ function toSimulatedNode({ machine, action, bootedAt }: Member): SimulatedNode {
     kubernetesVersion: configured.kubernetesVersion,
     schematic,
     extensions: getSchematicExtensions(schematic, machine),
-    installation: installation(installImage, {
+    installation: createInstallation(installImage, {
       systemDisk,
       virtualAddress,
       ephemeral: { totalBytes, availableBytes: Math.floor(totalBytes * 0.97) },
@@ -81,4 +84,4 @@ function toSimulatedNode({ machine, action, bootedAt }: Member): SimulatedNode {
 }
 
 /** This is the total size of all partitions except EPHEMERAL. */
-const notForPods = 2_400_000_000;
+const systemPartitionBytes = 2_400_000_000;

@@ -1,5 +1,5 @@
 /** Holds the parts of a machine configuration that the simulator uses. */
-export interface Configuration {
+export interface SimulatedConfiguration {
   /** This is `.machine.ca.crt`. Only a talosconfig with the same CA can reach the machine. */
   readonly authority: string;
   readonly role: 'controlplane' | 'worker';
@@ -15,7 +15,7 @@ export interface Configuration {
   readonly virtualAddress: string | null;
   readonly sysctls: Readonly<Record<string, string>>;
   readonly nodeLabels: Readonly<Record<string, string>>;
-  readonly components: Components;
+  readonly components: ControlPlaneComponents;
   /** The machine uses these addresses instead of DHCP. They have no prefix length. */
   readonly staticAddresses: readonly string[];
   /** This is the complete configuration text. */
@@ -23,7 +23,7 @@ export interface Configuration {
 }
 
 /** The keys are the component names in the machine configuration, such as "apiServer". */
-export type Components = Readonly<
+export type ControlPlaneComponents = Readonly<
   Record<
     string,
     {
@@ -39,7 +39,7 @@ export type Components = Readonly<
 export interface ConfigureAction {
   readonly at: number;
   readonly node: string;
-  readonly configured: Configuration;
+  readonly configured: SimulatedConfiguration;
   /** This is a name such as "nvme0n1". If it is null, installation fails and the machine waits again. */
   readonly disk: string | null;
   /** This is the install disk that has disappeared in the meantime. */
@@ -61,19 +61,19 @@ export interface BootstrapAction {
   readonly isBroken?: true;
 }
 
-export type Descent = 'reboot' | 'shutdown' | 'reset';
+export type PowerDownKind = 'reboot' | 'shutdown' | 'reset';
 
 /** Records that a machine goes down and stays off until switched on, or hangs while going down. */
-export interface DescentAction {
+export interface PowerDownAction {
   readonly at: number;
   readonly node: string;
-  readonly descent: Descent;
+  readonly descent: PowerDownKind;
   /** This is when the machine is off, in ms after `at`. It is null if the machine hangs and stays up. */
   readonly off: number | null;
 }
 
 /** Records that Talos cordoned the node itself, and will uncordon it after the next boot. */
-interface OwnCordonAction {
+interface SelfCordonAction {
   readonly at: number;
   readonly node: string;
   readonly ownCordon: true;
@@ -102,4 +102,4 @@ interface NodeDeletedAction {
 }
 
 /** These actions happen at a single moment, unlike faults, which come and go. */
-export type LifeCycleMoment = OwnCordonAction | WipeAction | MemberRemovedAction | NodeDeletedAction | BootstrapAction;
+export type LifeCycleAction = SelfCordonAction | WipeAction | MemberRemovedAction | NodeDeletedAction | BootstrapAction;

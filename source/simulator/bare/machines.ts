@@ -1,20 +1,20 @@
-import { emptySchematic, installation } from '../installation.ts';
+import { createInstallation, emptySchematicId } from '../installation.ts';
 import {
   type AttachedDisk,
   type AttachedPartition,
   type BareMachine,
-  type Board,
-  homelab,
+  createHomelabScenario,
   type PciDevice,
   type Scenario,
   type SimulatedExtension,
   type SimulatedHardware,
   type SimulatedNode,
+  type SmbiosBoardInfo,
 } from '../scenario.ts';
 import { minuteMs } from '../units.ts';
 
 /** The cluster has this name until a configuration gives it one. */
-export const unnamedCluster = 'practice-machines';
+export const placeholderClusterName = 'practice-machines';
 
 const gigabyte = 1_000_000_000;
 
@@ -23,8 +23,8 @@ const gigabyte = 1_000_000_000;
  * has a machine with Talos on its disk, a member of another cluster, and a non-Talos device.
  * @param now - in ms since the epoch
  */
-export function bareScenario(now: number): Scenario {
-  const [ryzen, intel, m1mac] = homelab(now).nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
+export function createBareScenario(now: number): Scenario {
+  const [ryzen, intel, m1mac] = createHomelabScenario(now).nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
   const booted = (node: SimulatedNode, hardware: SimulatedHardware, minutesAgo: number): SimulatedNode => ({
     address: node.address,
     hostname: `talos-${node.nodeId.slice(0, 3).toLowerCase()}-${node.nodeId.slice(3, 6).toLowerCase()}`,
@@ -32,9 +32,9 @@ export function bareScenario(now: number): Scenario {
     architecture: node.architecture,
     talosVersion: 'v1.13.3',
     kubernetesVersion: 'v1.36.1',
-    schematic: emptySchematic,
+    schematic: emptySchematicId,
     extensions: [],
-    installation: installation(null, { systemDisk: '', bootedWithUki: false }),
+    installation: createInstallation(null, { systemDisk: '', bootedWithUki: false }),
     cores: node.cores,
     memoryMegabytes: node.memoryMegabytes,
     load: node.load,
@@ -51,8 +51,8 @@ export function bareScenario(now: number): Scenario {
   };
   const printer = { ...intel, address: '192.168.1.106', nodeId: 'none' };
   return {
-    ...homelab(now),
-    clusterName: unnamedCluster,
+    ...createHomelabScenario(now),
+    clusterName: placeholderClusterName,
     clusterId: '',
     clusterEndpoint: '',
     nodes: [],
@@ -61,21 +61,21 @@ export function bareScenario(now: number): Scenario {
       { name: 'ryzen', kind: 'waiting', node: booted(ryzen, ryzenHardware, 4) },
       { name: 'intel', kind: 'waiting', node: booted(intel, intelHardware, 3) },
       { name: 'm1mac', kind: 'waiting', node: booted(m1mac, m1macHardware, 2) },
-      { name: 'old', kind: 'halted', node: booted(old, oldHardware, 5) },
+      { name: 'old', kind: 'halted', node: booted(old, usedMachineHardware, 5) },
       { name: 'neighbour', kind: 'member', node: booted(member, intelHardware, 90_000) },
       { name: 'printer', kind: 'other', node: booted(printer, intelHardware, 90_000) },
     ],
   };
 }
 
-const usb = '/pci0000:00/0000:00:14.0/usb2/2-3/2-3:1.0/host6/target6:0:0/6:0:0:0';
-const sata = '/pci0000:00/0000:00:17.0/ata3/host2/target2:0:0/2:0:0:0';
+const usbBusPath = '/pci0000:00/0000:00:14.0/usb2/2-3/2-3:1.0/host6/target6:0:0/6:0:0:0';
+const sataBusPath = '/pci0000:00/0000:00:17.0/ata3/host2/target2:0:0/2:0:0:0';
 
 /** The USB stick with the ISO appears as a disk. */
-const stick: AttachedDisk = {
+const installerUsbStick: AttachedDisk = {
   id: 'sdb',
   bytes: 31_042_043_904,
-  busPath: usb,
+  busPath: usbBusPath,
   model: 'Ultra Fit',
   serial: '4C530001240828108391',
   wwid: '',
@@ -84,7 +84,7 @@ const stick: AttachedDisk = {
   partitions: [],
 };
 
-const ryzenBoard: Board = {
+const ryzenBoard: SmbiosBoardInfo = {
   manufacturer: 'ASUS',
   productName: 'System Product Name',
   processor: 'AMD Ryzen 9 5900X 12-Core Processor',
@@ -96,7 +96,7 @@ const ryzenBoard: Board = {
 };
 
 /** Each line is one device. The last column is its kernel module, and is omitted if the kernel has none. */
-const devicesIn = (table: string): readonly PciDevice[] =>
+const parsePciDeviceTable = (table: string): readonly PciDevice[] =>
   table
     .trim()
     .split('\n')
@@ -106,7 +106,7 @@ const devicesIn = (table: string): readonly PciDevice[] =>
     });
 
 /** The graphics card has no driver without the amdgpu extension. */
-const ryzenDevices: readonly PciDevice[] = devicesIn(`
+const ryzenPciDevices: readonly PciDevice[] = parsePciDeviceTable(`
 0000:00:00.0 | 0x06 Bridge | 0x00 Host bridge | 0x1022 Advanced Micro Devices, Inc. [AMD] | 0x1480 Starship/Matisse Root Complex
 0000:02:00.0 | 0x01 Mass storage controller | 0x08 Non-Volatile memory controller | 0x144d Samsung Electronics Co Ltd | 0xa80a NVMe SSD Controller PM9A1/PM9A3/980PRO | nvme
 0000:05:00.0 | 0x02 Network controller | 0x00 Ethernet controller | 0x8086 Intel Corporation | 0x15f3 Ethernet Controller I225-V | igc
@@ -115,7 +115,7 @@ const ryzenDevices: readonly PciDevice[] = devicesIn(`
 
 const ryzenHardware: SimulatedHardware = {
   board: ryzenBoard,
-  devices: ryzenDevices,
+  devices: ryzenPciDevices,
   port: {
     name: 'enp5s0',
     hardware: { driver: 'igc', product: 'Ethernet Controller I225-V', speed: 2500 },
@@ -135,7 +135,7 @@ const ryzenHardware: SimulatedHardware = {
     {
       id: 'sda',
       bytes: 2_000_398_934_016,
-      busPath: sata,
+      busPath: sataBusPath,
       model: 'WDC WD20EFZX-68A',
       serial: 'WD-WX52D40R7H1K',
       wwid: 'naa.50014ee2b9c7a1f4',
@@ -144,7 +144,7 @@ const ryzenHardware: SimulatedHardware = {
       content: 'gpt',
       partitions: [{ content: 'ext4', bytes: 2_000_396_836_864, label: 'photos' }],
     },
-    stick,
+    installerUsbStick,
   ],
 };
 
@@ -159,7 +159,7 @@ const intelHardware: SimulatedHardware = {
     serialnumber: 'G6AN24800BXK',
     uuid: '5b3f6c0e-9a41-4d7e-8f0c-1c697a02d5be',
   },
-  devices: devicesIn(`
+  devices: parsePciDeviceTable(`
 0000:00:00.0 | 0x06 Bridge | 0x00 Host bridge | 0x8086 Intel Corporation | 0xa706 Raptor Lake-P/U 6p+8e cores Host Bridge/DRAM Controller
 0000:00:02.0 | 0x03 Display controller | 0x00 VGA compatible controller | 0x8086 Intel Corporation | 0xa7a0 Raptor Lake-P [Iris Xe Graphics]
 0000:00:17.0 | 0x01 Mass storage controller | 0x06 SATA controller | 0x8086 Intel Corporation | 0x51d3 Alder Lake-P SATA AHCI Controller | ahci
@@ -195,7 +195,7 @@ const m1macHardware: SimulatedHardware = {
     serialnumber: '',
     uuid: 'c0a7d41b-6f0e-4c9a-a3e2-5d18b7f9e604',
   },
-  devices: devicesIn(`
+  devices: parsePciDeviceTable(`
 0000:00:00.0 | 0x06 Bridge | 0x00 Host bridge | 0x1b36 Red Hat, Inc. | 0x0008 QEMU PCIe Host bridge
 0000:00:01.0 | 0x02 Network controller | 0x00 Ethernet controller | 0x1af4 Red Hat, Inc. | 0x1000 Virtio network device | virtio-pci
 0000:00:02.0 | 0x03 Display controller | 0x80 Display controller | 0x1af4 Red Hat, Inc. | 0x1050 Virtio 1.0 GPU | virtio-pci
@@ -217,7 +217,7 @@ const m1macHardware: SimulatedHardware = {
   ],
 };
 
-const talosPartitions: readonly AttachedPartition[] = [
+const installedTalosPartitions: readonly AttachedPartition[] = [
   { name: 'EFI', content: 'vfat', bytes: 2_202_009_600, label: 'EFI' },
   { name: 'META', content: 'talosmeta', bytes: 1_048_576 },
   { name: 'STATE', content: '', bytes: 104_857_600 },
@@ -225,7 +225,7 @@ const talosPartitions: readonly AttachedPartition[] = [
 ];
 
 /** This is a small, old machine whose disk was never wiped. */
-const oldHardware: SimulatedHardware = {
+const usedMachineHardware: SimulatedHardware = {
   board: {
     manufacturer: 'Dell Inc.',
     productName: 'OptiPlex 7060',
@@ -236,7 +236,7 @@ const oldHardware: SimulatedHardware = {
     serialnumber: '7XK2WT2',
     uuid: '4c4c4544-0058-4b10-8032-b7c04f575432',
   },
-  devices: devicesIn(`
+  devices: parsePciDeviceTable(`
 0000:00:02.0 | 0x03 Display controller | 0x00 VGA compatible controller | 0x8086 Intel Corporation | 0x3e92 CoffeeLake-S GT2 [UHD Graphics 630]
 0000:00:1f.6 | 0x02 Network controller | 0x00 Ethernet controller | 0x8086 Intel Corporation | 0x15bb Ethernet Connection (7) I219-LM | e1000e
 `),
@@ -248,30 +248,30 @@ const oldHardware: SimulatedHardware = {
     {
       id: 'sda',
       bytes: 240_057_409_536,
-      busPath: sata,
+      busPath: sataBusPath,
       model: 'KINGSTON SA400S37240G',
       serial: '50026B7784A1C39E',
       wwid: 'naa.50026b7784a1c39e',
       transport: 'sata',
       content: 'gpt',
-      partitions: talosPartitions,
+      partitions: installedTalosPartitions,
     },
-    stick,
+    installerUsbStick,
   ],
 };
 
 /** For a schematic that the simulator does not know, this returns the extensions that the hardware needs. */
 export function getSchematicExtensions(schematic: string | null, { node }: BareMachine): readonly SimulatedExtension[] {
-  if (schematic === null || schematic === emptySchematic) return [];
-  const known = homelab(0).nodes.find((one) => one.schematic === schematic);
+  if (schematic === null || schematic === emptySchematicId) return [];
+  const known = createHomelabScenario(0).nodes.find((one) => one.schematic === schematic);
   if (known) return known.extensions;
-  const byMaker = neededBy[node.hardware?.board.processorMaker ?? ''] ?? [];
-  return byMaker.map(([name, version, description]) => ({ name, version, description }));
+  const vendorExtensions = extensionsByCpuVendor[node.hardware?.board.processorMaker ?? ''] ?? [];
+  return vendorExtensions.map(([name, version, description]) => ({ name, version, description }));
 }
 
-type Needed = readonly (readonly [name: string, version: string, description: string])[];
+type ExtensionTuples = readonly (readonly [name: string, version: string, description: string])[];
 
-const neededBy: Readonly<Record<string, Needed>> = {
+const extensionsByCpuVendor: Readonly<Record<string, ExtensionTuples>> = {
   'Advanced Micro Devices, Inc.': [
     ['amd-ucode', '20251125', 'AMD microcode'],
     ['amdgpu', '20251125-v1.13.3', 'AMD GPU drivers and firmware'],

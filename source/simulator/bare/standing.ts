@@ -1,5 +1,5 @@
-import type { Action } from '../actions.ts';
-import { type Reachability, reachability } from '../faults.ts';
+import type { RecordedAction } from '../actions.ts';
+import { getReachability, type Reachability } from '../faults.ts';
 import type { BareMachine, Scenario } from '../scenario.ts';
 import type { World } from '../world-state.ts';
 import type { ConfigureAction } from './configure.ts';
@@ -12,13 +12,13 @@ export type BareMachineStatus =
 
 export function getBareMachineStatus(
   { node, kind }: BareMachine,
-  actions: readonly Action[],
+  actions: readonly RecordedAction[],
   now: number,
 ): BareMachineStatus {
-  const own = actions.filter(
+  const configureActions = actions.filter(
     (action): action is ConfigureAction => 'configured' in action && action.node === node.address && action.at <= now,
   );
-  const last = own.at(-1);
+  const last = configureActions.at(-1);
   if (last === undefined) return { stage: kind === 'halted' ? 'waiting' : kind, lostDisk: null };
   const { at, away, booting, disk, lostDisk = null } = last;
   if (away === null || now < at + away) return { stage: 'installing' };
@@ -27,18 +27,21 @@ export function getBareMachineStatus(
 }
 
 /** Returns how a machine appears to a talosconfig that is not its own, or `no-route` if there is no machine. */
-export function getNonMemberReachability({ scenario, actions, faults, now }: World, name: string): Outside {
-  const machine = machineAt(scenario, name);
+export function getNonMemberReachability(
+  { scenario, actions, faults, now }: World,
+  name: string,
+): NonMemberReachability {
+  const machine = findBareMachine(scenario, name);
   if (!machine) return 'no-route';
-  const broken = reachability(faults, name);
+  const broken = getReachability(faults, name);
   if (broken !== 'answers') return broken;
   const { stage } = getBareMachineStatus(machine, actions, now);
   if (stage === 'away' || stage === 'other') return 'refused';
   return stage === 'waiting' ? 'maintenance' : 'stranger';
 }
 
-type Outside = Exclude<Reachability, 'answers'>;
+type NonMemberReachability = Exclude<Reachability, 'answers'>;
 
 /** Returns undefined if the address belongs to a node of the cluster. */
-export const machineAt = ({ bare, nodes }: Scenario, address: string): BareMachine | undefined =>
+export const findBareMachine = ({ bare, nodes }: Scenario, address: string): BareMachine | undefined =>
   nodes.some((node) => node.address === address) ? undefined : bare?.find(({ node }) => node.address === address);

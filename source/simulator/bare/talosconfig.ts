@@ -1,4 +1,4 @@
-export interface Context {
+export interface TalosconfigContext {
   readonly name: string;
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
@@ -26,14 +26,17 @@ export async function parseTalosconfig(text: string): Promise<Talosconfig> {
   };
 }
 
-export async function talosconfigText({ context, contexts }: Talosconfig): Promise<string> {
+export async function stringifyTalosconfig({ context, contexts }: Talosconfig): Promise<string> {
   const { stringify } = await import('./parse-yaml.ts');
   return stringify({ context, contexts }, { indent: 4, lineWidth: 0 });
 }
 
 /** Returns the named context, or the current one if no name is given. */
-export function findTalosconfigContext({ context, contexts }: Talosconfig, wanted: string | null): Context | null {
-  const name = wanted ?? context;
+export function findTalosconfigContext(
+  { context, contexts }: Talosconfig,
+  requested: string | null,
+): TalosconfigContext | null {
+  const name = requested ?? context;
   const fields = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
   if (fields === undefined) return null;
   const list = (value: unknown) => (Array.isArray(value) ? value.map(String) : []);

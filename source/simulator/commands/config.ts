@@ -1,140 +1,154 @@
-import { findTalosconfigContext, parseTalosconfig, type Talosconfig, talosconfigText } from '../bare/talosconfig.ts';
-import { type Call, certificateExpiry, fail, getClientRole, notAuthorized, reachOne, rpcError } from '../call.ts';
-import { relativeTime, table } from '../go-format.ts';
-import { talosAuthority } from '../machine-configuration.ts';
+import {
+  findTalosconfigContext,
+  parseTalosconfig,
+  stringifyTalosconfig,
+  type Talosconfig,
+} from '../bare/talosconfig.ts';
+import {
+  connectToSingleNode,
+  createRpcError,
+  failCall,
+  getCertificateExpiry,
+  getClientRole,
+  notAuthorizedError,
+  type TalosctlCall,
+} from '../call.ts';
+import { formatGoTable, humanizeRelativeTime } from '../go-format.ts';
+import { getFakeTalosCa } from '../machine-configuration.ts';
 
 /** With bare machines, the talosconfig is a real file that these subcommands create and change. */
-async function configFiles(call: Call): Promise<number | null> {
+async function runFileSubcommand(call: TalosctlCall): Promise<number | null> {
   const { line, files } = call;
   const [, subcommand = '', ...values] = line.words;
-  const run = Object.hasOwn(subcommands, subcommand) ? subcommands[subcommand] : undefined;
+  const run = Object.hasOwn(subcommandHandlers, subcommand) ? subcommandHandlers[subcommand] : undefined;
   if (!run) return null;
-  const own = await parseTalosconfig(files.read(call.talosconfig) ?? '');
-  const result = await run(own, values, call);
-  if (typeof result === 'string') return fail(call, result);
-  if (result !== null) files.write(call.talosconfig, await talosconfigText(result));
+  const current = await parseTalosconfig(files.read(call.talosconfig) ?? '');
+  const result = await run(current, values, call);
+  if (typeof result === 'string') return failCall(call, result);
+  if (result !== null) files.write(call.talosconfig, await stringifyTalosconfig(result));
   return 0;
 }
 
 /** Returns the updated talosconfig, null if it is unchanged, or an error message. */
-type Subcommand = (
-  own: Talosconfig,
+type SubcommandHandler = (
+  current: Talosconfig,
   values: readonly string[],
-  call: Call,
+  call: TalosctlCall,
 ) => Talosconfig | null | string | Promise<Talosconfig | string>;
 
-const subcommands: Readonly<Record<string, Subcommand>> = {
-  merge,
-  contexts,
-  endpoint: (own, values) => changed(own, { endpoints: values }),
-  endpoints: (own, values) => changed(own, { endpoints: values }),
-  node: (own, values) => changed(own, { nodes: values }),
-  nodes: (own, values) => changed(own, { nodes: values }),
-  context: (own, [name = '']) => withContext(own, name),
+const subcommandHandlers: Readonly<Record<string, SubcommandHandler>> = {
+  merge: mergeTalosconfig,
+  contexts: printFileContexts,
+  endpoint: (current, values) => updateCurrentContext(current, { endpoints: values }),
+  endpoints: (current, values) => updateCurrentContext(current, { endpoints: values }),
+  node: (current, values) => updateCurrentContext(current, { nodes: values }),
+  nodes: (current, values) => updateCurrentContext(current, { nodes: values }),
+  context: (current, [name = '']) => switchContext(current, name),
 };
 
-function changed(own: Talosconfig, fields: Readonly<Record<string, unknown>>): Talosconfig | string {
-  const { context, contexts } = own;
+function updateCurrentContext(current: Talosconfig, fields: Readonly<Record<string, unknown>>): Talosconfig | string {
+  const { context, contexts } = current;
   if (context === '') return 'no context is set';
-  return { ...own, contexts: { ...contexts, [context]: { ...contexts[context], ...fields } } };
+  return { ...current, contexts: { ...contexts, [context]: { ...contexts[context], ...fields } } };
 }
 
-function withContext(own: Talosconfig, name: string): Talosconfig | string {
-  return Object.hasOwn(own.contexts, name)
-    ? { ...own, context: name }
+function switchContext(current: Talosconfig, name: string): Talosconfig | string {
+  return Object.hasOwn(current.contexts, name)
+    ? { ...current, context: name }
     : `context ${JSON.stringify(name)} is not defined`;
 }
 
 /** A context whose name is already taken gets a numeric suffix. */
-async function merge(
-  own: Talosconfig,
+async function mergeTalosconfig(
+  current: Talosconfig,
   [file = '']: readonly string[],
-  { files, stderr }: Call,
+  { files, stderr }: TalosctlCall,
 ): Promise<Talosconfig | string> {
   const text = files.read(file);
   if (text === null) return `error reading config: open ${file}: no such file or directory`;
   const other = await parseTalosconfig(text);
-  const contexts = { ...own.contexts };
-  let { context } = own;
+  const contexts = { ...current.contexts };
+  let { context } = current;
   for (const [name, fields] of Object.entries(other.contexts)) {
-    let free = name;
-    for (let count = 1; Object.hasOwn(contexts, free); count += 1) free = `${name}-${count}`;
-    if (free !== name) stderr(`renamed talosconfig context ${JSON.stringify(name)} -> ${JSON.stringify(free)}\n`);
-    contexts[free] = fields;
-    if (name === other.context) context = free;
+    let freeName = name;
+    for (let count = 1; Object.hasOwn(contexts, freeName); count += 1) freeName = `${name}-${count}`;
+    if (freeName !== name)
+      stderr(`renamed talosconfig context ${JSON.stringify(name)} -> ${JSON.stringify(freeName)}\n`);
+    contexts[freeName] = fields;
+    if (name === other.context) context = freeName;
   }
   return { context, contexts };
 }
 
-function contexts(own: Talosconfig, _: readonly string[], { stdout }: Call): null {
-  const rows = Object.keys(own.contexts)
+function printFileContexts(current: Talosconfig, _: readonly string[], { stdout }: TalosctlCall): null {
+  const rows = Object.keys(current.contexts)
     .toSorted()
     .map((name) => {
-      const { endpoints = [], nodes = [] } = findTalosconfigContext(own, name) ?? {};
+      const { endpoints = [], nodes = [] } = findTalosconfigContext(current, name) ?? {};
       const first = nodes.slice(0, 3).join(',');
-      return [name === own.context ? '*' : '', name, endpoints.join(','), nodes.length > 3 ? `${first}...` : first];
+      return [name === current.context ? '*' : '', name, endpoints.join(','), nodes.length > 3 ? `${first}...` : first];
     });
-  stdout(table([['CURRENT', 'NAME', 'ENDPOINTS', 'NODES'], ...rows]));
+  stdout(formatGoTable([['CURRENT', 'NAME', 'ENDPOINTS', 'NODES'], ...rows]));
   return null;
 }
 
 /** Simulates `config`. `config info` and `config contexts` read the talosconfig without connecting. */
-export async function config(call: Call): Promise<number> {
+export async function simulateConfig(call: TalosctlCall): Promise<number> {
   if (call.world.scenario.bare) {
-    const exitCode = await configFiles(call);
+    const exitCode = await runFileSubcommand(call);
     if (exitCode !== null) return exitCode;
   }
-  if (call.line.words[1] === 'new') return newTalosconfig(call);
+  if (call.line.words[1] === 'new') return simulateConfigNew(call);
   const subcommand = call.line.words.slice(1).join(' ');
-  if (subcommand === 'contexts') return contextsOfPractice(call);
-  if (subcommand === 'info') return info(call);
-  return fail(call, `unknown command ${JSON.stringify(subcommand)} for "talosctl config"`);
+  if (subcommand === 'contexts') return printScenarioContexts(call);
+  if (subcommand === 'info') return printConfigInfo(call);
+  return failCall(call, `unknown command ${JSON.stringify(subcommand)} for "talosctl config"`);
 }
 
 /** A control plane issues a new talosconfig. The checks follow talosctl's order (cmd/talosctl/cmd/talos/config.go). */
-async function newTalosconfig(call: Call): Promise<number> {
+async function simulateConfigNew(call: TalosctlCall): Promise<number> {
   const { world, line, files } = call;
   const [, , path = 'talosconfig'] = line.words;
-  const node = await reachOne(call, 'config new');
-  if ('problem' in node) return fail(call, node.problem);
-  if (files.has(path)) return fail(call, `talosconfig file already exists: ${JSON.stringify(path)}`);
-  if ('error' in node) return fail(call, node.error);
-  if (getClientRole(world) !== 'os:admin') return fail(call, notAuthorized.error);
+  const node = await connectToSingleNode(call, 'config new');
+  if ('problem' in node) return failCall(call, node.problem);
+  if (files.has(path)) return failCall(call, `talosconfig file already exists: ${JSON.stringify(path)}`);
+  if ('error' in node) return failCall(call, node.error);
+  if (getClientRole(world) !== 'os:admin') return failCall(call, notAuthorizedError.error);
   if (node.node.role !== 'controlplane') {
     const description = "client configuration (talosconfig) can't be generated on worker nodes";
-    return fail(call, rpcError('FailedPrecondition', description).error);
+    return failCall(call, createRpcError('FailedPrecondition', description).error);
   }
   const { clusterName, endpoints } = world.scenario;
   // No real key is needed, because no connection is ever made.
-  const made = Buffer.from(`made for practice at ${world.now}\n`).toString('base64');
-  const context = { endpoints, ca: talosAuthority(world.scenario), crt: made, key: made };
-  files.write(path, await talosconfigText({ context: clusterName, contexts: { [clusterName]: context } }));
+  const placeholder = Buffer.from(`made for practice at ${world.now}\n`).toString('base64');
+  const context = { endpoints, ca: getFakeTalosCa(world.scenario), crt: placeholder, key: placeholder };
+  files.write(path, await stringifyTalosconfig({ context: clusterName, contexts: { [clusterName]: context } }));
   call.record({ at: world.now, clear: 'certificate-ends-soon', node: null });
   return 0;
 }
 
-function contextsOfPractice(call: Call): number {
+function printScenarioContexts(call: TalosctlCall): number {
   const { clusterName, endpoints, nodes } = call.world.scenario;
   const header = ['CURRENT', 'NAME', 'ENDPOINTS', 'NODES'];
   const row = ['*', clusterName, endpoints.join(','), nodes.map((node) => node.address).join(',')];
-  call.stdout(table(call.hasTalosconfig ? [header, row] : [header]));
+  call.stdout(formatGoTable(call.hasTalosconfig ? [header, row] : [header]));
   return 0;
 }
 
-function info(call: Call): number {
+function printConfigInfo(call: TalosctlCall): number {
   const { world, line } = call;
-  if (!call.hasTalosconfig) return fail(call, 'no context is set');
+  if (!call.hasTalosconfig) return failCall(call, 'no context is set');
   const context = world.scenario.context ?? world.scenario.clusterName;
   if (line.context !== null && line.context !== context) {
-    return fail(call, `context "${line.context}" is not defined`);
+    return failCall(call, `context "${line.context}" is not defined`);
   }
-  const expiry = certificateExpiry(world);
+  const expiry = getCertificateExpiry(world);
   const facts = {
     context,
     nodes: world.scenario.bare ? line.nodes : world.scenario.nodes.map((node) => node.address),
     endpoints: world.scenario.endpoints,
     roles: [getClientRole(world)],
-    certTTL: relativeTime(expiry, world.now),
+    certTTL: humanizeRelativeTime(expiry, world.now),
     certNotAfter: new Date(expiry).toISOString().slice(0, 10),
   };
   if (line.output === 'json') call.stdout(`${JSON.stringify(facts, null, 2)}\n`);

@@ -1,33 +1,33 @@
-import { type Call, fail, requestAllNodes } from '../call.ts';
+import { failCall, requestAllNodes, type TalosctlCall } from '../call.ts';
 import { listSimulatedContainers } from '../containers.ts';
 import { getPartitionDevice, getSimulatedSystemDisk, listSystemPartitions } from '../disks.ts';
-import { humanBytes, table } from '../go-format.ts';
+import { formatGoTable, humanizeBytes } from '../go-format.ts';
 import { getFakeImageDigest } from '../images.ts';
-import { isTalosctlFrom } from '../scenario.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { isTalosctlAtLeast } from '../scenario.ts';
+import type { SimulatedNodeState, World } from '../world-state.ts';
 
-const header = [
+const disksHeader = [
   ...['NODE', 'DEV', 'MODEL', 'SERIAL', 'TYPE', 'UUID', 'WWID', 'MODALIAS', 'NAME', 'SIZE', 'BUS_PATH'],
   ...['SUBSYSTEM', 'READ_ONLY', 'SYSTEM_DISK'],
 ];
 
 /** Simulates `disks`. From talosctl 1.9 on, it only names the commands that replace it. */
-export async function disks(call: Call): Promise<number> {
-  if (isTalosctlFrom(9, call.world.scenario)) {
+export async function simulateDisks(call: TalosctlCall): Promise<number> {
+  if (isTalosctlAtLeast(9, call.world.scenario)) {
     const [first, second, third] = ['disks', 'systemdisk', 'discoveredvolumes'].map(
       (type) => `\`talosctl get ${type}\``,
     );
-    return fail(call, `\`talosctl disks\` is deprecated, please use ${first}, ${second}, ${third} instead`);
+    return failCall(call, `\`talosctl disks\` is deprecated, please use ${first}, ${second}, ${third} instead`);
   }
-  const answers = await requestAllNodes(call, 'error getting disks', getSimulatedSystemDisk);
-  if (!answers) return 1;
-  const rows = answers.map(({ target, value }) => {
+  const responses = await requestAllNodes(call, 'error getting disks', getSimulatedSystemDisk);
+  if (!responses) return 1;
+  const rows = responses.map(({ target, value }) => {
     const { id, bytes, busPath, model, serial, wwid, transport } = value;
     const type = transport === 'nvme' ? 'NVME' : 'SSD';
-    const known = [model || '-', serial, type, '-', wwid, '-', '-', humanBytes(bytes)];
+    const known = [model || '-', serial, type, '-', wwid, '-', '-', humanizeBytes(bytes)];
     return [target, `/dev/${id}`, ...known, busPath, '/sys/class/block', '', '*'];
   });
-  call.stdout(table([header, ...rows]));
+  call.stdout(formatGoTable([disksHeader, ...rows]));
   return 0;
 }
 
@@ -40,20 +40,20 @@ interface Mount {
   readonly path: string;
 }
 
-export async function mounts(call: Call): Promise<number> {
-  const answers = await requestAllNodes(call, 'error getting interfaces', (state) => [
+export async function simulateMounts(call: TalosctlCall): Promise<number> {
+  const responses = await requestAllNodes(call, 'error getting interfaces', (state) => [
     ...listBaseMounts(state),
-    ...(state.life ? madeByLife(call.world, state) : []),
+    ...(state.life ? listRuntimeMounts(call.world, state) : []),
   ]);
-  if (!answers) return 1;
-  const rows = answers.flatMap(({ target, value }) => value.map((mount) => [target, ...cells(mount)]));
-  call.stdout(table([mountHeader, ...rows]));
+  if (!responses) return 1;
+  const rows = responses.flatMap(({ target, value }) => value.map((mount) => [target, ...mountCells(mount)]));
+  call.stdout(formatGoTable([mountHeader, ...rows]));
   return 0;
 }
 
-function listBaseMounts({ installed }: NodeState): readonly Mount[] {
+function listBaseMounts({ installed }: SimulatedNodeState): readonly Mount[] {
   const { ephemeral } = installed;
-  const deviceLabelled = (label: string) =>
+  const findDevice = (label: string) =>
     listSystemPartitions(installed)
       .filter((partition) => partition.label === label)
       .map((partition) => `/dev/${getPartitionDevice(installed, partition)}`)
@@ -62,18 +62,18 @@ function listBaseMounts({ installed }: NodeState): readonly Mount[] {
     { device: '/dev/loop0', bytes: 80_000_000, availableBytes: 0, path: '/' },
     { device: 'devtmpfs', bytes: 70_000_000, availableBytes: 70_000_000, path: '/dev' },
     {
-      device: deviceLabelled('EPHEMERAL'),
+      device: findDevice('EPHEMERAL'),
       bytes: ephemeral.totalBytes,
       availableBytes: ephemeral.availableBytes,
       path: '/var',
     },
     // XFS reserves part of the 100 MiB for itself.
-    { device: deviceLabelled('STATE'), bytes: 96_000_000, availableBytes: 83_481_600, path: '/system/state' },
+    { device: findDevice('STATE'), bytes: 96_000_000, availableBytes: 83_481_600, path: '/system/state' },
   ];
 }
 
 /** A running machine also mounts tmpfs, and /var again for each container's files. */
-function madeByLife(world: World, state: NodeState): readonly Mount[] {
+function listRuntimeMounts(world: World, state: SimulatedNodeState): readonly Mount[] {
   const ephemeral = listBaseMounts(state).find(({ path }) => path === '/var');
   if (!ephemeral) return [];
   const memory = { device: 'tmpfs', bytes: state.node.memoryMegabytes * 500_000 };
@@ -90,7 +90,7 @@ function madeByLife(world: World, state: NodeState): readonly Mount[] {
   ];
 }
 
-function cells({ device, bytes, availableBytes, path }: Mount): readonly string[] {
+function mountCells({ device, bytes, availableBytes, path }: Mount): readonly string[] {
   const gigabytes = (count: number) => (count / 1e9).toFixed(2);
   const used = (100 - (100 * availableBytes) / bytes).toFixed(2);
   return [device, gigabytes(bytes), gigabytes(bytes - availableBytes), gigabytes(availableBytes), `${used}%`, path];

@@ -1,152 +1,152 @@
 import {
-  type Call,
-  fail,
+  connectToSingleNode,
+  createRpcError,
+  failCall,
   getClientRole,
-  notAuthorized,
-  reachOne,
+  getTargetNodes,
+  notAuthorizedError,
   requestAllNodes,
-  rpcError,
-  targets,
+  type TalosctlCall,
 } from '../call.ts';
 import { buildSnapshotFile, formatSnapshotInfo, getMemberEtcdData } from '../etcd-data.ts';
-import { changeRefusal, connectToEtcdMember, listedMembers, type Refusal } from '../etcd-member.ts';
-import { holds } from '../faults.ts';
-import { table } from '../go-format.ts';
-import { isTalosctlFrom } from '../scenario.ts';
-import { brokenStream } from '../stream.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { checkEtcdWriteAccess, connectToEtcdMember, listAllEtcdMembers, type RpcFailure } from '../etcd-member.ts';
+import { isFaultActive } from '../faults.ts';
+import { formatGoTable } from '../go-format.ts';
+import { isTalosctlAtLeast } from '../scenario.ts';
+import { brokenStreamMessage } from '../stream.ts';
+import type { SimulatedNodeState, World } from '../world-state.ts';
 
 /* Simulates the `talosctl etcd` subcommands that change something or write a snapshot. */
 
 /** Prints all alarms once for each queried node, and nothing if there are no alarms. */
-export function showAlarms({ world, stdout }: Call, queriedNodes: readonly string[]): void {
+export function printEtcdAlarms({ world, stdout }: TalosctlCall, queriedNodes: readonly string[]): void {
   const raised = world.nodes.filter(({ alarm, node, etcdLost }) => alarm && node.etcdMemberId !== null && !etcdLost);
   const rows = queriedNodes.flatMap((target) => raised.map(({ node }) => [target, node.etcdMemberId ?? '', 'NOSPACE']));
-  if (rows.length > 0) stdout(table([['NODE', 'MEMBER', 'ALARM'], ...rows]));
+  if (rows.length > 0) stdout(formatGoTable([['NODE', 'MEMBER', 'ALARM'], ...rows]));
 }
 
 /** Simulates `etcd snapshot PATH` on one node. An interrupted snapshot leaves no file. */
-export async function snapshot(call: Call, path: string): Promise<number> {
-  const state = await reachOne(call, 'etcd snapshot');
-  if ('problem' in state) return fail(call, state.problem);
-  if ('error' in state) return fail(call, `error reading: ${state.error}`);
-  if (getClientRole(call.world) === 'os:reader') return fail(call, `error reading: ${notAuthorized.error}`);
-  if (state.node.etcdMemberId === null) return fail(call, 'error reading: rpc error: code = Unimplemented');
+export async function simulateEtcdSnapshot(call: TalosctlCall, path: string): Promise<number> {
+  const state = await connectToSingleNode(call, 'etcd snapshot');
+  if ('problem' in state) return failCall(call, state.problem);
+  if ('error' in state) return failCall(call, `error reading: ${state.error}`);
+  if (getClientRole(call.world) === 'os:reader') return failCall(call, `error reading: ${notAuthorizedError.error}`);
+  if (state.node.etcdMemberId === null) return failCall(call, 'error reading: rpc error: code = Unimplemented');
   const member = connectToEtcdMember(state);
-  if ('error' in member) return fail(call, `error reading: ${member.error}`);
-  if (holds(call.world.faults, 'snapshot-fails', state.node.address)) {
-    return fail(call, `error reading: ${brokenStream}`);
+  if ('error' in member) return failCall(call, `error reading: ${member.error}`);
+  if (isFaultActive(call.world.faults, 'snapshot-fails', state.node.address)) {
+    return failCall(call, `error reading: ${brokenStreamMessage}`);
   }
   const data = getMemberEtcdData(call.world, state);
   const file = buildSnapshotFile(data);
   call.files.write(path, file);
   call.stdout(`etcd snapshot saved to "${path}" (${file.length} bytes)\n`);
-  call.stdout(`snapshot info: ${formatSnapshotInfo(data, isTalosctlFrom(13, call.world.scenario) ? 1 : 201)}\n`);
+  call.stdout(`snapshot info: ${formatSnapshotInfo(data, isTalosctlAtLeast(13, call.world.scenario) ? 1 : 201)}\n`);
   return 0;
 }
 
 /** This prints nothing, and has no effect on a member that is not the leader. */
-export async function forfeitLeadership(call: Call): Promise<number> {
-  const answers = await requestAllNodes(
+export async function simulateForfeitLeadership(call: TalosctlCall): Promise<number> {
+  const responses = await requestAllNodes(
     call,
     '',
-    (state) => changeRefusal(call.world, { byOperator: false }) ?? connectToEtcdMember(state),
+    (state) => checkEtcdWriteAccess(call.world, { byOperator: false }) ?? connectToEtcdMember(state),
   );
-  if (!answers) return 1;
-  for (const { state } of answers) {
+  if (!responses) return 1;
+  for (const { state } of responses) {
     call.record({ at: call.look().now, node: state.node.address, forfeit: true });
   }
   return 0;
 }
 
 /** This takes exactly one node and prints nothing. */
-export async function defragment(call: Call): Promise<number> {
-  if (targets(call).length > 1) {
-    return fail(call, 'command "etcd defrag" is not supported with multiple nodes');
+export async function simulateEtcdDefrag(call: TalosctlCall): Promise<number> {
+  if (getTargetNodes(call).length > 1) {
+    return failCall(call, 'command "etcd defrag" is not supported with multiple nodes');
   }
   const { world } = call;
-  const answers = await requestAllNodes(call, '', (state) => {
-    const refusal = changeRefusal(world, { byOperator: true });
+  const responses = await requestAllNodes(call, '', (state) => {
+    const refusal = checkEtcdWriteAccess(world, { byOperator: true });
     if (refusal) return refusal;
-    const isBroken = state.learner || holds(world.faults, 'defrag-fails', state.node.address);
+    const isBroken = state.learner || isFaultActive(world.faults, 'defrag-fails', state.node.address);
     const cause = state.learner ? 'etcdserver: rpc not supported for learner' : 'context deadline exceeded';
     const reason = `failed to defragment etcd: ${cause}`;
     return isBroken ? { error: `rpc error: code = Unknown desc = ${reason}` } : connectToEtcdMember(state);
   });
-  if (!answers) return 1;
-  for (const { state } of answers) {
+  if (!responses) return 1;
+  for (const { state } of responses) {
     call.record({ at: call.look().now, node: state.node.address, defragmented: true });
   }
   return 0;
 }
 
 /** etcd raises an alarm again after this long if its cause remains. */
-const raisedAgain = 10_000;
+const alarmReturnDelayMs = 10_000;
 
 /**
  * Disarms and prints the alarms of all members, whichever one gets the request. An alarm returns unless the member's
  * database was defragmented first.
  */
-export async function disarmAlarms(call: Call): Promise<number> {
+export async function simulateAlarmDisarm(call: TalosctlCall): Promise<number> {
   const { world } = call;
-  const answers = await requestAllNodes(
+  const responses = await requestAllNodes(
     call,
     'error disarming alarms',
-    (state) => changeRefusal(world, { byOperator: true }) ?? connectToEtcdMember(state),
+    (state) => checkEtcdWriteAccess(world, { byOperator: true }) ?? connectToEtcdMember(state),
   );
-  if (!answers) return 1;
-  showAlarms(
+  if (!responses) return 1;
+  printEtcdAlarms(
     call,
     // Only the first node prints alarms, because none are left for the next.
-    answers.slice(0, 1).map(({ target }) => target),
+    responses.slice(0, 1).map(({ target }) => target),
   );
   const { now: at } = call.look();
   for (const { alarm, defragmented, node } of world.nodes) {
     if (!alarm) continue;
     call.record({ at, clear: 'etcd-alarm', node: node.address });
-    const again = at + Math.round(raisedAgain * world.scenario.pace);
-    if (!defragmented) call.record({ at: again, fault: 'etcd-alarm', node: node.address });
+    const raiseAt = at + Math.round(alarmReturnDelayMs * world.scenario.pace);
+    if (!defragmented) call.record({ at: raiseAt, fault: 'etcd-alarm', node: node.address });
   }
   return 0;
 }
 
 /** Any reachable control plane can remove a member. This prints nothing. */
-export async function removeMember(call: Call, text: string): Promise<number> {
+export async function simulateRemoveMember(call: TalosctlCall, text: string): Promise<number> {
   if (!/^[0-9a-f]{1,16}$/i.test(text)) {
     const reason = `strconv.ParseUint: parsing ${JSON.stringify(text)}: invalid syntax`;
-    return fail(call, `error parsing member ID: ${reason}`);
+    return failCall(call, `error parsing member ID: ${reason}`);
   }
   const id = text.toLowerCase().padStart(16, '0');
-  const answers = await requestAllNodes(call, '', (state) =>
-    change(call, state, { api: 'etcd remove member', failure: 'failed to remove member', id }),
+  const responses = await requestAllNodes(call, '', (state) =>
+    checkMemberRemoval(call, state, { api: 'etcd remove member', failure: 'failed to remove member', id }),
   );
-  for (const { state } of answers?.slice(0, 1) ?? []) {
+  for (const { state } of responses?.slice(0, 1) ?? []) {
     call.record({ at: call.look().now, node: state.node.address, removedMember: id });
   }
-  return answers ? 0 : 1;
+  return responses ? 0 : 1;
 }
 
 /** This takes exactly one node, whose etcd then stays stopped. It prints nothing. */
-export async function leave(call: Call): Promise<number> {
-  if (targets(call).length > 1) {
-    return fail(call, 'command "etcd leave" is not supported with multiple nodes');
+export async function simulateEtcdLeave(call: TalosctlCall): Promise<number> {
+  if (getTargetNodes(call).length > 1) {
+    return failCall(call, 'command "etcd leave" is not supported with multiple nodes');
   }
-  const answers = await requestAllNodes(call, '', (state) =>
-    change(call, state, {
+  const responses = await requestAllNodes(call, '', (state) =>
+    checkMemberRemoval(call, state, {
       api: 'etcd leave',
       failure: 'failed to leave cluster',
       id: state.etcdLost ? null : state.node.etcdMemberId,
     }),
   );
-  for (const { state, value } of answers ?? []) {
+  for (const { state, value } of responses ?? []) {
     const moment = { at: call.look().now, node: state.node.address };
     call.record({ ...moment, removedMember: value });
     call.record({ ...moment, service: 'etcd', verb: 'stop', ending: 'stopped', settles: 0 });
   }
-  return answers ? 0 : 1;
+  return responses ? 0 : 1;
 }
 
-interface Change {
+interface MemberRemoval {
   /** This is the API's name in Talos error messages. */
   readonly api: string;
   readonly failure: string;
@@ -155,21 +155,25 @@ interface Change {
 }
 
 /** Returns the ID of the member to remove, or the refusal. */
-function change({ world }: Call, { node }: NodeState, { api, failure, id }: Change): string | Refusal {
-  const refused = changeRefusal(world, { byOperator: false });
+function checkMemberRemoval(
+  { world }: TalosctlCall,
+  { node }: SimulatedNodeState,
+  { api, failure, id }: MemberRemoval,
+): string | RpcFailure {
+  const refused = checkEtcdWriteAccess(world, { byOperator: false });
   if (refused) return refused;
   if (node.role !== 'controlplane') {
-    return rpcError('Unimplemented', `${api} is only available on control plane nodes`);
+    return createRpcError('Unimplemented', `${api} is only available on control plane nodes`);
   }
   if (id === null) {
     const missing = `resource EtcdMembers.etcd.talos.dev(etcd/local@undefined) doesn't exist`;
-    return rpcError('Unknown', `${failure}: ${missing}`);
+    return createRpcError('Unknown', `${failure}: ${missing}`);
   }
   const problem = findRemovalBlocker(world, id);
   if (problem === null) return id;
   return problem === memberNotFoundMessage
-    ? rpcError('NotFound', problem)
-    : rpcError('Unknown', `${failure}: ${problem}`);
+    ? createRpcError('NotFound', problem)
+    : createRpcError('Unknown', `${failure}: ${problem}`);
 }
 
 const memberNotFoundMessage = 'etcdserver: member not found';
@@ -177,15 +181,15 @@ const memberNotFoundMessage = 'etcdserver: member not found';
 /** Returns the error of etcd's strict reconfiguration check, if any (server/etcdserver, mayRemoveMember). */
 export function findRemovalBlocker(world: World, id: string): string | null {
   if (world.etcd.leader === null) return 'etcdserver: no leader';
-  const listed = listedMembers(world);
-  const gone = listed.find((one) => one.id === id);
-  if (!gone) return memberNotFoundMessage;
+  const listed = listAllEtcdMembers(world);
+  const member = listed.find((one) => one.id === id);
+  if (!member) return memberNotFoundMessage;
   const voters = listed.filter(({ state }) => !state.learner);
-  if (voters.length === 1 && voters[0] === gone) {
+  if (voters.length === 1 && voters[0] === member) {
     return 'etcdserver: re-configuration failed due to not enough started members';
   }
-  const run = voters.filter(({ isRun }) => isRun).length;
-  const isActive = gone.isRun && !gone.state.learner;
-  const isEnough = run - 1 >= 1 + Math.floor((voters.length - 1) / 2);
+  const runningCount = voters.filter(({ isRun }) => isRun).length;
+  const isActive = member.isRun && !member.state.learner;
+  const isEnough = runningCount - 1 >= 1 + Math.floor((voters.length - 1) / 2);
   return isActive && !isEnough ? 'etcdserver: unhealthy cluster' : null;
 }

@@ -1,80 +1,87 @@
-import { type Call, fail, getClientRole, notAuthorized, requestAllNodes, rpcError } from '../call.ts';
-import { connectToEtcdMember, listedMembers, type Member, type Refusal } from '../etcd-member.ts';
-import { table } from '../go-format.ts';
-import { isTalosctlFrom, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
-import type { NodeState, World } from '../world-state.ts';
 import {
-  defragment,
-  disarmAlarms,
-  forfeitLeadership,
-  leave,
-  removeMember,
-  showAlarms,
-  snapshot,
+  createRpcError,
+  failCall,
+  getClientRole,
+  notAuthorizedError,
+  requestAllNodes,
+  type TalosctlCall,
+} from '../call.ts';
+import { connectToEtcdMember, type EtcdMemberNode, listAllEtcdMembers, type RpcFailure } from '../etcd-member.ts';
+import { formatGoTable } from '../go-format.ts';
+import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
+import type { SimulatedNodeState, World } from '../world-state.ts';
+import {
+  printEtcdAlarms,
+  simulateAlarmDisarm,
+  simulateEtcdDefrag,
+  simulateEtcdLeave,
+  simulateEtcdSnapshot,
+  simulateForfeitLeadership,
+  simulateRemoveMember,
 } from './etcd-changes.ts';
 
-const subcommands: Readonly<Record<string, (call: Call) => Promise<number>>> = {
-  status,
-  members,
-  'alarm list': alarms,
-  'alarm disarm': disarmAlarms,
-  defrag: defragment,
-  'forfeit-leadership': forfeitLeadership,
-  leave,
+const subcommandHandlers: Readonly<Record<string, (call: TalosctlCall) => Promise<number>>> = {
+  status: simulateEtcdStatus,
+  members: simulateEtcdMembers,
+  'alarm list': simulateAlarmList,
+  'alarm disarm': simulateAlarmDisarm,
+  defrag: simulateEtcdDefrag,
+  'forfeit-leadership': simulateForfeitLeadership,
+  leave: simulateEtcdLeave,
 };
 
-export async function etcd(call: Call): Promise<number> {
+export async function simulateEtcd(call: TalosctlCall): Promise<number> {
   const [, first = '', argument] = call.line.words;
-  if (first === 'snapshot' && argument !== undefined) return snapshot(call, argument);
-  if (first === 'remove-member' && argument !== undefined) return removeMember(call, argument);
+  if (first === 'snapshot' && argument !== undefined) return simulateEtcdSnapshot(call, argument);
+  if (first === 'remove-member' && argument !== undefined) return simulateRemoveMember(call, argument);
   const name = call.line.words.slice(1).join(' ');
-  const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
-  return subcommand ? subcommand(call) : fail(call, `unknown command ${JSON.stringify(name)} for "talosctl etcd"`);
+  const subcommand = Object.hasOwn(subcommandHandlers, name) ? subcommandHandlers[name] : undefined;
+  return subcommand ? subcommand(call) : failCall(call, `unknown command ${JSON.stringify(name)} for "talosctl etcd"`);
 }
 
 /** Up to Talos 1.9.5 and in 1.10.0 `etcd status` and `etcd alarm list` need more than os:reader. */
-function refusal(world: World, { talosVersion }: SimulatedNode): Refusal | null {
+function checkReaderAccess(world: World, { talosVersion }: SimulatedNode): RpcFailure | null {
   const minor = parseMinorVersion(talosVersion);
-  const closed = minor < 9 || talosVersion === 'v1.10.0' || (minor === 9 && talosVersion !== 'v1.9.6');
-  return getClientRole(world) === 'os:reader' && closed ? notAuthorized : null;
+  const isRestricted = minor < 9 || talosVersion === 'v1.10.0' || (minor === 9 && talosVersion !== 'v1.9.6');
+  return getClientRole(world) === 'os:reader' && isRestricted ? notAuthorizedError : null;
 }
 
-async function status(call: Call): Promise<number> {
+async function simulateEtcdStatus(call: TalosctlCall): Promise<number> {
   const { world } = call;
-  const answers = await requestAllNodes(
+  const responses = await requestAllNodes(
     call,
     'error getting status',
-    (state) => refusal(world, state.node) ?? connectToEtcdMember(state),
+    (state) => checkReaderAccess(world, state.node) ?? connectToEtcdMember(state),
   );
-  if (!answers) return 1;
-  const storage = isTalosctlFrom(13, world.scenario);
+  if (!responses) return 1;
+  const hasStorageColumns = isTalosctlAtLeast(13, world.scenario);
   const { leader, term, index } = world.etcd;
   const header = ['NODE', 'MEMBER', 'DB SIZE', 'IN USE', 'LEADER', 'RAFT INDEX', 'RAFT TERM'];
-  header.push('RAFT APPLIED INDEX', 'LEARNER', ...(storage ? ['PROTOCOL', 'STORAGE'] : []), 'ERRORS');
-  const rows = answers.map(({ target, state, value }) => [
+  header.push('RAFT APPLIED INDEX', 'LEARNER', ...(hasStorageColumns ? ['PROTOCOL', 'STORAGE'] : []), 'ERRORS');
+  const rows = responses.map(({ target, state, value }) => [
     target,
-    (value as Member).etcdMemberId,
+    (value as EtcdMemberNode).etcdMemberId,
     state.defragmented ? '21 MB' : '59 MB',
-    `21 MB (${state.defragmented ? '100.00' : inUse(world, state)}%)`,
+    `21 MB (${state.defragmented ? '100.00' : formatInUsePercent(world, state)}%)`,
     (state.etcdStranded ? null : leader) ?? '0'.repeat(16),
     String(index - state.raftLag),
     String(term),
     String(index - state.raftLag),
     String(state.learner),
-    ...(storage ? ['3.6.5', '3.6.0'] : []),
+    ...(hasStorageColumns ? ['3.6.5', '3.6.0'] : []),
     listStatusErrors(world, state, state.etcdStranded ? null : leader).join(', '),
   ]);
-  call.stdout(table([header, ...rows]));
+  call.stdout(formatGoTable([header, ...rows]));
   return 0;
 }
 
 /** The percentage differs slightly from member to member. */
-function inUse(world: World, state: NodeState): string {
+function formatInUsePercent(world: World, state: SimulatedNodeState): string {
   return (36.162 - 0.005 * world.nodes.indexOf(state)).toFixed(2);
 }
 
 /** IDs are hexadecimal in tables but decimal in the ERRORS column. An alarm ends with a space. */
-function listStatusErrors({ nodes }: World, state: NodeState, leader: string | null): readonly string[] {
+function listStatusErrors({ nodes }: World, state: SimulatedNodeState, leader: string | null): readonly string[] {
   // Real members repeat every member's alarms. The machines in the recordings reported only their own.
   const raised = (state.life ? nodes : [state])
     .filter(({ alarm, node }) => alarm && node.etcdMemberId !== null)
@@ -85,21 +92,21 @@ function listStatusErrors({ nodes }: World, state: NodeState, leader: string | n
 const toUrlHost = (address: string): string => (address.includes(':') ? `[${address}]` : address);
 
 /** Each queried node repeats the whole list. */
-async function members(call: Call): Promise<number> {
+async function simulateEtcdMembers(call: TalosctlCall): Promise<number> {
   const { scenario, etcd: state } = call.world;
   const isRefused = scenario.life && state.leader === null;
   // This delay was recorded on a real control plane.
   if (isRefused) await call.wait(3000);
-  const answers = await requestAllNodes(call, 'error getting members', (node) => {
+  const responses = await requestAllNodes(call, 'error getting members', (node) => {
     const member = connectToEtcdMember(node);
     return 'error' in member || !(isRefused || node.etcdStranded)
       ? member
-      : rpcError('Unknown', 'etcdserver: no leader');
+      : createRpcError('Unknown', 'etcdserver: no leader');
   });
-  if (!answers) return 1;
+  if (!responses) return 1;
   const header = ['NODE', 'ID', 'HOSTNAME', 'PEER URLS', 'CLIENT URLS', 'LEARNER'];
-  const rows = answers.flatMap(({ target }) =>
-    listedMembers(call.world).map(({ id, state: { node, hostname, learner } }) => [
+  const rows = responses.flatMap(({ target }) =>
+    listAllEtcdMembers(call.world).map(({ id, state: { node, hostname, learner } }) => [
       target,
       id,
       hostname,
@@ -108,21 +115,21 @@ async function members(call: Call): Promise<number> {
       String(learner),
     ]),
   );
-  call.stdout(table([header, ...rows]));
+  call.stdout(formatGoTable([header, ...rows]));
   return 0;
 }
 
-async function alarms(call: Call): Promise<number> {
+async function simulateAlarmList(call: TalosctlCall): Promise<number> {
   const { world } = call;
-  const answers = await requestAllNodes(
+  const responses = await requestAllNodes(
     call,
     'error getting alarms',
-    (state) => refusal(world, state.node) ?? connectToEtcdMember(state),
+    (state) => checkReaderAccess(world, state.node) ?? connectToEtcdMember(state),
   );
-  if (!answers) return 1;
-  showAlarms(
+  if (!responses) return 1;
+  printEtcdAlarms(
     call,
-    answers.map(({ target }) => target),
+    responses.map(({ target }) => target),
   );
   return 0;
 }

@@ -1,51 +1,73 @@
-import { type Call, clientProblem, dialEndpoint, fail, nodeError, targets, waitForDials } from '../call.ts';
-import type { LogLine } from '../kernel-lines.ts';
-import { getSimulatedContainerLog, getSimulatedServiceLog, keptLines, type ServiceLog } from '../logs.ts';
-import { isTalosctlFrom } from '../scenario.ts';
-import { brokenStream, follow, remember, type Subscription, signalNotice, subscribe } from '../stream.ts';
+import {
+  dialEndpoint,
+  failCall,
+  findClientError,
+  formatNodeError,
+  getTargetNodes,
+  type TalosctlCall,
+  waitForDials,
+} from '../call.ts';
+import type { SimulatedLogLine } from '../kernel-lines.ts';
+import { getSimulatedContainerLog, getSimulatedServiceLog, maxRetainedLogLines, type ServiceLog } from '../logs.ts';
+import { isTalosctlAtLeast } from '../scenario.ts';
+import {
+  brokenStreamMessage,
+  followStream,
+  memoizePerNode,
+  type NodeSubscription,
+  signalReceivedMessage,
+  subscribeToNodes,
+} from '../stream.ts';
 import type { World } from '../world-state.ts';
-import { createLogCut, type LogCut } from './dmesg.ts';
+import { createLogCutFault, type LogCutFault } from './dmesg.ts';
 
 /** A line this long hangs talosctl up to 1.13, because `bufio.Scanner` gives up (observed with 1.13.3). */
 const maxLineBytes = 65_536;
 
 /** Simulates `logs [-k] NAME [-f] [--tail N]`, one node after another. A node's failure is reported at once. */
-export async function logs(call: Call): Promise<number> {
+export async function simulateLogs(call: TalosctlCall): Promise<number> {
   const [, service, ...rest] = call.line.words;
   if (service === undefined || rest.length > 0) {
-    return fail(call, `accepts 1 arg(s), received ${call.line.words.length - 1}`);
+    return failCall(call, `accepts 1 arg(s), received ${call.line.words.length - 1}`);
   }
-  const problem = clientProblem(call);
-  if (problem) return fail(call, problem);
+  const problem = findClientError(call);
+  if (problem) return failCall(call, problem);
   const unreachable = await dialEndpoint(call);
   if (unreachable) {
-    return fail(call, nodeError(call, targets(call)[0] ?? '', unreachable, `error fetching logs: ${unreachable}`));
+    return failCall(
+      call,
+      formatNodeError(call, getTargetNodes(call)[0] ?? '', unreachable, `error fetching logs: ${unreachable}`),
+    );
   }
-  const opened = subscribe(call).map((one) => registered(call, one, service));
-  const print = createPrinter(call);
+  const subscriptions = subscribeToNodes(call).map((one) => failIfLogMissing(call, one, service));
+  const print = createLogPrinter(call);
   const { line, world } = call;
-  const count = line.tail === null || line.tail < 0 ? keptLines : line.tail;
-  for (const { target, loss } of opened) {
-    if (!loss) await print(target, logOn(call, world, target)?.tail(count, world.now) ?? []);
+  const count = line.tail === null || line.tail < 0 ? maxRetainedLogLines : line.tail;
+  for (const { target, loss } of subscriptions) {
+    if (!loss) await print(target, getRequestedLog(call, world, target)?.tail(count, world.now) ?? []);
   }
-  return line.follow ? followLogs(call, opened, print) : reportNodeFailures(call, opened);
+  return line.follow ? followLogs(call, subscriptions, print) : reportNodeFailures(call, subscriptions);
 }
 
-async function reportNodeFailures(call: Call, opened: readonly Subscription[]): Promise<number> {
-  const all = opened.map(({ target }) => target);
+async function reportNodeFailures(call: TalosctlCall, subscriptions: readonly NodeSubscription[]): Promise<number> {
+  const all = subscriptions.map(({ target }) => target);
   await waitForDials(call, all);
-  const errors = opened.flatMap(({ target, loss }) =>
-    loss ? [`${nodeError(call, target, loss.error, `ERROR: ${loss.error}`)}\n`] : [],
+  const errors = subscriptions.flatMap(({ target, loss }) =>
+    loss ? [`${formatNodeError(call, target, loss.error, `ERROR: ${loss.error}`)}\n`] : [],
   );
   for (const error of errors) call.stderr(error);
   return errors.length > 0 ? 1 : 0;
 }
 
-async function followLogs(call: Call, opened: readonly Subscription[], print: Printer): Promise<number> {
+async function followLogs(
+  call: TalosctlCall,
+  subscriptions: readonly NodeSubscription[],
+  print: LogPrinter,
+): Promise<number> {
   let exitCode = 0;
-  const cut = createLogCut(call);
-  const log = remember((world, { target }) => logOn(call, world, target));
-  const ending = await follow(call, opened, {
+  const cut = createLogCutFault(call);
+  const log = memoizePerNode((world, { target }) => getRequestedLog(call, world, target));
+  const ending = await followStream(call, subscriptions, {
     read: (one, world, from, to) => {
       // A stream opened before a reboot does not receive what the machine writes afterwards.
       if (world.byName.get(one.target)?.bootedAt !== one.bootedAt) return;
@@ -53,15 +75,15 @@ async function followLogs(call: Call, opened: readonly Subscription[], print: Pr
     },
     lost: (error, target) => {
       exitCode = 1;
-      call.stderr(`${nodeError(call, target, error, `ERROR: ${error}`)}\n`);
+      call.stderr(`${formatNodeError(call, target, error, `ERROR: ${error}`)}\n`);
     },
     isCut: cut.isDue,
   });
-  if (ending === 'signal') call.stderr(signalNotice);
-  return ending === 'endpoint' ? fail(call, `error getting logs: ${brokenStream}`) : exitCode;
+  if (ending === 'signal') call.stderr(signalReceivedMessage);
+  return ending === 'endpoint' ? failCall(call, `error getting logs: ${brokenStreamMessage}`) : exitCode;
 }
 
-function logOn({ line }: Call, world: World, target: string): ServiceLog | null {
+function getRequestedLog({ line }: TalosctlCall, world: World, target: string): ServiceLog | null {
   const [, name = ''] = line.words;
   const state = world.byName.get(target);
   if (!state) return null;
@@ -69,19 +91,19 @@ function logOn({ line }: Call, world: World, target: string): ServiceLog | null 
 }
 
 /** A log that the machine does not have is reported like a failed node. */
-function registered(call: Call, subscription: Subscription, name: string): Subscription {
-  if (subscription.loss || logOn(call, call.world, subscription.target)) return subscription;
+function failIfLogMissing(call: TalosctlCall, subscription: NodeSubscription, name: string): NodeSubscription {
+  if (subscription.loss || getRequestedLog(call, call.world, subscription.target)) return subscription;
   const error = call.line.kubernetes
     ? `rpc error: code = Unknown desc = container ${JSON.stringify(name)} not found`
     : `rpc error: code = NotFound desc = log ${JSON.stringify(name)} was not registered`;
   return { ...subscription, loss: { at: call.world.now, error } };
 }
 
-type Printer = (target: string, lines: readonly LogLine[], cut?: LogCut | null) => Promise<void>;
+type LogPrinter = (target: string, lines: readonly SimulatedLogLine[], cut?: LogCutFault | null) => Promise<void>;
 
-function createPrinter(call: Call): Printer {
+function createLogPrinter(call: TalosctlCall): LogPrinter {
   return async (target, lines, cut = null) => {
-    const mayStall = !isTalosctlFrom(14, call.world.scenario);
+    const mayStall = !isTalosctlAtLeast(14, call.world.scenario);
     const stall = mayStall ? lines.findIndex(({ text }) => text.length >= maxLineBytes) : -1;
     const readable = stall === -1 ? lines : lines.slice(0, stall);
     const text = readable.map((line) => `${target}: ${line.text}\n`).join('');

@@ -1,8 +1,8 @@
-import { type Call, requestAllNodes } from '../call.ts';
-import { humanBytes } from '../go-format.ts';
-import type { NodeState, World } from '../world-state.ts';
+import { requestAllNodes, type TalosctlCall } from '../call.ts';
+import { humanizeBytes } from '../go-format.ts';
+import type { SimulatedNodeState, World } from '../world-state.ts';
 
-interface Entry {
+interface ProcessTemplate {
   readonly command: string;
   /** This is the index of the parent process, or null for the first process. */
   readonly parent: number | null;
@@ -10,7 +10,7 @@ interface Entry {
 }
 
 /** These are in the order of their process IDs. */
-const entries: readonly Entry[] = [
+const processTemplates: readonly ProcessTemplate[] = [
   { command: '/sbin/init', parent: null },
   { command: '/usr/bin/containerd', parent: 0 },
   { command: '/usr/bin/systemd-udevd', parent: 0 },
@@ -26,9 +26,9 @@ const entries: readonly Entry[] = [
   { command: 'nginx: master process', parent: 6 },
 ];
 
-const pidAt = (at: number): number => 1 + 431 * at;
+const getPidForIndex = (at: number): number => 1 + 431 * at;
 
-interface Running {
+interface RunningProcess {
   readonly pid: number;
   readonly parent: number;
   readonly threads: number;
@@ -39,20 +39,20 @@ interface Running {
 }
 
 /** Each process uses 1 to 5% of a CPU, which fluctuates slightly with `life` on. */
-function getCpuSeconds(at: number, { bootedAt, life }: NodeState, now: number): number {
+function getCpuSeconds(at: number, { bootedAt, life }: SimulatedNodeState, now: number): number {
   const share = 0.01 * ((at % 5) + 1);
   const uptime = life ? Math.max(0, now - bootedAt) / 1000 : 187_200;
   return share * (uptime + (life ? 20 * (1 - Math.cos(uptime / 30 + at)) : 0));
 }
 
-function running({ now }: World, state: NodeState): readonly Running[] {
+function listProcesses({ now }: World, state: SimulatedNodeState): readonly RunningProcess[] {
   const { role, hostname } = state.node;
-  return entries.flatMap(({ command, parent, isOfControlPlane }, at): readonly Running[] => {
+  return processTemplates.flatMap(({ command, parent, isOfControlPlane }, at): readonly RunningProcess[] => {
     if (isOfControlPlane && role !== 'controlplane') return [];
     return [
       {
-        pid: pidAt(at),
-        parent: parent === null ? 0 : pidAt(parent),
+        pid: getPidForIndex(at),
+        parent: parent === null ? 0 : getPidForIndex(parent),
         threads: at + 4,
         cpuSeconds: getCpuSeconds(at, state, now),
         virtualBytes: 2 ** 28 * (at + 1),
@@ -64,7 +64,7 @@ function running({ now }: World, state: NodeState): readonly Running[] {
 }
 
 /** As in `talosctl processes`, columns are two spaces apart and the last one is not padded. */
-function columns(rows: readonly (readonly string[])[]): string {
+function formatColumns(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => [...(row[column] ?? '')].length)));
   const line = (row: readonly string[]): string =>
     row.map((cell, at) => (at === row.length - 1 ? cell : cell.padEnd((widths[at] ?? 0) + 2))).join('');
@@ -72,11 +72,11 @@ function columns(rows: readonly (readonly string[])[]): string {
 }
 
 /** Simulates `processes`, sorted by descending memory use. The LABEL column was added in talosctl 1.8. */
-export async function processes(call: Call): Promise<number> {
-  const answers = await requestAllNodes(call, 'error getting processes', (state) => running(call.world, state));
-  if (!answers) return 1;
+export async function simulateProcesses(call: TalosctlCall): Promise<number> {
+  const responses = await requestAllNodes(call, 'error getting processes', (state) => listProcesses(call.world, state));
+  if (!responses) return 1;
   const hasLabels = call.world.scenario.talosctlVersion !== '1.6.4';
-  const rows = answers.flatMap(({ target, value }) =>
+  const rows = responses.flatMap(({ target, value }) =>
     value
       .toSorted((a, b) => b.residentBytes - a.residentBytes)
       .map((one) => [
@@ -85,28 +85,28 @@ export async function processes(call: Call): Promise<number> {
         'S',
         String(one.threads),
         one.cpuSeconds.toFixed(2),
-        humanBytes(one.virtualBytes),
-        humanBytes(one.residentBytes),
+        humanizeBytes(one.virtualBytes),
+        humanizeBytes(one.residentBytes),
         ...(hasLabels ? [''] : []),
         one.command,
       ]),
   );
   const header = ['NODE', 'PID', 'STATE', 'THREADS', 'CPU-TIME', 'VIRTMEM', 'RESMEM'];
-  call.stdout(columns([[...header, ...(hasLabels ? ['LABEL'] : []), 'COMMAND'], ...rows]));
+  call.stdout(formatColumns([[...header, ...(hasLabels ? ['LABEL'] : []), 'COMMAND'], ...rows]));
   return 0;
 }
 
 /** The kernel names a process after the last part of its path. */
-const getProcessName = ({ command }: Running): string => command.split(' ')[0]?.split('/').at(-1) ?? '';
+const getProcessName = ({ command }: RunningProcess): string => command.split(' ')[0]?.split('/').at(-1) ?? '';
 
-export function findPidByName(world: World, state: NodeState, name: string): number | null {
-  return running(world, state).find((one) => getProcessName(one) === name)?.pid ?? null;
+export function findPidByName(world: World, state: SimulatedNodeState, name: string): number | null {
+  return listProcesses(world, state).find((one) => getProcessName(one) === name)?.pid ?? null;
 }
 
 /** Returns the part of /proc/PID/stat that talos-tui reads, or null if there is no such process. */
-export function readProcStat(world: World, state: NodeState, path: string): string | null {
+export function readProcStat(world: World, state: SimulatedNodeState, path: string): string | null {
   const pid = /^\/proc\/(\d+)\/stat$/.exec(path)?.[1];
-  const match = running(world, state).find((one) => String(one.pid) === pid);
+  const match = listProcesses(world, state).find((one) => String(one.pid) === pid);
   if (!match) return null;
   return `${match.pid} (${getProcessName(match)}) S ${match.parent} ${match.pid} ${match.pid} 0 -1 4194560`;
 }

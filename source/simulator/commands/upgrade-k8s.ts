@@ -1,10 +1,10 @@
-import { type Call, fail, getClientRole, reachOne } from '../call.ts';
+import { connectToSingleNode, failCall, getClientRole, type TalosctlCall } from '../call.ts';
 import type { FaultName } from '../fault-catalogue.ts';
-import type { Fields } from '../generate/documents.ts';
-import { staticPods } from '../static-pods.ts';
+import type { YamlMapping } from '../generate/documents.ts';
+import { buildStaticPodResources } from '../static-pods.ts';
 
 /** These are talosctl's errors when it cannot update the manifests, as reported by users. */
-const failures: Partial<Record<FaultName, string>> = {
+const manifestErrorsByFault: Partial<Record<FaultName, string>> = {
   'manifests-immutable': `1 error(s) occurred:
 	DaemonSet.apps "kube-proxy" is invalid: spec.selector: Invalid value: {"matchLabels":{"k8s-app":"kube-proxy","tier":"node"}}: field is immutable`,
   'manifests-conflict': `error applying manifests: apply of "apps/v1.DaemonSet/kube-system/kube-proxy" has failed: Apply failed with 1 conflict: conflict with "kubectl-edit" using apps/v1: .spec.template.spec.containers[name="kube-proxy"].command
@@ -16,92 +16,98 @@ resourceManager returned "unchanged" for unexpected object ClusterRoleBinding/ar
 };
 
 /** A change to an immutable field is detected before anything is applied, so a dry run fails too. */
-const inDryRun: readonly FaultName[] = ['manifests-immutable', 'manifests-dns-address'];
+const dryRunFaults: readonly FaultName[] = ['manifests-immutable', 'manifests-dns-address'];
 
 /**
  * Supports only the running version, as used to update the manifests: it sets the kube-proxy image and applies them. As
  * in Talos, even a dry run sends each control plane its active configuration again.
  */
-export async function upgradeKubernetes(call: Call): Promise<number> {
+export async function simulateUpgradeK8s(call: TalosctlCall): Promise<number> {
   const { line, world } = call;
-  const state = await reachOne(call, 'upgrade-k8s');
-  if ('problem' in state) return fail(call, state.problem);
-  if ('error' in state) return fail(call, state.error);
+  const state = await connectToSingleNode(call, 'upgrade-k8s');
+  if ('problem' in state) return failCall(call, state.problem);
+  if ('error' in state) return failCall(call, state.error);
   if (getClientRole(world) !== 'os:admin') {
-    return fail(call, 'rpc error: code = PermissionDenied desc = not authorized');
+    return failCall(call, 'rpc error: code = PermissionDenied desc = not authorized');
   }
   const { to, dryRun, proxyImage } = line.kubernetesUpgrade;
   const planes = world.nodes.filter(({ node }) => node.role === 'controlplane');
-  if (planes.flatMap(staticPods).some(({ spec }) => !JSON.stringify(spec).includes(`:v${to}"`))) {
-    return fail(call, 'the practice cluster only updates manifests, to the version of its control planes');
+  if (planes.flatMap(buildStaticPodResources).some(({ spec }) => !JSON.stringify(spec).includes(`:v${to}"`))) {
+    return failCall(call, 'the practice cluster only updates manifests, to the version of its control planes');
   }
-  if (has(call, 'manifests-old-talosctl')) {
+  if (hasFault(call, 'manifests-old-talosctl')) {
     const minor = to.replace(/\.\d+$/, '');
-    return fail(call, `unsupported upgrade path ${minor}->${minor} (from "${to}" to "${to}")`);
+    return failCall(call, `unsupported upgrade path ${minor}->${minor} (from "${to}" to "${to}")`);
   }
-  const { patchNode, listActiveDocumentKinds } = await import('../apply/node-configuration.ts');
-  const isEach = (message: string): void => {
+  const { patchNodeConfiguration, listActiveDocumentKinds } = await import('../apply/node-configuration.ts');
+  const printForEachNode = (message: string): void => {
     for (const { node } of planes) call.stdout(` > ${JSON.stringify(node.address)}: ${message}\n`);
   };
   for (const part of ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']) {
     call.stdout(`updating ${JSON.stringify(part)} to version ${JSON.stringify(to)}\n`);
-    isEach('starting update');
+    printForEachNode('starting update');
   }
   call.stdout(`updating kube-proxy to version ${JSON.stringify(to)}\n`);
   const image = `${proxyImage ?? 'registry.k8s.io/kube-proxy'}:v${to}`;
   for (const plane of planes) {
     const isNew = listActiveDocumentKinds(call, plane).includes('KubeProxyConfig');
-    const patch: Fields = isNew
+    const patch: YamlMapping = isNew
       ? { apiVersion: 'v1alpha1', kind: 'KubeProxyConfig', image }
       : { cluster: { proxy: { image } } };
-    patchNode(call, plane, dryRun ? null : patch);
+    patchNodeConfiguration(call, plane, dryRun ? null : patch);
   }
-  isEach(dryRun ? 'starting update\n > skipped in dry-run' : 'starting update');
-  return updateManifests(call);
+  printForEachNode(dryRun ? 'starting update\n > skipped in dry-run' : 'starting update');
+  return simulateManifestUpdate(call);
 }
 
-const has = ({ world }: Call, fault: FaultName): boolean => world.faults.some(({ name }) => name === fault);
+const hasFault = ({ world }: TalosctlCall, fault: FaultName): boolean =>
+  world.faults.some(({ name }) => name === fault);
 
-async function updateManifests(call: Call): Promise<number> {
+async function simulateManifestUpdate(call: TalosctlCall): Promise<number> {
   const { dryRun, prunes } = call.line.kubernetesUpgrade;
-  if (has(call, 'manifests-hang') && !dryRun) await call.wait(Number.POSITIVE_INFINITY);
-  const failed = call.world.faults.find(({ name }) => name in failures && (!dryRun || inDryRun.includes(name)));
+  if (hasFault(call, 'manifests-hang') && !dryRun) await call.wait(Number.POSITIVE_INFINITY);
+  const failed = call.world.faults.find(
+    ({ name }) => name in manifestErrorsByFault && (!dryRun || dryRunFaults.includes(name)),
+  );
   if (failed) {
     call.stdout('updating manifests\n');
-    return fail(call, failures[failed.name] ?? '');
+    return failCall(call, manifestErrorsByFault[failed.name] ?? '');
   }
-  call.stdout(dryRun ? previewed(prunes) : updated(prunes));
+  call.stdout(dryRun ? formatDryRunOutput(prunes) : formatUpdateOutput(prunes));
   return 0;
 }
 
-function change(action: string, version: string, subject: string, lines: readonly string[]): string {
+function formatObjectDiff(action: string, version: string, subject: string, lines: readonly string[]): string {
   const [before, after] = ['-', '+'].map((mark) => lines.filter((line) => line.startsWith(mark)).length);
   const hunk = `@@ -1,${before} +${after === 0 ? 0 : 1},${after} @@`;
   const path = `${version}.${subject}`;
   return [` < ${action} ${subject}`, `--- a/${path}`, `+++ b/${path}`, hunk, ...lines, '', ''].join('\n');
 }
 
-const configured = (subject: string): string =>
-  change('configured', 'apps/v1', subject, ['-        image: old', '+        image: new']);
+const formatConfiguredObject = (subject: string): string =>
+  formatObjectDiff('configured', 'apps/v1', subject, ['-        image: old', '+        image: new']);
 
-const gone = (action: string): string =>
-  change(action, 'v1', 'ConfigMap/kube-system/kubeconfig-in-cluster', ['-apiVersion: v1', '-kind: ConfigMap']);
+const formatDeletedObject = (action: string): string =>
+  formatObjectDiff(action, 'v1', 'ConfigMap/kube-system/kubeconfig-in-cluster', [
+    '-apiVersion: v1',
+    '-kind: ConfigMap',
+  ]);
 
 /** kube-proxy is absent, because its manifest comes from the configuration, which a dry run leaves unchanged. */
-const previewed = (prunes: boolean): string =>
+const formatDryRunOutput = (prunes: boolean): string =>
   [
     'updating manifests (dry run)\n',
-    prunes ? gone('Pruned') : '',
-    configured('Deployment/kube-system/coredns'),
+    prunes ? formatDeletedObject('Pruned') : '',
+    formatConfiguredObject('Deployment/kube-system/coredns'),
     ' < unchanged Service/kube-system/kube-dns\n',
   ].join('');
 
-const updated = (prunes: boolean): string =>
+const formatUpdateOutput = (prunes: boolean): string =>
   [
     'updating manifests\n',
-    configured('DaemonSet/kube-system/kube-proxy'),
-    configured('Deployment/kube-system/coredns'),
+    formatConfiguredObject('DaemonSet/kube-system/kube-proxy'),
+    formatConfiguredObject('Deployment/kube-system/coredns'),
     ' > skipped Service/kube-system/kube-dns: no changes\n',
-    prunes ? gone('deleted') : '',
+    prunes ? formatDeletedObject('deleted') : '',
     'waiting for kubernetes objects to be fully reconciled\ndone\n',
   ].join('');

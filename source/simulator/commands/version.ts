@@ -1,35 +1,35 @@
-import { type Call, fail, requestAllNodes } from '../call.ts';
-import { waitingMachine } from '../insecure.ts';
-import { isTalosctlFrom, type Scenario } from '../scenario.ts';
-import type { NodeState } from '../world-state.ts';
+import { failCall, requestAllNodes, type TalosctlCall } from '../call.ts';
+import { findMaintenanceMachine } from '../insecure.ts';
+import { isTalosctlAtLeast, type Scenario } from '../scenario.ts';
+import type { SimulatedNodeState } from '../world-state.ts';
 
 /** Supports `--short`, `--client` and `--json`. */
-export async function version(call: Call): Promise<number> {
+export async function simulateVersion(call: TalosctlCall): Promise<number> {
   const { line, world } = call;
   if (!line.json) {
-    call.stdout(`Client:\n${clientVersion(world.scenario, line.short)}`);
+    call.stdout(`Client:\n${formatClientVersion(world.scenario, line.short)}`);
     if (line.client) return 0;
     call.stdout('Server:\n');
   }
-  if (line.power.insecure) return ofWaiting(call);
-  const answers = await requestAllNodes(call, 'error getting version', serverVersion);
-  for (const { target, value } of answers ?? []) {
-    call.stdout(line.json ? asJson(target, value, world.scenario) : asText(target, value));
+  if (line.power.insecure) return printMaintenanceVersion(call);
+  const responses = await requestAllNodes(call, 'error getting version', getServerVersion);
+  for (const { target, value } of responses ?? []) {
+    call.stdout(line.json ? formatVersionJson(target, value, world.scenario) : formatVersionText(target, value));
   }
-  return answers ? 0 : 1;
+  return responses ? 0 : 1;
 }
 
 /** Talos reports its version in maintenance mode from 1.13 on. */
-function ofWaiting(call: Call): number {
+function printMaintenanceVersion(call: TalosctlCall): number {
   const { line, world } = call;
-  const waiting = waitingMachine(call);
+  const waiting = findMaintenanceMachine(call);
   const [target = ''] = line.nodes;
-  const isNew = isTalosctlFrom(14, world.scenario);
+  const isNew = isTalosctlAtLeast(14, world.scenario);
   if ('error' in waiting) {
-    return fail(call, `error getting version${isNew ? ` from node ${target}` : ''}: ${waiting.error}`);
+    return failCall(call, `error getting version${isNew ? ` from node ${target}` : ''}: ${waiting.error}`);
   }
-  const value = serverVersion(waiting.state);
-  call.stdout(line.json ? asJson(target, value, world.scenario) : asText(target, value));
+  const value = getServerVersion(waiting.state);
+  call.stdout(line.json ? formatVersionJson(target, value, world.scenario) : formatVersionText(target, value));
   return 0;
 }
 
@@ -41,14 +41,14 @@ interface ServerVersion {
   readonly arch: string;
 }
 
-function clientVersion(scenario: Scenario, short: boolean): string {
+function formatClientVersion(scenario: Scenario, short: boolean): string {
   const tag = `v${scenario.talosctlVersion}`;
   if (short) return `Talos ${tag}\n`;
   return `\tTag:         ${tag}\n\tSHA:         undefined\n\tBuilt:       \n\tGo version:  go1.26.8\n\tOS/Arch:     linux/amd64\n`;
 }
 
 /** The build hashes are made up and depend only on the version, as in the recordings. */
-const builds: Readonly<Record<string, string>> = {
+const buildHashByVersion: Readonly<Record<string, string>> = {
   'v1.6.1': '1be48547',
   'v1.9.3': '83f95ac2',
   'v1.13.1': '423b4922',
@@ -56,24 +56,24 @@ const builds: Readonly<Record<string, string>> = {
   'v1.14.0-rc.1': '723f5e12',
 };
 
-function serverVersion({ node }: NodeState): ServerVersion {
-  const sha = builds[node.talosVersion] ?? '00000000';
+function getServerVersion({ node }: SimulatedNodeState): ServerVersion {
+  const sha = buildHashByVersion[node.talosVersion] ?? '00000000';
   return { tag: node.talosVersion, sha, goVersion: 'go1.26.1', os: 'linux', arch: node.architecture };
 }
 
-function asText(target: string, { tag, sha, goVersion, os, arch }: ServerVersion): string {
+function formatVersionText(target: string, { tag, sha, goVersion, os, arch }: ServerVersion): string {
   return `\tNODE:        ${target}\n\tTag:         ${tag}\n\tSHA:         ${sha}\n\tBuilt:       \n\tGo version:  ${goVersion}\n\tOS/Arch:     ${os}/${arch}\n\tEnabled:     RBAC\n`;
 }
 
 /** protojson varies its spacing by build. The recorded talosctl 1.13.3 prints a space after each comma. */
-function asJson(target: string, version: ServerVersion, scenario: Scenario): string {
-  const comma = isTalosctlFrom(13, scenario) ? ', ' : ',';
+function formatVersionJson(target: string, version: ServerVersion, scenario: Scenario): string {
+  const comma = isTalosctlAtLeast(13, scenario) ? ', ' : ',';
   const object = (entries: readonly string[]) => `{${entries.join(comma)}}`;
   const fields = (values: object) =>
     object(Object.entries(values).map(([key, value]) => `"${key}":${JSON.stringify(value)}`));
   const platform = { name: scenario.platform, mode: 'metal' };
   return `${object([
-    ...(isTalosctlFrom(14, scenario) ? [] : [`"metadata":${fields({ hostname: target })}`]),
+    ...(isTalosctlAtLeast(14, scenario) ? [] : [`"metadata":${fields({ hostname: target })}`]),
     `"version":${fields(version)}`,
     `"platform":${fields(platform)}`,
     `"features":${fields({ rbac: true })}`,

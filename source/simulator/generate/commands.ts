@@ -1,66 +1,72 @@
 import path from 'node:path';
 import process from 'node:process';
 import { parse, stringify } from 'yaml';
-import type { Files } from '../call.ts';
-import { multiError } from '../go-format.ts';
+import type { CallerFileSystem } from '../call.ts';
+import { formatMultiError } from '../go-format.ts';
 import type { TalosctlVersion } from '../scenario.ts';
 import {
-  type Fields,
+  applyStrategicMerge,
+  type DocumentError,
   getDocumentKind,
-  isFields,
-  type Problem,
-  parseDocuments,
-  patched,
+  isYamlMapping,
+  parseTalosDocuments,
+  stringifyTalosDocuments,
   validateTalosDocuments,
-  writeDocuments,
+  type YamlMapping,
 } from './documents.ts';
 import {
+  extractSecretsBundle,
+  findMissingSecret,
+  type GenConfigOptions,
+  type GeneratedRole,
+  generateFakeSecrets,
   generateFakeTalosconfig,
-  machineDocuments,
-  missingSecret,
-  newSecrets,
-  type Role,
-  secretsIn,
-  type Wanted,
+  generateMachineDocuments,
 } from './machine.ts';
-import { type Options, readOptions } from './options.ts';
+import { type OfflineCommandOptions, parseOfflineOptions } from './options.ts';
 
 /** These commands work only on files and contact no node. */
-export interface Desk {
-  readonly files: Files;
+export interface OfflineCommandContext {
+  readonly files: CallerFileSystem;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
   readonly talosctlVersion: TalosctlVersion;
 }
 
 /** Runs `gen secrets`, `gen config`, `machineconfig patch` or `validate`, and returns the exit code. */
-export function generate(argv: readonly string[], desk: Desk): number {
+export function runOfflineCommand(argv: readonly string[], context: OfflineCommandContext): number {
   const [name = '', ...rest] = argv;
-  const isLong = name !== 'validate';
-  const command = isLong ? `${name} ${rest[0]}` : name;
-  const run = Object.hasOwn(commands, command) ? commands[command] : undefined;
+  const hasSubcommand = name !== 'validate';
+  const command = hasSubcommand ? `${name} ${rest[0]}` : name;
+  const run = Object.hasOwn(offlineCommandHandlers, command) ? offlineCommandHandlers[command] : undefined;
   const problem = run
-    ? run(isLong ? rest.slice(1) : rest, desk)
+    ? run(hasSubcommand ? rest.slice(1) : rest, context)
     : `unknown command ${JSON.stringify(rest[0] ?? '')} for "talosctl ${name}"`;
-  if (problem !== null) desk.stderr(`${problem}\n`);
+  if (problem !== null) context.stderr(`${problem}\n`);
   return problem === null ? 0 : 1;
 }
 
 /** Returns an error message, or null on success. */
-type Command = (argv: readonly string[], desk: Desk) => string | null;
+type OfflineCommandHandler = (argv: readonly string[], context: OfflineCommandContext) => string | null;
 
-const commands: Readonly<Record<string, Command>> = {
-  'gen secrets': genSecrets,
-  'gen config': genConfig,
-  'machineconfig patch': patch,
-  'mc patch': patch,
-  validate,
+const offlineCommandHandlers: Readonly<Record<string, OfflineCommandHandler>> = {
+  'gen secrets': simulateGenSecrets,
+  'gen config': simulateGenConfig,
+  'machineconfig patch': simulateConfigPatch,
+  'mc patch': simulateConfigPatch,
+  validate: simulateValidate,
 };
 
-const force = { '--force': '-f' } as const;
+const forceSwitch = { '--force': '-f' } as const;
 
 /** Returns an error if the file exists and `--force` was not given. */
-function written({ files }: Desk, file: string, text: string, mode: number, options: Options): string | null {
+function writeNewFile(
+  { files }: OfflineCommandContext,
+  file: string,
+  text: string,
+  mode: number,
+  options: OfflineCommandOptions,
+): string | null {
   if (files.has(file) && !options.has('--force')) {
     return `file ${JSON.stringify(file)} already exists, use --force to overwrite`;
   }
@@ -69,24 +75,24 @@ function written({ files }: Desk, file: string, text: string, mode: number, opti
   return null;
 }
 
-const asYaml = (value: Fields): string => stringify(value, { indent: 4, lineWidth: 0 });
+const toYaml = (value: YamlMapping): string => stringify(value, { indent: 4, lineWidth: 0 });
 
-function genSecrets(argv: readonly string[], desk: Desk): string | null {
-  const valued = { '--output-file': '-o', '--talos-version': null, '--from-controlplane-config': null };
-  const options = readOptions(argv, valued, force);
+function simulateGenSecrets(argv: readonly string[], context: OfflineCommandContext): string | null {
+  const valueFlags = { '--output-file': '-o', '--talos-version': null, '--from-controlplane-config': null };
+  const options = parseOfflineOptions(argv, valueFlags, forceSwitch);
   if ('problem' in options) return options.problem;
   const given = options.last('--from-controlplane-config');
-  const documents = given === null ? [] : readFile(given, desk);
+  const documents = given === null ? [] : readConfigDocuments(given, context);
   if ('problem' in documents) return documents.problem;
   const main = documents.find((one) => getDocumentKind(one) === '');
   const file = options.last('--output-file') ?? 'secrets.yaml';
-  const text = asYaml(main ? secretsIn(main) : newSecrets());
-  if (file !== '-') return written(desk, file, text, 0o600, options);
-  desk.stdout(text);
+  const text = toYaml(main ? extractSecretsBundle(main) : generateFakeSecrets());
+  if (file !== '-') return writeNewFile(context, file, text, 0o600, options);
+  context.stdout(text);
   return null;
 }
 
-const ofConfig = {
+const genConfigValueFlags = {
   '--with-secrets': null,
   '--install-disk': null,
   '--install-image': null,
@@ -101,8 +107,8 @@ const ofConfig = {
   '--output': '-o',
 } as const;
 
-const switchesOfConfig = {
-  ...force,
+const genConfigSwitches = {
+  ...forceSwitch,
   '--with-docs': null,
   '--with-examples': null,
   '--with-cluster-discovery': null,
@@ -110,28 +116,28 @@ const switchesOfConfig = {
 
 const outputTypes = ['controlplane', 'worker', 'talosconfig'] as const;
 
-function genConfig(argv: readonly string[], desk: Desk): string | null {
-  const options = readOptions(argv, ofConfig, switchesOfConfig);
+function simulateGenConfig(argv: readonly string[], context: OfflineCommandContext): string | null {
+  const options = parseOfflineOptions(argv, genConfigValueFlags, genConfigSwitches);
   if ('problem' in options) return options.problem;
   const [clusterName, endpoint, ...more] = options.words;
   if (clusterName === undefined || endpoint === undefined || more.length > 0) {
     return `accepts 2 arg(s), received ${options.words.length}`;
   }
-  const wrong = endpointProblem(endpoint);
-  if (wrong !== null) return wrong;
+  const endpointError = findEndpointError(endpoint);
+  if (endpointError !== null) return endpointError;
   const types = options.all('--output-types').flatMap((list) => list.split(','));
-  const strange = types.filter((type) => !(outputTypes as readonly string[]).includes(type));
-  if (strange.length > 0) {
-    return multiError(strange.map((type) => `invalid output type: ${JSON.stringify(type)}`));
+  const invalidTypes = types.filter((type) => !(outputTypes as readonly string[]).includes(type));
+  if (invalidTypes.length > 0) {
+    return formatMultiError(invalidTypes.map((type) => `invalid output type: ${JSON.stringify(type)}`));
   }
-  const secrets = secretsFor(options, desk);
+  const secrets = loadOrCreateSecrets(options, context);
   if ('problem' in secrets) return String(secrets.problem);
-  desk.stderr('generating PKI and tokens\n');
-  const wanted = toGenConfigOptions({ clusterName, endpoint, secrets }, options, desk);
-  return writeOutputs(types.length > 0 ? types : outputTypes, wanted, options, desk);
+  context.stderr('generating PKI and tokens\n');
+  const request = toGenConfigOptions({ clusterName, endpoint, secrets }, options, context);
+  return writeGeneratedFiles(types.length > 0 ? types : outputTypes, request, options, context);
 }
 
-function endpointProblem(endpoint: string): string | null {
+function findEndpointError(endpoint: string): string | null {
   if (endpoint.startsWith('https://')) return null;
   const rest = endpoint.replace(/^[a-z]+:\/\//, '');
   const hasPort = /:\d+$/.test(rest);
@@ -141,26 +147,29 @@ function endpointProblem(endpoint: string): string | null {
   return `no ${missing} specified for the cluster endpoint URL${attempt}`;
 }
 
-function secretsFor(options: Options, { files }: Desk): Fields | Problem {
+function loadOrCreateSecrets(
+  options: OfflineCommandOptions,
+  { files }: OfflineCommandContext,
+): YamlMapping | DocumentError {
   const file = options.last('--with-secrets');
-  if (file === null) return newSecrets();
+  if (file === null) return generateFakeSecrets();
   const text = files.read(file);
   if (text === null) {
     return { problem: `failed to load secrets bundle: open ${file}: no such file or directory` };
   }
   const bundle: unknown = parse(text);
-  const missing = isFields(bundle) ? missingSecret(bundle) : 'cluster';
-  if (!isFields(bundle) || missing !== null) {
+  const missing = isYamlMapping(bundle) ? findMissingSecret(bundle) : 'cluster';
+  if (!isYamlMapping(bundle) || missing !== null) {
     return { problem: `failed to validate secrets bundle: ${missing} is required` };
   }
   return bundle;
 }
 
 function toGenConfigOptions(
-  named: Pick<Wanted, 'clusterName' | 'endpoint' | 'secrets'>,
-  options: Options,
-  { talosctlVersion }: Desk,
-): Wanted {
+  named: Pick<GenConfigOptions, 'clusterName' | 'endpoint' | 'secrets'>,
+  options: OfflineCommandOptions,
+  { talosctlVersion }: OfflineCommandContext,
+): GenConfigOptions {
   return {
     ...named,
     installDisk: options.last('--install-disk') ?? '/dev/sda',
@@ -173,22 +182,29 @@ function toGenConfigOptions(
   };
 }
 
-function writeOutputs(types: readonly string[], wanted: Wanted, options: Options, desk: Desk): string | null {
+function writeGeneratedFiles(
+  types: readonly string[],
+  request: GenConfigOptions,
+  options: OfflineCommandOptions,
+  context: OfflineCommandContext,
+): string | null {
   const output = options.last('--output');
   if (output === '-' && types.length > 1) return "can't use multiple output types with stdout";
   const texts = new Map<string, string>();
   for (const type of outputTypes.filter((one) => types.includes(one))) {
     const text =
-      type === 'talosconfig' ? asYaml(generateFakeTalosconfig(wanted)) : configText(wanted, type, options, desk);
+      type === 'talosconfig'
+        ? toYaml(generateFakeTalosconfig(request))
+        : renderMachineConfig(request, type, options, context);
     if (typeof text !== 'string') return text.problem;
     const name = type === 'talosconfig' ? type : `${type}.yaml`;
     const isFile = output !== null && types.length === 1;
     texts.set(isFile ? output : path.join(output ?? process.cwd(), name), text);
   }
-  return firstProblem([...texts], ([file, text]) => writeOutput(file, text, options, desk));
+  return runUntilFirstError([...texts], ([file, text]) => writeGeneratedFile(file, text, options, context));
 }
 
-function firstProblem<T>(all: readonly T[], work: (one: T) => string | null): string | null {
+function runUntilFirstError<T>(all: readonly T[], work: (one: T) => string | null): string | null {
   for (const one of all) {
     const problem = work(one);
     if (problem !== null) return problem;
@@ -197,77 +213,87 @@ function firstProblem<T>(all: readonly T[], work: (one: T) => string | null): st
 }
 
 /** As with the real talosctl, the file is world-readable even though it contains keys. */
-function writeOutput(file: string, text: string, options: Options, desk: Desk): string | null {
+function writeGeneratedFile(
+  file: string,
+  text: string,
+  options: OfflineCommandOptions,
+  context: OfflineCommandContext,
+): string | null {
   if (file === '-') {
-    desk.stdout(text);
+    context.stdout(text);
     return null;
   }
-  const problem = written(desk, file, text, 0o644, options);
-  if (problem === null) desk.stderr(`Created ${file}\n`);
+  const problem = writeNewFile(context, file, text, 0o644, options);
+  if (problem === null) context.stderr(`Created ${file}\n`);
   return problem;
 }
 
-function configText(wanted: Wanted, role: Role, options: Options, desk: Desk): string | Problem {
-  const ofRole = role === 'worker' ? '--config-patch-worker' : '--config-patch-control-plane';
-  const patches = [...options.all('--config-patch'), ...options.all(ofRole)];
-  const documents = withPatches(machineDocuments(wanted, role), patches, desk);
-  if (!('problem' in documents)) return writeDocuments(documents);
+function renderMachineConfig(
+  request: GenConfigOptions,
+  role: GeneratedRole,
+  options: OfflineCommandOptions,
+  context: OfflineCommandContext,
+): string | DocumentError {
+  const roleFlag = role === 'worker' ? '--config-patch-worker' : '--config-patch-control-plane';
+  const patches = [...options.all('--config-patch'), ...options.all(roleFlag)];
+  const documents = applyPatchArguments(generateMachineDocuments(request, role), patches, context);
+  if (!('problem' in documents)) return stringifyTalosDocuments(documents);
   return { problem: `error parsing config JSON patch: ${documents.problem}` };
 }
 
 /** @param patches - each is `@FILE`, a file name, or the patch text itself */
-function withPatches(
-  documents: readonly Fields[],
+function applyPatchArguments(
+  documents: readonly YamlMapping[],
   patches: readonly string[],
-  { files }: Desk,
-): readonly Fields[] | Problem {
+  { files }: OfflineCommandContext,
+): readonly YamlMapping[] | DocumentError {
   let result = documents;
   for (const given of patches) {
     const isText = !given.startsWith('@') && /[\n ]|^[[{]/.test(given);
     const file = given.replace(/^@/, '');
     const text = isText ? given : files.read(file);
     if (text === null) return { problem: `open ${file}: no such file or directory` };
-    const read = parseDocuments(text);
+    const read = parseTalosDocuments(text);
     if ('problem' in read) return read;
-    result = patched(result, read);
+    result = applyStrategicMerge(result, read);
   }
   return result;
 }
 
-function patch(argv: readonly string[], desk: Desk): string | null {
-  const options = readOptions(argv, { '--patch': '-p', '--output': '-o' }, {});
+function simulateConfigPatch(argv: readonly string[], context: OfflineCommandContext): string | null {
+  const options = parseOfflineOptions(argv, { '--patch': '-p', '--output': '-o' }, {});
   if ('problem' in options) return options.problem;
   const [file, ...more] = options.words;
   if (file === undefined || more.length > 0) return `accepts 1 arg(s), received ${options.words.length}`;
-  const documents = readFile(file, desk);
+  const documents = readConfigDocuments(file, context);
   if ('problem' in documents) return documents.problem;
-  const result = withPatches(documents, options.all('--patch'), desk);
+  const result = applyPatchArguments(documents, options.all('--patch'), context);
   if ('problem' in result) return result.problem;
   const output = options.last('--output');
-  if (output === null) desk.stdout(`${writeDocuments(result)}\n`);
+  if (output === null) context.stdout(`${stringifyTalosDocuments(result)}\n`);
   else {
-    desk.files.makeFolder(path.dirname(output));
-    desk.files.write(output, writeDocuments(result), 0o644);
+    context.files.makeFolder(path.dirname(output));
+    context.files.write(output, stringifyTalosDocuments(result), 0o644);
   }
   return null;
 }
 
-function readFile(file: string, { files }: Desk): readonly Fields[] | Problem {
+function readConfigDocuments(file: string, { files }: OfflineCommandContext): readonly YamlMapping[] | DocumentError {
   const text = files.read(file);
-  return text === null ? { problem: `open ${file}: no such file or directory` } : parseDocuments(text);
+  return text === null ? { problem: `open ${file}: no such file or directory` } : parseTalosDocuments(text);
 }
 
-function validate(argv: readonly string[], desk: Desk): string | null {
-  const options = readOptions(argv, { '--config': '-c', '--mode': '-m' }, { '--strict': null });
+function simulateValidate(argv: readonly string[], context: OfflineCommandContext): string | null {
+  const options = parseOfflineOptions(argv, { '--config': '-c', '--mode': '-m' }, { '--strict': null });
   if ('problem' in options) return options.problem;
   const mode = options.last('--mode');
   if (mode === null) return 'required flag(s) "mode" not set';
   const file = options.last('--config') ?? '';
-  const documents = readFile(file, desk);
+  const documents = readConfigDocuments(file, context);
   if ('problem' in documents) return documents.problem;
   if (!['metal', 'cloud', 'container'].includes(mode)) return `unknown runtime mode: ${JSON.stringify(mode)}`;
   const problems = validateTalosDocuments(documents, mode);
-  if (problems.length > 0) return multiError(problems);
-  desk.stdout(`${file} is valid for ${mode} mode\n`);
+  if (problems.length > 0) return formatMultiError(problems);
+  context.stdout(`${file} is valid for ${mode} mode\n`);
   return null;
 }

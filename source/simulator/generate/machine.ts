@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { type Fields, textAt, valueAt } from './documents.ts';
+import { getNestedString, getNestedValue, type YamlMapping } from './documents.ts';
 
-export interface Wanted {
+export interface GenConfigOptions {
   readonly clusterName: string;
   readonly endpoint: string;
-  readonly secrets: Fields;
+  readonly secrets: YamlMapping;
   readonly installDisk: string;
   readonly installImage: string;
   /** This has no leading "v". */
@@ -16,36 +16,36 @@ export interface Wanted {
   readonly contract: number;
 }
 
-export type Role = 'controlplane' | 'worker';
+export type GeneratedRole = 'controlplane' | 'worker';
 
 /** From this minor version on, the host name has its own document (pkg/machinery/config/contract.go). */
-const firstWithHostname = 12;
+const hostnameConfigMinMinor = 12;
 
 /** Produces the same documents as talosctl 1.13, with the fields in the same order. */
-export function machineDocuments(wanted: Wanted, role: Role): readonly Fields[] {
+export function generateMachineDocuments(options: GenConfigOptions, role: GeneratedRole): readonly YamlMapping[] {
   const main = {
     version: 'v1alpha1',
     debug: false,
     persist: true,
-    machine: buildMachineSection(wanted, role),
-    cluster: buildClusterSection(wanted, role),
+    machine: buildMachineSection(options, role),
+    cluster: buildClusterSection(options, role),
   };
-  if (wanted.contract < firstWithHostname) return [main];
+  if (options.contract < hostnameConfigMinMinor) return [main];
   return [main, { apiVersion: 'v1alpha1', kind: 'HostnameConfig', auto: 'stable' }];
 }
 
 /** A worker gets the certificate but not the key. */
-function getAuthorityFields({ secrets }: Wanted, name: string, role: Role): Fields {
-  const at = (part: string) => valueAt(secrets, 'certs', name, part);
+function getAuthorityFields({ secrets }: GenConfigOptions, name: string, role: GeneratedRole): YamlMapping {
+  const at = (part: string) => getNestedValue(secrets, 'certs', name, part);
   return { crt: at('crt'), key: role === 'controlplane' ? at('key') : '' };
 }
 
-function buildMachineSection(wanted: Wanted, role: Role): Fields {
-  const { secrets, additionalNames, kubernetesVersion, installDisk, installImage } = wanted;
+function buildMachineSection(options: GenConfigOptions, role: GeneratedRole): YamlMapping {
+  const { secrets, additionalNames, kubernetesVersion, installDisk, installImage } = options;
   return {
     type: role,
-    token: valueAt(secrets, 'trustdinfo', 'token'),
-    ca: getAuthorityFields(wanted, 'os', role),
+    token: getNestedValue(secrets, 'trustdinfo', 'token'),
+    ca: getAuthorityFields(options, 'os', role),
     certSANs: additionalNames,
     kubelet: {
       image: `ghcr.io/siderolabs/kubelet:v${kubernetesVersion}`,
@@ -54,7 +54,7 @@ function buildMachineSection(wanted: Wanted, role: Role): Fields {
     },
     install: { disk: installDisk, image: installImage, wipe: false, grubUseUKICmdline: true },
     features: {
-      ...(wanted.contract < firstWithHostname && { stableHostname: true }),
+      ...(options.contract < hostnameConfigMinMinor && { stableHostname: true }),
       diskQuotaSupport: true,
       kubePrism: { enabled: true, port: 7445 },
       hostDNS: { enabled: true, forwardKubeDNSToHost: true },
@@ -65,38 +65,38 @@ function buildMachineSection(wanted: Wanted, role: Role): Fields {
   };
 }
 
-function buildClusterSection(wanted: Wanted, role: Role): Fields {
-  const { secrets, endpoint, clusterName, dnsDomain, discovery } = wanted;
+function buildClusterSection(options: GenConfigOptions, role: GeneratedRole): YamlMapping {
+  const { secrets, endpoint, clusterName, dnsDomain, discovery } = options;
   return {
-    id: valueAt(secrets, 'cluster', 'id'),
-    secret: valueAt(secrets, 'cluster', 'secret'),
+    id: getNestedValue(secrets, 'cluster', 'id'),
+    secret: getNestedValue(secrets, 'cluster', 'secret'),
     controlPlane: { endpoint },
     clusterName,
     network: { dnsDomain, podSubnets: ['10.244.0.0/16'], serviceSubnets: ['10.96.0.0/12'] },
-    token: valueAt(secrets, 'secrets', 'bootstraptoken'),
+    token: getNestedValue(secrets, 'secrets', 'bootstraptoken'),
     ...(role === 'controlplane' && {
-      secretboxEncryptionSecret: valueAt(secrets, 'secrets', 'secretboxencryptionsecret'),
+      secretboxEncryptionSecret: getNestedValue(secrets, 'secrets', 'secretboxencryptionsecret'),
     }),
-    ca: getAuthorityFields(wanted, 'k8s', role),
-    ...(role === 'controlplane' && controlPlaneParts(wanted)),
+    ca: getAuthorityFields(options, 'k8s', role),
+    ...(role === 'controlplane' && buildControlPlaneFields(options)),
     discovery: {
       enabled: discovery,
       ...(discovery && { registries: { kubernetes: { disabled: true }, service: {} } }),
     },
-    ...(role === 'controlplane' && { etcd: { ca: getAuthorityFields(wanted, 'etcd', role) } }),
+    ...(role === 'controlplane' && { etcd: { ca: getAuthorityFields(options, 'etcd', role) } }),
   };
 }
 
-function controlPlaneParts(wanted: Wanted): Fields {
-  const { secrets, kubernetesVersion } = wanted;
+function buildControlPlaneFields(options: GenConfigOptions): YamlMapping {
+  const { secrets, kubernetesVersion } = options;
   const image = (name: string) => ({ image: `registry.k8s.io/${name}:v${kubernetesVersion}` });
   return {
-    aggregatorCA: getAuthorityFields(wanted, 'k8saggregator', 'controlplane'),
-    serviceAccount: { key: valueAt(secrets, 'certs', 'k8sserviceaccount', 'key') },
+    aggregatorCA: getAuthorityFields(options, 'k8saggregator', 'controlplane'),
+    serviceAccount: { key: getNestedValue(secrets, 'certs', 'k8sserviceaccount', 'key') },
     apiServer: {
       ...image('kube-apiserver'),
-      ...(wanted.additionalNames.length > 0 && { certSANs: wanted.additionalNames }),
-      admissionControl: [podSecurity],
+      ...(options.additionalNames.length > 0 && { certSANs: options.additionalNames }),
+      admissionControl: [podSecurityAdmission],
       auditPolicy: { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: [{ level: 'Metadata' }] },
     },
     controllerManager: image('kube-controller-manager'),
@@ -105,7 +105,7 @@ function controlPlaneParts(wanted: Wanted): Fields {
   };
 }
 
-const podSecurity = {
+const podSecurityAdmission = {
   name: 'PodSecurity',
   configuration: {
     apiVersion: 'pod-security.admission.config.k8s.io/v1alpha1',
@@ -123,14 +123,14 @@ const podSecurity = {
 };
 
 /** The certificate in this talosconfig works only with the practice cluster. */
-export function generateFakeTalosconfig({ clusterName, secrets }: Wanted): Fields {
+export function generateFakeTalosconfig({ clusterName, secrets }: GenConfigOptions): YamlMapping {
   const own = Buffer.from(`FAKE-SECRET-client-of-${clusterName}`).toString('base64');
-  const context = { endpoints: [], ca: valueAt(secrets, 'certs', 'os', 'crt'), crt: own, key: own };
+  const context = { endpoints: [], ca: getNestedValue(secrets, 'certs', 'os', 'crt'), crt: own, key: own };
   return { context: clusterName, contexts: { [clusterName]: context } };
 }
 
 /** Has the structure that `talosctl gen secrets` writes, with a FAKE-SECRET placeholder for every secret. */
-export function newSecrets(): Fields {
+export function generateFakeSecrets(): YamlMapping {
   const own = randomBytes(8).toString('hex');
   const text = (name: string): string => `FAKE-SECRET-${name}-${own}`;
   const encoded = (name: string): string => Buffer.from(text(name)).toString('base64');
@@ -153,8 +153,8 @@ export function newSecrets(): Fields {
 }
 
 /** Reads the cluster's secrets from the main document of a control plane. */
-export function secretsIn(main: Fields): Fields {
-  const at = (...path: readonly string[]) => valueAt(main, ...path);
+export function extractSecretsBundle(main: YamlMapping): YamlMapping {
+  const at = (...path: readonly string[]) => getNestedValue(main, ...path);
   return {
     cluster: { id: at('cluster', 'id'), secret: at('cluster', 'secret') },
     secrets: {
@@ -172,7 +172,7 @@ export function secretsIn(main: Fields): Fields {
   };
 }
 
-const needed = [
+const requiredSecretPaths = [
   ['cluster', 'id'],
   ['cluster', 'secret'],
   ['secrets', 'bootstraptoken'],
@@ -185,6 +185,6 @@ const needed = [
 ] as const;
 
 /** Returns the first missing path, such as "certs.os.key", or null if the bundle is complete. */
-export function missingSecret(bundle: Fields): string | null {
-  return needed.find((path) => textAt(bundle, ...path) === null)?.join('.') ?? null;
+export function findMissingSecret(bundle: YamlMapping): string | null {
+  return requiredSecretPaths.find((path) => getNestedString(bundle, ...path) === null)?.join('.') ?? null;
 }

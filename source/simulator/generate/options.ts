@@ -1,5 +1,5 @@
 /** Holds the parsed arguments of a command that contacts no node. */
-export interface Options {
+export interface OfflineCommandOptions {
   readonly words: readonly string[];
   /** Returns all values of an option, in the order given. */
   readonly all: (name: string) => readonly string[];
@@ -12,22 +12,22 @@ export interface Options {
  * @param valued - the options that take a value, each with its short form or null
  * @param switches - the options that take no value other than `=true` or `=false`
  */
-export function readOptions(
+export function parseOfflineOptions(
   argv: readonly string[],
-  valued: Names,
-  switches: Names,
-): Options | { readonly problem: string } {
-  const reading: Reading = { words: [], values: new Map(), valued, switches };
+  valued: ShortFlagByLongFlag,
+  switches: ShortFlagByLongFlag,
+): OfflineCommandOptions | { readonly problem: string } {
+  const state: ParserState = { words: [], values: new Map(), valued, switches };
   const end = argv.indexOf('--');
   const flags = end < 0 ? argv : argv.slice(0, end);
   for (let at = 0; at < flags.length; ) {
-    const taken = readOne(flags, at, reading);
-    if (typeof taken === 'string') return { problem: taken };
-    at += taken;
+    const consumed = consumeArgument(flags, at, state);
+    if (typeof consumed === 'string') return { problem: consumed };
+    at += consumed;
   }
-  const { values } = reading;
+  const { values } = state;
   // Anything after `--` is not an option, even if it starts with a dash.
-  const words = end < 0 ? reading.words : [...reading.words, ...argv.slice(end + 1)];
+  const words = end < 0 ? state.words : [...state.words, ...argv.slice(end + 1)];
   const last = (name: string) => values.get(name)?.at(-1) ?? null;
   return {
     words,
@@ -37,18 +37,18 @@ export function readOptions(
   };
 }
 
-interface Reading {
+interface ParserState {
   readonly words: string[];
   readonly values: Map<string, string[]>;
-  readonly valued: Names;
-  readonly switches: Names;
+  readonly valued: ShortFlagByLongFlag;
+  readonly switches: ShortFlagByLongFlag;
 }
 
-type Names = Readonly<Record<string, string | null>>;
+type ShortFlagByLongFlag = Readonly<Record<string, string | null>>;
 
 /** Returns how many arguments were consumed from position `at`, or an error message. */
-function readOne(argv: readonly string[], at: number, reading: Reading): number | string {
-  const { words, values, valued, switches } = reading;
+function consumeArgument(argv: readonly string[], at: number, state: ParserState): number | string {
+  const { words, values, valued, switches } = state;
   const word = argv[at] ?? '';
   const [flag = '', ...rest] = word.startsWith('--') ? word.split('=') : [word];
   const choice = findLongFlag(flag, switches);
@@ -63,6 +63,6 @@ function readOne(argv: readonly string[], at: number, reading: Reading): number 
   return rest.length > 0 ? 1 : 2;
 }
 
-function findLongFlag(flag: string, names: Names): string | null {
+function findLongFlag(flag: string, names: ShortFlagByLongFlag): string | null {
   return Object.entries(names).find(([long, short]) => flag === long || flag === short)?.[0] ?? null;
 }

@@ -1,6 +1,6 @@
 import { getSystemInformation } from '../hardware.ts';
-import type { NodeState } from '../world-state.ts';
-import { busySeconds } from './load.ts';
+import type { SimulatedNodeState } from '../world-state.ts';
+import { getBusySeconds } from './load.ts';
 
 /** A sensor chip, as listed in /sys/class/hwmon. */
 export interface SimulatedChip {
@@ -9,16 +9,16 @@ export interface SimulatedChip {
   readonly files: Readonly<Record<string, string | number>>;
 }
 
-const nvme: SimulatedChip = {
+const nvmeChip: SimulatedChip = {
   path: ['pci0000:00', '0000:00:01.1', '0000:01:00.0', 'nvme', 'nvme0', 'hwmon0'],
   files: { name: 'nvme', temp1_label: 'Composite', temp1_input: 38_850, temp1_crit: 84_850 },
 };
 
 /** The ARM machines are virtual and have no sensors. AMD's chip reports no critical temperature. */
-export function listSensorChips(state: NodeState, now: number): readonly SimulatedChip[] {
+export function listSensorChips(state: SimulatedNodeState, now: number): readonly SimulatedChip[] {
   const { node, life } = state;
   if (node.architecture === 'arm64') return [];
-  const load = life ? busySeconds(node, now - 60_000, now) / 60 : node.load;
+  const load = life ? getBusySeconds(node, now - 60_000, now) / 60 : node.load;
   const input = (idle: number): number => 1000 * Math.round(idle + 35 * load);
   const cpu: SimulatedChip = getSystemInformation(state).processor.startsWith('AMD')
     ? {
@@ -29,5 +29,5 @@ export function listSensorChips(state: NodeState, now: number): readonly Simulat
         path: ['platform', 'coretemp.0', 'hwmon', 'hwmon1'],
         files: { name: 'coretemp', temp1_label: 'Package id 0', temp1_input: input(55), temp1_crit: 100_000 },
       };
-  return node.installation.systemDisk.startsWith('nvme') ? [nvme, cpu] : [cpu];
+  return node.installation.systemDisk.startsWith('nvme') ? [nvmeChip, cpu] : [cpu];
 }

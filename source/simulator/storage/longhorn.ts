@@ -1,14 +1,14 @@
 import {
-  application,
-  type Conditions,
-  type Guard,
+  buildApplicationPod,
+  type ClusterConditions,
   getClaimVolumeName,
   getPodPlacement,
-  isRunning,
-  type Placements,
+  hasStorageFault,
+  isWorkloadRunning,
+  type PlacementsByPod,
   parseNamespacedName,
-  suffers,
-  type Workload,
+  type SimulatedDisruptionBudget,
+  type WorkloadPod,
 } from './workloads.ts';
 
 /* Simulates Longhorn with its default settings. The objects and rules follow longhorn-manager. */
@@ -16,15 +16,15 @@ import {
 const [photos, documents, archive] = ['media/photos', 'home/documents', 'backup/archive'] as const;
 
 /** A number is the progress of a rebuild, in percent. */
-type Replica = 'good' | 'failed' | number;
+type ReplicaState = 'good' | 'failed' | number;
 
 /** Each claim's replicas are in the order of the hosts. */
-export type Replicas = Readonly<Record<string, readonly Replica[]>>;
+export type ReplicasByClaim = Readonly<Record<string, readonly ReplicaState[]>>;
 
-export const wholeReplicas = ({ hosts }: Conditions): Replicas =>
+export const createHealthyReplicas = ({ hosts }: ClusterConditions): ReplicasByClaim =>
   Object.fromEntries([photos, documents, archive].map((claim) => [claim, hosts.map(() => 'good' as const)]));
 
-const manager = (node: string): Workload => ({
+const buildInstanceManagerPod = (node: string): WorkloadPod => ({
   id: `longhorn-system/instance-manager-${node}`,
   owner: 'InstanceManager',
   labels: { 'longhorn.io/component': 'instance-manager', 'longhorn.io/node': node },
@@ -32,39 +32,53 @@ const manager = (node: string): Workload => ({
 });
 
 /** No pod uses the archive volume, so it stays detached. */
-export function longhornPods({ hosts }: Conditions): readonly Workload[] {
+export function listLonghornPods({ hosts }: ClusterConditions): readonly WorkloadPod[] {
   const [first = '', second = first] = hosts;
-  return [application(photos, first), application(documents, second), ...hosts.map(manager)];
+  return [
+    buildApplicationPod(photos, first),
+    buildApplicationPod(documents, second),
+    ...hosts.map(buildInstanceManagerPod),
+  ];
 }
 
-const isFaulted = (claim: string, now: Conditions): boolean => claim === documents && suffers(now, 'volume-faulted');
+const isVolumeFaulted = (claim: string, conditions: ClusterConditions): boolean =>
+  claim === documents && hasStorageFault(conditions, 'volume-faulted');
 
-function attachedNode(claim: string, pods: Placements, now: Conditions): string | null {
-  const user = longhornPods(now).find((pod) => pod.claim === claim);
-  return user && !isFaulted(claim, now) ? getPodPlacement(pods, user).attachedTo : null;
+function findAttachedNode(claim: string, pods: PlacementsByPod, conditions: ClusterConditions): string | null {
+  const user = listLonghornPods(conditions).find((pod) => pod.claim === claim);
+  return user && !isVolumeFaulted(claim, conditions) ? getPodPlacement(pods, user).attachedTo : null;
 }
 
-const percentPerTick = 9;
-const hangsAt = 62;
+const rebuildPercentPerTick = 9;
+const stalledRebuildPercent = 62;
 
-function rebuilt(replica: Replica, hangs: boolean): Replica {
+function advanceRebuild(replica: ReplicaState, isStalled: boolean): ReplicaState {
   if (replica === 'good') return replica;
-  const progress = replica === 'failed' ? 0 : replica + percentPerTick;
-  if (hangs) return Math.min(progress, hangsAt);
+  const progress = replica === 'failed' ? 0 : replica + rebuildPercentPerTick;
+  if (isStalled) return Math.min(progress, stalledRebuildPercent);
   return progress >= 100 ? 'good' : progress;
 }
 
 /** Advances by one tick. Only an attached volume detects a lost replica and rebuilds it. */
-export function reconcileReplicas(before: Replicas, pods: Placements, now: Conditions): Replicas {
-  const keeper = now.faults.find(({ name, node }) => name === 'last-replica' && now.hosts.includes(node ?? ''));
-  const serves = now.hosts.map((node) => isRunning(pods, manager(node)));
-  const next = (claim: string, replicas: readonly Replica[]): readonly Replica[] => {
-    if (claim === photos && keeper) return now.hosts.map((node) => (node === keeper.node ? 'good' : 'failed'));
+export function reconcileReplicas(
+  before: ReplicasByClaim,
+  pods: PlacementsByPod,
+  conditions: ClusterConditions,
+): ReplicasByClaim {
+  const lastReplicaFault = conditions.faults.find(
+    ({ name, node }) => name === 'last-replica' && conditions.hosts.includes(node ?? ''),
+  );
+  const serves = conditions.hosts.map((node) => isWorkloadRunning(pods, buildInstanceManagerPod(node)));
+  const next = (claim: string, replicas: readonly ReplicaState[]): readonly ReplicaState[] => {
+    if (claim === photos && lastReplicaFault)
+      return conditions.hosts.map((node) => (node === lastReplicaFault.node ? 'good' : 'failed'));
     const hasSource = replicas.some((replica, index) => replica === 'good' && serves[index]);
     // Longhorn salvages the last good replicas when they return.
-    if (attachedNode(claim, pods, now) === null || !hasSource) return replicas;
+    if (findAttachedNode(claim, pods, conditions) === null || !hasSource) return replicas;
     return replicas.map((replica, index) =>
-      serves[index] ? rebuilt(replica, suffers(now, 'rebuild-hangs', now.hosts[index])) : 'failed',
+      serves[index]
+        ? advanceRebuild(replica, hasStorageFault(conditions, 'rebuild-hangs', conditions.hosts[index]))
+        : 'failed',
     );
   };
   return Object.fromEntries(Object.entries(before).map(([claim, own]) => [claim, next(claim, own)]));
@@ -74,33 +88,44 @@ export function reconcileReplicas(before: Replicas, pods: Placements, now: Condi
  * A cordoned node's budget is removed once no volume is attached to the node and every volume has a good replica on a
  * schedulable node.
  */
-export function longhornGuards(all: Replicas, pods: Placements, now: Conditions): readonly Guard[] {
-  const isSafe = (replicas: readonly Replica[]) =>
-    now.hosts.some((node, index) => replicas[index] === 'good' && !now.cordoned.includes(node));
+export function listLonghornBudgets(
+  all: ReplicasByClaim,
+  pods: PlacementsByPod,
+  conditions: ClusterConditions,
+): readonly SimulatedDisruptionBudget[] {
+  const isSafe = (replicas: readonly ReplicaState[]) =>
+    conditions.hosts.some((node, index) => replicas[index] === 'good' && !conditions.cordoned.includes(node));
   const isLifted = (node: string) =>
-    now.cordoned.includes(node) &&
+    conditions.cordoned.includes(node) &&
     Object.entries(all).every(
-      ([claim, replicas]) => attachedNode(claim, pods, now) !== node && isSafe(replicas) && !isFaulted(claim, now),
+      ([claim, replicas]) =>
+        findAttachedNode(claim, pods, conditions) !== node && isSafe(replicas) && !isVolumeFaulted(claim, conditions),
     );
-  return now.hosts
+  return conditions.hosts
     .filter((node) => !isLifted(node))
-    .map(manager)
-    .filter((pod) => isRunning(pods, pod))
+    .map(buildInstanceManagerPod)
+    .filter((pod) => isWorkloadRunning(pods, pod))
     .map(({ id, labels }) => ({ id, labels, rule: { minAvailable: 1 } }));
 }
 
-const named = (name: string) => ({ metadata: { namespace: 'longhorn-system', name } });
+const withLonghornMetadata = (name: string) => ({ metadata: { namespace: 'longhorn-system', name } });
 
-function volumeObjects(claim: string, stored: readonly Replica[], pods: Placements, now: Conditions, at: string) {
+function buildVolumeObjects(
+  claim: string,
+  stored: readonly ReplicaState[],
+  pods: PlacementsByPod,
+  conditions: ClusterConditions,
+  at: string,
+) {
   const volumeName = getClaimVolumeName(claim);
-  const node = attachedNode(claim, pods, now);
-  const replicas = now.hosts.map((host, index) => ({
+  const node = findAttachedNode(claim, pods, conditions);
+  const replicas = conditions.hosts.map((host, index) => ({
     host,
-    replica: isFaulted(claim, now) ? 'failed' : (stored[index] ?? 'failed'),
-    serves: isRunning(pods, manager(host)),
+    replica: isVolumeFaulted(claim, conditions) ? 'failed' : (stored[index] ?? 'failed'),
+    serves: isWorkloadRunning(pods, buildInstanceManagerPod(host)),
   }));
   const good = replicas.filter(({ replica, serves }) => replica === 'good' && serves).length;
-  const isLost = isFaulted(claim, now) || (node !== null && good === 0);
+  const isLost = isVolumeFaulted(claim, conditions) || (node !== null && good === 0);
   const isAttached = node !== null && !isLost;
   const whileAttached = good === replicas.length ? 'healthy' : 'degraded';
   const { namespace, name: pvcName } = parseNamespacedName(claim);
@@ -111,7 +136,7 @@ function volumeObjects(claim: string, stored: readonly Replica[], pods: Placemen
   );
   return {
     volume: {
-      ...named(volumeName),
+      ...withLonghornMetadata(volumeName),
       spec: { numberOfReplicas: replicas.length, accessMode: 'rwo', dataLocality: 'disabled' },
       status: {
         state: isAttached ? 'attached' : 'detached',
@@ -121,7 +146,7 @@ function volumeObjects(claim: string, stored: readonly Replica[], pods: Placemen
       },
     },
     engine: {
-      ...named(`${volumeName}-e-0`),
+      ...withLonghornMetadata(`${volumeName}-e-0`),
       spec: { volumeName, nodeID: isAttached ? node : '' },
       status: {
         currentState: isAttached ? 'running' : 'stopped',
@@ -129,7 +154,7 @@ function volumeObjects(claim: string, stored: readonly Replica[], pods: Placemen
       },
     },
     replicas: replicas.map(({ host, replica, serves }) => ({
-      ...named(`${volumeName}-r-${host}`),
+      ...withLonghornMetadata(`${volumeName}-r-${host}`),
       spec: {
         volumeName,
         nodeID: host,
@@ -142,17 +167,22 @@ function volumeObjects(claim: string, stored: readonly Replica[], pods: Placemen
 }
 
 /** Returns the objects by resource type. `at` is the timestamp that they carry. */
-export function longhornResources(all: Replicas, pods: Placements, now: Conditions, at: string) {
-  const volumes = Object.entries(all).map(([claim, own]) => volumeObjects(claim, own, pods, now, at));
+export function buildLonghornResources(
+  all: ReplicasByClaim,
+  pods: PlacementsByPod,
+  conditions: ClusterConditions,
+  at: string,
+) {
+  const volumes = Object.entries(all).map(([claim, own]) => buildVolumeObjects(claim, own, pods, conditions, at));
   return {
     volumes: volumes.map(({ volume }) => volume),
     engines: volumes.map(({ engine }) => engine),
     replicas: volumes.flatMap(({ replicas }) => replicas),
-    settings: [{ ...named('node-drain-policy'), value: 'block-if-contains-last-replica' }],
-    nodes: now.hosts.map((node) => ({
-      ...named(node),
+    settings: [{ ...withLonghornMetadata('node-drain-policy'), value: 'block-if-contains-last-replica' }],
+    nodes: conditions.hosts.map((node) => ({
+      ...withLonghornMetadata(node),
       spec: { allowScheduling: true },
-      status: { conditions: [{ type: 'Ready', status: now.up.includes(node) ? 'True' : 'False' }] },
+      status: { conditions: [{ type: 'Ready', status: conditions.up.includes(node) ? 'True' : 'False' }] },
     })),
   };
 }

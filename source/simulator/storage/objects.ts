@@ -1,55 +1,62 @@
 import type { World } from '../world-state.ts';
-import { cephClaim, cephGuards, cephResources } from './ceph.ts';
-import { longhornGuards, longhornResources } from './longhorn.ts';
-import { postgresGuards, postgresResources } from './postgres.ts';
-import { getOperatorTickMs, hasStorage, listStorageWorkloads, type Operators, operatorsAt } from './replay.ts';
+import { buildCephResources, cephClaimId, listCephBudgets } from './ceph.ts';
+import { buildLonghornResources, listLonghornBudgets } from './longhorn.ts';
+import { buildPostgresResources, listPostgresBudgets } from './postgres.ts';
+import {
+  getOperatorTickMs,
+  hasStorage,
+  listStorageWorkloads,
+  replayOperators,
+  type StorageOperatorState,
+} from './replay.ts';
 import {
   getClaimVolumeName,
   getPodPlacement,
-  isRunning,
+  isWorkloadRunning,
   parseNamespacedName,
   toKubernetesTimestamp,
-  type Workload,
+  type WorkloadPod,
 } from './workloads.ts';
 
 /** The real Rook checks Ceph once a minute. The practice cluster does so more often. */
-const ticksBetweenChecks = 15;
+const cephCheckIntervalTicks = 15;
 
-type Resources = Readonly<Record<string, readonly object[]>>;
+type ObjectsByResource = Readonly<Record<string, readonly object[]>>;
 
 /** The keys have the form GROUP/VERSION. */
-const customResources: Readonly<Record<string, (world: World) => Resources>> = {
+const customResourcesByApi: Readonly<Record<string, (world: World) => ObjectsByResource>> = {
   'longhorn.io/v1beta2': (world) => {
-    const { replicas, pods, conditions } = operatorsAt(world, world.now);
-    return longhornResources(replicas, pods, conditions, toKubernetesTimestamp(world.scenario.startedAt));
+    const { replicas, pods, conditions } = replayOperators(world, world.now);
+    return buildLonghornResources(replicas, pods, conditions, toKubernetesTimestamp(world.scenario.startedAt));
   },
   'ceph.rook.io/v1': (world) => {
     const checkedAt =
-      world.now - ((world.now - world.scenario.startedAt) % (ticksBetweenChecks * getOperatorTickMs(world)));
-    const { recovery, pods, conditions } = operatorsAt(world, checkedAt);
-    return cephResources(recovery, pods, conditions, toKubernetesTimestamp(checkedAt));
+      world.now - ((world.now - world.scenario.startedAt) % (cephCheckIntervalTicks * getOperatorTickMs(world)));
+    const { recovery, pods, conditions } = replayOperators(world, checkedAt);
+    return buildCephResources(recovery, pods, conditions, toKubernetesTimestamp(checkedAt));
   },
   'postgresql.cnpg.io/v1': (world) => {
-    const { primary, pods, conditions } = operatorsAt(world, world.now);
-    return postgresResources(primary, pods, conditions);
+    const { primary, pods, conditions } = replayOperators(world, world.now);
+    return buildPostgresResources(primary, pods, conditions);
   },
 };
 
 /** Returns the GROUP/VERSION of each installed operator. */
-export const storageApis = (world: World): readonly string[] => (hasStorage(world) ? Object.keys(customResources) : []);
+export const listStorageApis = (world: World): readonly string[] =>
+  hasStorage(world) ? Object.keys(customResourcesByApi) : [];
 
-export const customObjects = (world: World, api: string, resource: string): readonly object[] =>
-  new Map(Object.entries(customResources[api]?.(world) ?? {})).get(resource) ?? [];
+export const listCustomObjects = (world: World, api: string, resource: string): readonly object[] =>
+  new Map(Object.entries(customResourcesByApi[api]?.(world) ?? {})).get(resource) ?? [];
 
 /** Wraps `list` so that it returns an empty array for a cluster without storage. */
-const ifInstalled =
-  <Item>(list: (operators: Operators) => readonly Item[]) =>
+const createStorageLister =
+  <Item>(list: (operators: StorageOperatorState) => readonly Item[]) =>
   (world: World): readonly Item[] =>
-    hasStorage(world) ? list(operatorsAt(world, world.now)) : [];
+    hasStorage(world) ? list(replayOperators(world, world.now)) : [];
 
-const getClaimId = ({ claim, id, owner }: Workload): string | null => claim ?? (owner === 'Cluster' ? id : null);
+const getClaimId = ({ claim, id, owner }: WorkloadPod): string | null => claim ?? (owner === 'Cluster' ? id : null);
 
-export const storagePods = ifInstalled((operators) =>
+export const listStoragePods = createStorageLister((operators) =>
   listStorageWorkloads(operators).flatMap((pod) => {
     const { id, owner, labels, graceSeconds = 30 } = pod;
     const { node } = getPodPlacement(operators.pods, pod);
@@ -70,13 +77,13 @@ export const storagePods = ifInstalled((operators) =>
       },
       status: {
         phase: node === null ? 'Pending' : 'Running',
-        conditions: [{ type: 'Ready', status: isRunning(operators.pods, pod) ? 'True' : 'False' }],
+        conditions: [{ type: 'Ready', status: isWorkloadRunning(operators.pods, pod) ? 'True' : 'False' }],
       },
     };
   }),
 );
 
-export const persistentVolumes = ifInstalled((operators) =>
+export const listPersistentVolumes = createStorageLister((operators) =>
   listStorageWorkloads(operators).flatMap((pod) => {
     const claim = getClaimId(pod);
     if (claim === null) return [];
@@ -90,12 +97,12 @@ export const persistentVolumes = ifInstalled((operators) =>
   }),
 );
 
-export const volumeAttachments = ifInstalled((operators) =>
+export const listVolumeAttachments = createStorageLister((operators) =>
   listStorageWorkloads(operators).flatMap((pod) => {
     const { attachedTo: nodeName } = getPodPlacement(operators.pods, pod);
     if (pod.claim === undefined || nodeName === null) return [];
     const persistentVolumeName = getClaimVolumeName(pod.claim);
-    const attacher = pod.claim === cephClaim ? 'rook-ceph.rbd.csi.ceph.com' : 'driver.longhorn.io';
+    const attacher = pod.claim === cephClaimId ? 'rook-ceph.rbd.csi.ceph.com' : 'driver.longhorn.io';
     return {
       metadata: { name: `csi-${persistentVolumeName}-${nodeName}` },
       spec: { attacher, nodeName, source: { persistentVolumeName } },
@@ -105,24 +112,24 @@ export const volumeAttachments = ifInstalled((operators) =>
 );
 
 /** Counts each budget's healthy and desired pods in the same way as the disruption controller. */
-function countedGuards(operators: Operators) {
+function evaluateBudgets(operators: StorageOperatorState) {
   const { replicas, recovery, primary, pods, conditions } = operators;
   return [
-    ...longhornGuards(replicas, pods, conditions),
-    ...cephGuards(recovery, conditions),
-    ...postgresGuards(primary, conditions),
+    ...listLonghornBudgets(replicas, pods, conditions),
+    ...listCephBudgets(recovery, conditions),
+    ...listPostgresBudgets(primary, conditions),
   ].map(({ id, labels, rule }) => {
     const covered = listStorageWorkloads(operators).filter((pod) =>
       Object.entries(labels).every(([key, value]) => pod.labels[key] === value),
     );
-    const healthy = covered.filter((pod) => isRunning(pods, pod)).length;
+    const healthy = covered.filter((pod) => isWorkloadRunning(pods, pod)).length;
     const desired = 'minAvailable' in rule ? rule.minAvailable : covered.length - rule.maxUnavailable;
     return { id, labels, rule, covered: covered.map((pod) => pod.id), healthy, desired };
   });
 }
 
-export const storageBudgets = ifInstalled((operators) =>
-  countedGuards(operators).map(({ id, labels, rule, covered, healthy, desired }) => ({
+export const listStorageBudgets = createStorageLister((operators) =>
+  evaluateBudgets(operators).map(({ id, labels, rule, covered, healthy, desired }) => ({
     metadata: parseNamespacedName(id),
     spec: { ...rule, selector: { matchLabels: labels } },
     status: {
@@ -135,16 +142,16 @@ export const storageBudgets = ifInstalled((operators) =>
 );
 
 /** Returns all pods, each with the budget that currently blocks its eviction, if any. */
-export const guardedPods = ifInstalled((operators) => {
-  const guards = countedGuards(operators);
+export const listPodEvictionBlockers = createStorageLister((operators) => {
+  const budgets = evaluateBudgets(operators);
   return listStorageWorkloads(operators).map((pod) => {
     // Evicting a pod that is not ready does not count against its budget.
-    const cost = isRunning(operators.pods, pod) ? 1 : 0;
-    const holder = guards.find((one) => one.covered.includes(pod.id) && one.healthy - cost < one.desired);
+    const cost = isWorkloadRunning(operators.pods, pod) ? 1 : 0;
+    const blocker = budgets.find((one) => one.covered.includes(pod.id) && one.healthy - cost < one.desired);
     return {
       id: pod.id,
       node: getPodPlacement(operators.pods, pod).node,
-      heldBy: holder ? { ...holder, name: parseNamespacedName(holder.id).name } : null,
+      heldBy: blocker ? { ...blocker, name: parseNamespacedName(blocker.id).name } : null,
     };
   });
 });

@@ -1,37 +1,37 @@
 import {
-  type Conditions,
-  type Guard,
-  isRunning,
-  type Placements,
+  type ClusterConditions,
+  canSchedulePods,
+  isWorkloadRunning,
+  type PlacementsByPod,
   parseNamespacedName,
-  restarted,
-  takesPods,
-  type Workload,
+  type SimulatedDisruptionBudget,
+  type WorkloadPod,
+  withPodRestarted,
 } from './workloads.ts';
 
 /* Simulates CloudNativePG with local volumes. The switchover follows its `setPrimaryOnSchedulableNode`. */
 
 /** The host indexes of the data/shop database's primary. They differ during a switchover or failover. */
-export interface Primary {
+export interface PostgresPrimary {
   readonly current: number;
   readonly target: number;
 }
 
-interface Database extends Primary {
+interface PostgresCluster extends PostgresPrimary {
   readonly id: string;
   readonly hosts: readonly string[];
 }
 
-const buildShopDatabase = (primary: Primary, { hosts }: Conditions): Database => ({
+const buildShopDatabase = (primary: PostgresPrimary, { hosts }: ClusterConditions): PostgresCluster => ({
   id: 'data/shop',
   hosts,
   ...primary,
 });
 
-function databases(primary: Primary, now: Conditions): readonly Database[] {
-  const node = now.faults.find(({ name }) => name === 'single-database')?.node;
+function listDatabases(primary: PostgresPrimary, conditions: ClusterConditions): readonly PostgresCluster[] {
+  const node = conditions.faults.find(({ name }) => name === 'single-database')?.node;
   return [
-    buildShopDatabase(primary, now),
+    buildShopDatabase(primary, conditions),
     ...(node ? [{ id: 'home/wiki', hosts: [node], current: 0, target: 0 }] : []),
   ];
 }
@@ -41,7 +41,7 @@ const buildInstanceLabels = (id: string, role: 'primary' | 'replica') => ({
   'cnpg.io/instanceRole': role,
 });
 
-const listInstancePods = ({ id, hosts, current }: Database): readonly Workload[] =>
+const listInstancePods = ({ id, hosts, current }: PostgresCluster): readonly WorkloadPod[] =>
   hosts.map((home, index) => ({
     id: `${id}-${index + 1}`,
     owner: 'Cluster',
@@ -50,43 +50,46 @@ const listInstancePods = ({ id, hosts, current }: Database): readonly Workload[]
     graceSeconds: 1800,
   }));
 
-export const postgresPods = (primary: Primary, now: Conditions): readonly Workload[] =>
-  databases(primary, now).flatMap(listInstancePods);
+export const listPostgresPods = (primary: PostgresPrimary, conditions: ClusterConditions): readonly WorkloadPod[] =>
+  listDatabases(primary, conditions).flatMap(listInstancePods);
 
 /** Advances by one tick. After a switchover, the old primary restarts as a replica. */
 export function reconcilePrimary(
-  primary: Primary,
-  pods: Placements,
-  now: Conditions,
-): { readonly primary: Primary; readonly pods: Placements } {
+  primary: PostgresPrimary,
+  pods: PlacementsByPod,
+  conditions: ClusterConditions,
+): { readonly primary: PostgresPrimary; readonly pods: PlacementsByPod } {
   const { current, target } = primary;
-  const instances = listInstancePods(buildShopDatabase(primary, now));
+  const instances = listInstancePods(buildShopDatabase(primary, conditions));
   const old = instances[current];
   if (!old) return { primary, pods };
-  if (current !== target) return { primary: { current: target, target }, pods: restarted(pods, old) };
-  const switchesOver = now.cordoned.includes(old.home) && instances.every((pod) => isRunning(pods, pod));
-  if (isRunning(pods, old) && !switchesOver) return { primary, pods };
-  const next = instances.findIndex((pod) => isRunning(pods, pod) && takesPods(now, pod.home));
+  if (current !== target) return { primary: { current: target, target }, pods: withPodRestarted(pods, old) };
+  const switchesOver = conditions.cordoned.includes(old.home) && instances.every((pod) => isWorkloadRunning(pods, pod));
+  if (isWorkloadRunning(pods, old) && !switchesOver) return { primary, pods };
+  const next = instances.findIndex((pod) => isWorkloadRunning(pods, pod) && canSchedulePods(conditions, pod.home));
   return { primary: { current, target: next < 0 ? current : next }, pods };
 }
 
-export function postgresGuards(primary: Primary, now: Conditions): readonly Guard[] {
-  return databases(primary, now).flatMap(({ id, hosts: { length } }) => [
+export function listPostgresBudgets(
+  primary: PostgresPrimary,
+  conditions: ClusterConditions,
+): readonly SimulatedDisruptionBudget[] {
+  return listDatabases(primary, conditions).flatMap(({ id, hosts: { length } }) => [
     { id: `${id}-primary`, labels: buildInstanceLabels(id, 'primary'), rule: { minAvailable: 1 } },
     ...(length < 3 ? [] : [{ id, labels: buildInstanceLabels(id, 'replica'), rule: { minAvailable: length - 2 } }]),
   ]);
 }
 
 /** Returns the objects by resource type. */
-export function postgresResources(primary: Primary, pods: Placements, now: Conditions) {
-  const clusters = databases(primary, now).map((database) => {
+export function buildPostgresResources(primary: PostgresPrimary, pods: PlacementsByPod, conditions: ClusterConditions) {
+  const clusters = listDatabases(primary, conditions).map((database) => {
     const { id, current, target } = database;
     const instances = listInstancePods(database);
     const instanceNames = instances.map((pod) => parseNamespacedName(pod.id).name);
-    const readyInstances = instances.filter((pod) => isRunning(pods, pod)).length;
-    const isWhole = readyInstances === instances.length;
-    const moving = isWhole ? 'Switchover in progress' : 'Failing over';
-    const resting = isWhole ? 'Cluster in healthy state' : 'Waiting for the instances to become active';
+    const readyInstances = instances.filter((pod) => isWorkloadRunning(pods, pod)).length;
+    const isFullyReady = readyInstances === instances.length;
+    const changingPhase = isFullyReady ? 'Switchover in progress' : 'Failing over';
+    const stablePhase = isFullyReady ? 'Cluster in healthy state' : 'Waiting for the instances to become active';
     return {
       metadata: parseNamespacedName(id),
       spec: { instances: instances.length, enablePDB: true },
@@ -96,7 +99,7 @@ export function postgresResources(primary: Primary, pods: Placements, now: Condi
         instanceNames,
         currentPrimary: instanceNames[current],
         targetPrimary: instanceNames[target],
-        phase: current === target ? resting : moving,
+        phase: current === target ? stablePhase : changingPhase,
       },
     };
   });

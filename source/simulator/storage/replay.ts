@@ -1,47 +1,54 @@
-import { type FaultName, isOfStorage } from '../fault-catalogue.ts';
-import { holds } from '../faults.ts';
+import { type FaultName, isStorageFault } from '../fault-catalogue.ts';
+import { isFaultActive } from '../faults.ts';
 import type { World } from '../world-state.ts';
-import { cephClaim, cephPods, type Recovery, reconcileRecovery } from './ceph.ts';
-import { longhornPods, type Replicas, reconcileReplicas, wholeReplicas } from './longhorn.ts';
-import { type Primary, postgresPods, reconcilePrimary } from './postgres.ts';
-import { type Conditions, getPodPlacement, type Placements, scheduled, suffers, type Workload } from './workloads.ts';
+import { type CephRecovery, cephClaimId, listCephPods, reconcileRecovery } from './ceph.ts';
+import { createHealthyReplicas, listLonghornPods, type ReplicasByClaim, reconcileReplicas } from './longhorn.ts';
+import { listPostgresPods, type PostgresPrimary, reconcilePrimary } from './postgres.ts';
+import {
+  advancePlacement,
+  type ClusterConditions,
+  getPodPlacement,
+  hasStorageFault,
+  type PlacementsByPod,
+  type WorkloadPod,
+} from './workloads.ts';
 
-export interface Operators {
-  readonly conditions: Conditions;
-  readonly pods: Placements;
-  readonly replicas: Replicas;
-  readonly recovery: Recovery;
-  readonly primary: Primary;
+export interface StorageOperatorState {
+  readonly conditions: ClusterConditions;
+  readonly pods: PlacementsByPod;
+  readonly replicas: ReplicasByClaim;
+  readonly recovery: CephRecovery;
+  readonly primary: PostgresPrimary;
 }
 
 /** A storage fault installs the storage systems in any practice cluster, so that it has something to break. */
 export function hasStorage({ scenario, history }: World): boolean {
-  const isWanted = scenario.storage || history.some(({ faults }) => faults.some(({ name }) => isOfStorage(name)));
-  return isWanted && scenario.nodes.length > 0;
+  const isRequired = scenario.storage || history.some(({ faults }) => faults.some(({ name }) => isStorageFault(name)));
+  return isRequired && scenario.nodes.length > 0;
 }
 
-export const listStorageWorkloads = ({ conditions, primary }: Operators): readonly Workload[] => [
-  ...longhornPods(conditions),
-  ...cephPods(conditions),
-  ...postgresPods(primary, conditions),
+export const listStorageWorkloads = ({ conditions, primary }: StorageOperatorState): readonly WorkloadPod[] => [
+  ...listLonghornPods(conditions),
+  ...listCephPods(conditions),
+  ...listPostgresPods(primary, conditions),
 ];
 
-const stopsPods: readonly FaultName[] = [
+const podStoppingFaults: readonly FaultName[] = [
   ...(['node-down', 'node-blackholed', 'powered-off', 'maintenance', 'not-ready', 'cni-missing'] as const),
   ...(['booting', 'rebooting', 'reboot-hangs', 'shutting-down', 'resetting', 'image-missing'] as const),
 ];
 
-function conditionsAt({ scenario: { nodes }, history }: World, at: number): Conditions {
+function getConditionsAt({ scenario: { nodes }, history }: World, at: number): ClusterConditions {
   const faults = history.findLast((period) => period.at <= at)?.faults ?? [];
-  const having = (names: readonly FaultName[], isWanted: boolean) =>
+  const filterHosts = (names: readonly FaultName[], isRequired: boolean) =>
     nodes
-      .filter(({ address }) => names.some((name) => holds(faults, name, address)) === isWanted)
+      .filter(({ address }) => names.some((name) => isFaultActive(faults, name, address)) === isRequired)
       .map(({ hostname }) => hostname);
   return {
     // The last three nodes store the data, because a fault that names no node applies to the last one.
     hosts: nodes.slice(-3).map(({ hostname }) => hostname),
-    up: having(stopsPods, false),
-    cordoned: having(['cordoned'], true),
+    up: filterHosts(podStoppingFaults, false),
+    cordoned: filterHosts(['cordoned'], true),
     faults: faults.map(({ name, node }) => ({
       name,
       node: nodes.find(({ address }) => address === node)?.hostname ?? null,
@@ -49,11 +56,15 @@ function conditionsAt({ scenario: { nodes }, history }: World, at: number): Cond
   };
 }
 
-function reconcile(before: Operators, conditions: Conditions, evicted: readonly string[]): Operators {
+function reconcileOperators(
+  before: StorageOperatorState,
+  conditions: ClusterConditions,
+  evicted: readonly string[],
+): StorageOperatorState {
   const placed = listStorageWorkloads({ ...before, conditions }).map((pod) => {
-    const isStuck = pod.claim === cephClaim && suffers(conditions, 'volume-never-detaches');
+    const isStuck = pod.claim === cephClaimId && hasStorageFault(conditions, 'volume-never-detaches');
     const isEvicted = evicted.includes(pod.id);
-    return [pod.id, scheduled(getPodPlacement(before.pods, pod), pod, conditions, { isEvicted, isStuck })];
+    return [pod.id, advancePlacement(getPodPlacement(before.pods, pod), pod, conditions, { isEvicted, isStuck })];
   });
   const { pods, primary } = reconcilePrimary(before.primary, Object.fromEntries(placed), conditions);
   const replicas = reconcileReplicas(before.replicas, pods, conditions);
@@ -72,14 +83,14 @@ export const getOperatorTickMs = ({ scenario }: World): number => Math.max(1, Ma
  * Replays the operators from the start of the practice cluster, so the recorded actions are their only state. Idle
  * periods are skipped.
  */
-export function operatorsAt(world: World, until: number): Operators {
+export function replayOperators(world: World, until: number): StorageOperatorState {
   const { startedAt } = world.scenario;
   const tick = getOperatorTickMs(world);
   const evictions = world.actions.filter((action) => 'evictedPod' in action);
-  const moments = [...world.history, ...evictions].map(({ at }) => at).toSorted((a, b) => a - b);
-  const conditions = conditionsAt(world, startedAt);
-  const replicas = wholeReplicas(conditions);
-  let state: Operators = {
+  const eventTimes = [...world.history, ...evictions].map(({ at }) => at).toSorted((a, b) => a - b);
+  const conditions = getConditionsAt(world, startedAt);
+  const replicas = createHealthyReplicas(conditions);
+  let state: StorageOperatorState = {
     conditions,
     pods: {},
     replicas,
@@ -88,9 +99,9 @@ export function operatorsAt(world: World, until: number): Operators {
   };
   for (let at = startedAt; at <= until; ) {
     const evicted = evictions.filter((one) => one.at > at - tick && one.at <= at).map((one) => one.evictedPod);
-    const next = reconcile(state, conditionsAt(world, at), evicted);
+    const next = reconcileOperators(state, getConditionsAt(world, at), evicted);
     const isIdle = JSON.stringify(next) === JSON.stringify(state);
-    const wakesAt = isIdle ? (moments.find((moment) => moment > at) ?? Number.POSITIVE_INFINITY) : at + tick;
+    const wakesAt = isIdle ? (eventTimes.find((moment) => moment > at) ?? Number.POSITIVE_INFINITY) : at + tick;
     at += Math.ceil((wakesAt - at) / tick) * tick;
     state = next;
   }

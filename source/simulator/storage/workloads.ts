@@ -1,7 +1,7 @@
 import type { FaultName } from '../fault-catalogue.ts';
 
 /** The cluster as the operators see it at one time. Nodes are identified by their Kubernetes names. */
-export interface Conditions {
+export interface ClusterConditions {
   /** The nodes that store data. */
   readonly hosts: readonly string[];
   readonly up: readonly string[];
@@ -9,14 +9,14 @@ export interface Conditions {
   readonly faults: readonly { readonly name: FaultName; readonly node: string | null }[];
 }
 
-export const suffers = ({ faults }: Conditions, name: FaultName, node?: string): boolean =>
+export const hasStorageFault = ({ faults }: ClusterConditions, name: FaultName, node?: string): boolean =>
   faults.some((one) => one.name === name && (node === undefined || one.node === null || one.node === node));
 
-export const takesPods = ({ up, cordoned }: Conditions, node: string): boolean =>
+export const canSchedulePods = ({ up, cordoned }: ClusterConditions, node: string): boolean =>
   up.includes(node) && !cordoned.includes(node);
 
 /** A pod that its controller keeps running. */
-export interface Workload {
+export interface WorkloadPod {
   /** The format is `NAMESPACE/NAME`. */
   readonly id: string;
   readonly owner: string;
@@ -28,7 +28,7 @@ export interface Workload {
   readonly graceSeconds?: number;
 }
 
-interface Placement {
+interface PodPlacement {
   /** This is null while the pod is pending. */
   readonly node: string | null;
   /** The number of ticks until the pod is ready. */
@@ -40,50 +40,55 @@ interface Placement {
 }
 
 /** The key is the pod's ID. A pod without an entry has always run on its `home` node. */
-export type Placements = Readonly<Record<string, Placement>>;
+export type PlacementsByPod = Readonly<Record<string, PodPlacement>>;
 
-const ticks = { start: 2, detach: 3 } as const;
+const durationsInTicks = { start: 2, detach: 3 } as const;
 
-export const getPodPlacement = (all: Placements, { id, home, claim }: Workload): Placement =>
-  all[id] ?? { node: home, startsIn: 0, attachedTo: claim ? home : null, detachesIn: ticks.detach };
+export const getPodPlacement = (all: PlacementsByPod, { id, home, claim }: WorkloadPod): PodPlacement =>
+  all[id] ?? { node: home, startsIn: 0, attachedTo: claim ? home : null, detachesIn: durationsInTicks.detach };
 
-export const isRunning = (all: Placements, pod: Workload): boolean => getPodPlacement(all, pod).startsIn === 0;
+export const isWorkloadRunning = (all: PlacementsByPod, pod: WorkloadPod): boolean =>
+  getPodPlacement(all, pod).startsIn === 0;
 
-export const restarted = (all: Placements, pod: Workload): Placements => ({
+export const withPodRestarted = (all: PlacementsByPod, pod: WorkloadPod): PlacementsByPod => ({
   ...all,
-  [pod.id]: { ...getPodPlacement(all, pod), startsIn: ticks.start },
+  [pod.id]: { ...getPodPlacement(all, pod), startsIn: durationsInTicks.start },
 });
 
 /** A volume takes a while to detach from a node, unless that node is down. */
-function lingering({ attachedTo, detachesIn }: Placement, { up }: Conditions, isStuck: boolean): string | null {
+function findLingeringAttachment(
+  { attachedTo, detachesIn }: PodPlacement,
+  { up }: ClusterConditions,
+  isStuck: boolean,
+): string | null {
   return up.includes(attachedTo ?? '') && (isStuck || detachesIn > 0) ? attachedTo : null;
 }
 
 /** Simulates one tick of the scheduler, the kubelet and the attach-detach controller. */
-export function scheduled(
-  before: Placement,
-  { home, claim }: Workload,
-  now: Conditions,
+export function advancePlacement(
+  before: PodPlacement,
+  { home, claim }: WorkloadPod,
+  conditions: ClusterConditions,
   { isEvicted, isStuck }: { readonly isEvicted: boolean; readonly isStuck: boolean },
-): Placement {
-  const isUp = (node: string | null) => node !== null && now.up.includes(node);
+): PodPlacement {
+  const isUp = (node: string | null) => node !== null && conditions.up.includes(node);
   // Kubernetes waits five minutes before it moves pods off a failed node. The simulator moves them at once.
   const leaves = isEvicted || (claim !== undefined && before.node !== null && !isUp(before.node));
-  const free = (claim ? now.hosts : [home]).find((one) => takesPods(now, one)) ?? null;
+  const free = (claim ? conditions.hosts : [home]).find((one) => canSchedulePods(conditions, one)) ?? null;
   const node = leaves ? null : (before.node ?? free);
   const isLeftBehind = before.attachedTo !== null && before.attachedTo !== node;
-  const attachedTo = isLeftBehind || !claim ? lingering(before, now, isStuck) : node;
+  const attachedTo = isLeftBehind || !claim ? findLingeringAttachment(before, conditions, isStuck) : node;
   const canStart = isUp(node) && (claim === undefined || attachedTo === node);
   return {
     node,
     attachedTo,
-    startsIn: canStart ? Math.max(0, before.startsIn - 1) : ticks.start,
-    detachesIn: isLeftBehind ? Math.max(0, before.detachesIn - 1) : ticks.detach,
+    startsIn: canStart ? Math.max(0, before.startsIn - 1) : durationsInTicks.start,
+    detachesIn: isLeftBehind ? Math.max(0, before.detachesIn - 1) : durationsInTicks.detach,
   };
 }
 
 /** The budget applies `rule` to the pods that have these labels. */
-export interface Guard {
+export interface SimulatedDisruptionBudget {
   /** The format is `NAMESPACE/NAME`. */
   readonly id: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -96,7 +101,7 @@ export function parseNamespacedName(id: string): { readonly namespace: string; r
 }
 
 /** Returns the application pod that uses a network volume. */
-export function application(claim: string, home: string): Workload {
+export function buildApplicationPod(claim: string, home: string): WorkloadPod {
   const labels = { 'app.kubernetes.io/name': parseNamespacedName(claim).name };
   return { id: `${claim}-0`, owner: 'StatefulSet', labels, home, claim };
 }

@@ -1,16 +1,16 @@
-import { fleetName, fleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario, getFleetHostname } from '../../../source/simulator/clusters.ts';
 import { type Lab, withLab } from '../lab.ts';
 import { type Figure, figure } from '../report.ts';
 import { minuteOf } from './idle.ts';
 
 const count = 500;
 /** What a row says when everything of it was read: health, versions, services, and Kubernetes. */
-const lastRowWhole = new RegExp(`${fleetName(count - 1)} .*healthy.* v1\\.13\\.1 .* 9/9 .* \\d+ %`);
+const lastRowWhole = new RegExp(`${getFleetHostname(count - 1)} .*healthy.* v1\\.13\\.1 .* 9/9 .* \\d+ %`);
 
 /** A large cluster: from the start to everything on the screen, and what it costs to keep it true. */
 export async function fleet(): Promise<readonly Figure[]> {
   const startedAt = performance.now();
-  return withLab({ scenario: fleetScenario(count, Date.now()) }, async (lab) => {
+  return withLab({ scenario: createFleetScenario(count, Date.now()) }, async (lab) => {
     const { terminal } = lab;
     const elapsed = (): number => performance.now() - startedAt;
     await terminal.waitFor(/10\.64\.0\.1 .*healthy/);

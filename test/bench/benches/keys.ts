@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { fleetName, fleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario, getFleetHostname } from '../../../source/simulator/clusters.ts';
 import type { Terminal } from '../../helpers/pty.ts';
 import { type Lab, withLab } from '../lab.ts';
 import { type Figure, figure, percentile } from '../report.ts';
@@ -14,9 +14,9 @@ export async function keys(): Promise<readonly Figure[]> {
     await terminal.waitFor('● healthy');
     return pressAll(terminal, (press) => (press % 2 === 0 ? ['j', 'intel'] : ['k', 'ryzen']));
   });
-  const many = await withLab({ scenario: fleetScenario(500, Date.now()) }, async (lab) => {
+  const many = await withLab({ scenario: createFleetScenario(500, Date.now()) }, async (lab) => {
     await whenWhole(lab);
-    return pressAll(lab.terminal, (press) => ['j', fleetName(press + 1)]);
+    return pressAll(lab.terminal, (press) => ['j', getFleetHostname(press + 1)]);
   });
   return [...figures('3 nodes', few), ...figures('500 nodes', many)];
 }
@@ -24,7 +24,7 @@ export async function keys(): Promise<readonly Figure[]> {
 /** Everything is read, so that only the usual polls go on. */
 async function whenWhole({ terminal, whenQuiet }: Lab): Promise<void> {
   await terminal.waitFor(/500 nodes.*● healthy/, { timeoutMs: 60_000 });
-  await terminal.waitFor(fleetName(12), { timeoutMs: 30_000 });
+  await terminal.waitFor(getFleetHostname(12), { timeoutMs: 30_000 });
   await whenQuiet();
 }
 

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { fleetName, fleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario, getFleetHostname } from '../../../source/simulator/clusters.ts';
 import type { Terminal } from '../../helpers/pty.ts';
 import { type Lab, withLab } from '../lab.ts';
 import { distribution, type Figure, figure } from '../report.ts';
@@ -51,14 +51,14 @@ async function changed({ terminal, practice }: Lab): Promise<Figure> {
 }
 
 async function scrolled(): Promise<Figure> {
-  return withLab({ scenario: fleetScenario(500, Date.now()) }, async ({ terminal, whenQuiet }) => {
+  return withLab({ scenario: createFleetScenario(500, Date.now()) }, async ({ terminal, whenQuiet }) => {
     await terminal.waitFor(/500 nodes.*● healthy/, { timeoutMs: minuteMs });
-    await terminal.waitFor(fleetName(12), { timeoutMs: minuteMs });
+    await terminal.waitFor(getFleetHostname(12), { timeoutMs: minuteMs });
     await whenQuiet();
     const bytes = await bytesOf(terminal, async () => {
       for (let row = 1; row <= scrolledRows; row++) {
         terminal.write('j');
-        await terminal.waitFor(`▸ ${fleetName(row)} `);
+        await terminal.waitFor(`▸ ${getFleetHostname(row)} `);
       }
     });
     return figure(`scrolling ${scrolledRows} rows`, bytes / 1000, 'kB', 'a key for each, in a table of 500 nodes');

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { createPractice } from '../../../source/simulator/practice.ts';
+import { createPracticeCluster } from '../../../source/simulator/practice.ts';
 
 /** A talosctl with its cluster. */
 export interface Ground {
@@ -17,7 +17,7 @@ export interface Ground {
 
 /** The simulated cluster, in a process of its own, behind a talosctl that only passes on what it is asked. */
 export async function serveGround(): Promise<Ground> {
-  const practice = createPractice({});
+  const practice = createPracticeCluster({});
   const folder = mkdtempSync(join(tmpdir(), 'talos-tui-bench-'));
   const socket = join(folder, 'socket');
   const talosctl = join(folder, 'talosctl');

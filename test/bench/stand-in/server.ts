@@ -5,19 +5,19 @@
 import { createServer, type Socket } from 'node:net';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
-import { execute } from '../../../source/simulator/execute.ts';
-import { folderVariable, inFolder, readScenario } from '../../../source/simulator/folder.ts';
+import { executeTalosctl } from '../../../source/simulator/execute.ts';
+import { openPracticeEnvironment, practiceFolderEnvName, readScenario } from '../../../source/simulator/folder.ts';
 
 const [socketPath = ''] = process.argv.slice(2);
-const directory = process.env[folderVariable] ?? '';
+const directory = process.env[practiceFolderEnvName] ?? '';
 const scenario = readScenario(directory);
 
 async function serve(socket: Socket, argv: readonly string[]): Promise<void> {
   const send = (kind: 'out' | 'err' | 'exit', value: string | number): void => {
     if (!socket.destroyed) socket.write(`${JSON.stringify([kind, value])}\n`);
   };
-  const exitCode = await execute(argv, {
-    ...inFolder(directory, scenario, undefined),
+  const exitCode = await executeTalosctl(argv, {
+    ...openPracticeEnvironment(directory, scenario, undefined),
     stdout: (text) => send('out', text),
     stderr: (text) => send('err', text),
     wait: (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds)),

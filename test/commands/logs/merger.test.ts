@@ -5,7 +5,7 @@ import { requestLevelCode, type StoredLineLevel } from '../../../source/domain/l
 import { compileLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
 import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
-import { seeded } from '../../../source/simulator/seeded.ts';
+import { seededRandom } from '../../../source/simulator/seeded.ts';
 
 const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
 const all = { test: everything, since: null, until: null, tail: null };
@@ -63,7 +63,7 @@ describe('lines of several logs', () => {
   it('are given in batches that make up the same whole, however many are taken at a time', () => {
     const { archive, rings } = open('a', 'b', 'c');
     const written = Array.from({ length: 9000 }, (_, number) => ({
-      at: seeded('line', number) % 5000,
+      at: seededRandom('line', number) % 5000,
       number,
     }));
     for (const { at, number } of written.toSorted((x, y) => x.at - y.at)) {

@@ -6,7 +6,7 @@ import { resolveLogSources } from '../../../source/commands/logs/sources.ts';
 import { parseLogsQuery } from '../../../source/commands/logs/wanted.ts';
 import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { table } from '../../../source/simulator/go-format.ts';
+import { formatGoTable } from '../../../source/simulator/go-format.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
 import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -22,7 +22,7 @@ const podsOf: Readonly<Record<string, readonly string[]>> = {
 /** As `containers -k` prints it. */
 function listing(node: string): string {
   const rows = (podsOf[node] ?? []).map((id) => [node, 'k8s.io', `└─ ${id}`, 'image', '12', 'CONTAINER_RUNNING']);
-  return table([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...rows]);
+  return formatGoTable([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...rows]);
 }
 
 const runner: TalosctlRunner = {

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { buildPreChangeFileName } from '../../../source/domain/snapshot-names.ts';
 import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
 import type { Fault } from '../../../source/simulator/practice.ts';
-import { homelab } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { openRestoreLab, type RestoreLab, type Session } from './restore-lab.ts';
 
@@ -12,7 +12,7 @@ const [ryzen, intel, m1mac, nas] = ['192.168.1.101', '192.168.1.102', '192.168.1
 
 /** The homelab with a worker. */
 function nodes() {
-  const { nodes: planes } = homelab(Date.UTC(2026, 11, 21, 3));
+  const { nodes: planes } = createHomelabScenario(Date.UTC(2026, 11, 21, 3));
   const own = { role: 'worker', address: nas, hostname: 'nas', nodeId: 'nas', etcdMemberId: null } as const;
   return [...planes, ...planes.slice(2).map((one) => ({ ...one, ...own }))];
 }

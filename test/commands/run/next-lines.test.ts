@@ -5,7 +5,7 @@ import { toPlainLine } from '../../../source/commands/shared/dialogue.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
 import type { ProgressStep } from '../../../source/domain/run/progress.ts';
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
-import { pick, seeded } from '../../../source/simulator/seeded.ts';
+import { pickBySeed, seededRandom } from '../../../source/simulator/seeded.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import {
   drive,
@@ -221,7 +221,7 @@ type Any = <Value>(values: readonly Value[]) => Value;
 
 it('has harmless words for whatever happens, also with hostile names', () => {
   let draws = 0;
-  const any: Any = (values) => pick(values, seeded('plain', draws++));
+  const any: Any = (values) => pickBySeed(values, seededRandom('plain', draws++));
   const hostile = '\x1b[2Jin\ntel\u202e';
   const nodes = [runNode(hostile, '10.0.0.1'), runNode('pi', '10.0.0.2', 'worker')];
   for (let run = 0; run < 300; run++) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
 import { type LogLine, parseLogLine, parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
-import { seeded } from '../../../source/simulator/seeded.ts';
+import { seededRandom } from '../../../source/simulator/seeded.ts';
 import { sanitizeLine } from '../../../source/text/sanitize.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
@@ -112,9 +112,9 @@ const special = [
 
 /** The line with something of it cut off, doubled, replaced, or put into it. */
 function mutated(text: string, seed: number): string {
-  const at = seeded(seed, 'at') % (text.length + 1);
-  const to = at + (seeded(seed, 'to') % 20);
-  const put = special[seeded(seed, 'put') % special.length] ?? '';
+  const at = seededRandom(seed, 'at') % (text.length + 1);
+  const to = at + (seededRandom(seed, 'to') % 20);
+  const put = special[seededRandom(seed, 'put') % special.length] ?? '';
   const choices = [
     text.slice(0, at),
     text.slice(at),
@@ -124,7 +124,7 @@ function mutated(text: string, seed: number): string {
     text.slice(0, at) + put.repeat(600) + text.slice(at),
     text.repeat(1 + (seed % 40)),
   ];
-  return choices[seeded(seed, 'choice') % choices.length] ?? '';
+  return choices[seededRandom(seed, 'choice') % choices.length] ?? '';
 }
 
 describe('whatever a line is', () => {

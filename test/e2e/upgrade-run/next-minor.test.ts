@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from 'vitest';
 import { builtInReleases, findLatestStablePatch } from '../../../source/domain/releases.ts';
-import { homelab } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice.ts';
 import { driveRun, expectNoDoubleUpgrade } from '../../helpers/run-driver.ts';
 import { closeRunPractices } from '../../helpers/run-practice.ts';
 
@@ -9,7 +9,7 @@ afterAll(closeRunPractices);
 it('goes from the latest 1.13 to 1.14 by its minor alone, through talosctl 1.13', async () => {
   const talosVersion = findLatestStablePatch(builtInReleases, '1.13') ?? '';
   const target = findLatestStablePatch(builtInReleases, '1.14') ?? '';
-  const nodes = homelab(Date.now()).nodes.map((node) => ({ ...node, talosVersion }));
+  const nodes = createHomelabScenario(Date.now()).nodes.map((node) => ({ ...node, talosVersion }));
   const run = await driveRun({
     pace: 0.05,
     args: ['upgrade', '--to', '1.14', '--nodes', 'intel'],

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { agedScenario } from '../../../source/simulator/clusters.ts';
-import { homelab } from '../../../source/simulator/scenario.ts';
+import { createAgedScenario } from '../../../source/simulator/clusters.ts';
+import { createHomelabScenario } from '../../../source/simulator/scenario.ts';
 import { driveRun, expectNoDoubleUpgrade, expectNothingRuns } from '../../helpers/run-driver.ts';
 import { closeRunPractices, type RunPractice } from '../../helpers/run-practice.ts';
 
@@ -62,7 +62,7 @@ it.concurrent('three nodes, with a gate between them, to the report', async () =
 });
 
 it.concurrent('through its own endpoint: a single control plane by its name, a worker by y', async () => {
-  const [ryzen, intel] = homelab(Date.now()).nodes;
+  const [ryzen, intel] = createHomelabScenario(Date.now()).nodes;
   if (!ryzen || !intel) throw new Error('the homelab has two nodes at least');
   const run = await driveRun({
     pace,
@@ -91,7 +91,7 @@ it.concurrent('of Talos 1.6: one step well, and one that cannot be installed', a
   const run = await driveRun({
     pace,
     args: ['upgrade', '--to', 'v1.6.8', '--nodes', 'oak,elm'],
-    scenario: agedScenario(Date.now()),
+    scenario: createAgedScenario(Date.now()),
   });
   const { lab, sees } = run;
   await run.begin();

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import type { UpgradePlan } from '../../../source/domain/preflight/plan.ts';
-import { actionReader, readScenario } from '../../../source/simulator/folder.ts';
-import { operatorsAt } from '../../../source/simulator/storage/replay.ts';
-import { worldAt } from '../../../source/simulator/world.ts';
+import { createActionReader, readScenario } from '../../../source/simulator/folder.ts';
+import { replayOperators } from '../../../source/simulator/storage/replay.ts';
+import { getWorldAt } from '../../../source/simulator/world.ts';
 import { drive, driveRun, expectNoDoubleUpgrade, type RunDriver } from '../../helpers/run-driver.ts';
 import { closeRunPractices, openRunPractice, type RunPractice } from '../../helpers/run-practice.ts';
 
@@ -22,7 +22,7 @@ async function reportOf({ lab, sees }: RunDriver, nodes: number, result = '✔ c
 }
 
 const worldOf = ({ practice: { directory } }: RunPractice) =>
-  worldAt(readScenario(directory), actionReader(directory)(), Date.now());
+  getWorldAt(readScenario(directory), createActionReader(directory)(), Date.now());
 
 /** What the operators knew at each cordon, whatever the program made of it. */
 function atEachCordon(lab: RunPractice) {
@@ -30,13 +30,13 @@ function atEachCordon(lab: RunPractice) {
   return world.actions
     .filter((action) => 'fault' in action && action.fault === 'cordoned')
     .filter((action, index, all) => all[index - 1]?.node !== action.node)
-    .map(({ at }) => operatorsAt(world, at));
+    .map(({ at }) => replayOperators(world, at));
 }
 
 it.concurrent('upgrades three nodes with healthy storage without an override, and waits between them', async () => {
   // The primary starts on the first node, so that the run moves it to a later one.
   const lab = await openRunPractice({ ...withStorage, faults: ['cordoned:ryzen'] });
-  await vi.waitUntil(() => operatorsAt(worldOf(lab), Date.now()).primary.current === 1, { timeout: 60_000 });
+  await vi.waitUntil(() => replayOperators(worldOf(lab), Date.now()).primary.current === 1, { timeout: 60_000 });
   lab.practice.clearFaults();
   const run = drive(lab, lab.open(upgrade));
   await run.begin();

@@ -7,8 +7,8 @@ import type { DriftState } from '../../../source/domain/drift/drift-state.ts';
 import { openConversionSource } from '../../../source/program/convert/conversion.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import type { ClusterSetup } from '../../../source/program/find.ts';
-import { upgradedScenario } from '../../../source/simulator/clusters.ts';
-import { configurationFiles } from '../../../source/simulator/machine-configuration.ts';
+import { createUpgradedScenario } from '../../../source/simulator/clusters.ts';
+import { buildConfigurationFiles } from '../../../source/simulator/machine-configuration.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { compared, folderRead } from '../../helpers/drift.ts';
@@ -19,7 +19,7 @@ let file = '';
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'conversion-'));
   file = join(folder, 'ryzen.yaml');
-  writeFileSync(file, configurationFiles(upgradedScenario(0)).get('ryzen.yaml') ?? '');
+  writeFileSync(file, buildConfigurationFiles(createUpgradedScenario(0)).get('ryzen.yaml') ?? '');
 });
 
 const version = { talosVersion: 'v1.14.8', architecture: 'amd64', platform: 'metal' } as const;

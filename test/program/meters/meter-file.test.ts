@@ -4,14 +4,14 @@ import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { buildLoadGraph } from '../../../source/domain/meters/meters.ts';
 import { createMeterStorage } from '../../../source/program/meters/meter-file.ts';
-import { homelab } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice.ts';
 import { inventedMeters } from '../../helpers/invented-meters.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'graphs-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const now = Date.parse('2026-11-23T05:00:00Z');
-const meters = inventedMeters(homelab(now));
+const meters = inventedMeters(createHomelabScenario(now));
 const cluster = { clusterKey: 'key', context: 'homelab', endpoints: ['192.168.1.101'] };
 
 it('keeps the graphs in a private file of the cluster, and ignores a damaged one', async () => {
@@ -31,7 +31,7 @@ it('keeps the graphs in a private file of the cluster, and ignores a damaged one
 });
 
 it('gives practice machines a lively past, with a gap before a recent boot', () => {
-  const scenario = homelab(now);
+  const scenario = createHomelabScenario(now);
   const nodes = scenario.nodes.map((node, at) => (at === 1 ? { ...node, bootedAt: now - 18_000_000 } : node));
   const past = inventedMeters({ ...scenario, nodes });
   const [ryzen = [], intel = []] = nodes.map(({ address }) => buildLoadGraph(past, address, 'cpu', 48).values);

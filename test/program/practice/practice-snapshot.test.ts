@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openPracticeWorld } from '../../../source/program/practice/practice.ts';
 import { readSnapshotCluster } from '../../../source/program/practice/practice-snapshot.ts';
-import { agedScenario, ownScenario } from '../../../source/simulator/practice.ts';
+import { createAgedScenario, createMirroredScenario } from '../../../source/simulator/practice.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { simulate, start } from '../../helpers/simulate.ts';
 
@@ -54,7 +54,7 @@ async function refusalOf(content: unknown): Promise<string> {
 
 describe('a rehearsal with the nodes of a snapshot', () => {
   it('has their addresses, names, roles, versions, images and members, and the control planes as endpoints', async () => {
-    const scenario = ownScenario(await readSnapshotCluster(put(snapshot())), start);
+    const scenario = createMirroredScenario(await readSnapshotCluster(put(snapshot())), start);
     expect(scenario).toMatchObject({
       clusterName: 'mine',
       endpoints: ['10.20.0.1', '10.20.0.2'],
@@ -83,7 +83,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
   ])('with Talos %s has talosctl %s', async (talosVersion, expected) => {
     const newest = ofNode('tw', { talosVersion: 'v1.13.1' });
     const file = put(snapshot({ nodes: [ofNode('o', { talosVersion }), newest] }));
-    expect(ownScenario(await readSnapshotCluster(file), start).talosctlVersion).toBe(expected);
+    expect(createMirroredScenario(await readSnapshotCluster(file), start).talosctlVersion).toBe(expected);
   });
 
   it('may have as many nodes as a practice cluster, each with its problems', async () => {
@@ -99,9 +99,9 @@ describe('a rehearsal with the nodes of a snapshot', () => {
 
   it('has the same made-up ids every time, and none of another cluster', async () => {
     const own = await readSnapshotCluster(put(snapshot({ nodes: nodes.map((one) => ({ ...one, etcd: null })) })));
-    const scenario = ownScenario(own, start);
-    expect(ownScenario(own, start)).toEqual(scenario);
-    expect(ownScenario({ ...own, name: 'other' }, start).clusterId).not.toBe(scenario.clusterId);
+    const scenario = createMirroredScenario(own, start);
+    expect(createMirroredScenario(own, start)).toEqual(scenario);
+    expect(createMirroredScenario({ ...own, name: 'other' }, start).clusterId).not.toBe(scenario.clusterId);
     expect(scenario.clusterId).toMatch(/^[0-9a-f]{32}$/);
     const members = scenario.nodes.map(({ etcdMemberId }) => etcdMemberId);
     expect(members).toEqual([expect.stringMatching(/^[0-9a-f]{16}$/), expect.stringMatching(/^[0-9a-f]{16}$/), null]);
@@ -117,9 +117,9 @@ describe('a rehearsal with the nodes of a snapshot', () => {
   });
 
   it('of a cluster without schematics keeps what the nodes of the practice of that age have', async () => {
-    const old = agedScenario(start).nodes[2];
+    const old = createAgedScenario(start).nodes[2];
     const reported = ofNode('o', { talosVersion: 'v1.6.4', schematic: null, extensions: [] });
-    const [node] = ownScenario(await readSnapshotCluster(put(snapshot({ nodes: [reported] }))), start).nodes;
+    const [node] = createMirroredScenario(await readSnapshotCluster(put(snapshot({ nodes: [reported] }))), start).nodes;
     const { bootedWithUki, bootVolumeBytes } = old?.installation ?? {};
     expect(node?.installation).toMatchObject({ bootedWithUki, bootVolumeBytes });
     expect(node?.installation.installImage).toBe('ghcr.io/siderolabs/installer:v1.6.4');

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { homelab } from '../../../source/simulator/practice.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice.ts';
 import { updateStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { intel, m1mac, ryzen, serviceRequest } from '../../domain/actions/lab.ts';
@@ -200,7 +200,7 @@ it('several, one after another, each with its own word', async () => {
 });
 
 describe('a service of an extension, which has no health check', () => {
-  const changes = homelab(0).nodes.map((node) =>
+  const changes = createHomelabScenario(0).nodes.map((node) =>
     node.address === intel
       ? {
           ...node,

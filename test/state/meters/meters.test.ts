@@ -6,7 +6,7 @@ import {
   getNodeMeters,
 } from '../../../source/domain/meters/meters.ts';
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
-import { fleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../../source/simulator/clusters.ts';
 import { startAttention } from '../../../source/state/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
@@ -156,7 +156,7 @@ describe('the gauges', () => {
   });
 
   it('of a larger cluster read files only from the node on which the selection rests', async () => {
-    const scenario = fleetScenario(12, now);
+    const scenario = createFleetScenario(12, now);
     const rows = scenario.nodes.map(({ address }) => address);
     const lab = start({ scenario, nodes: rows, endpoints: rows.slice(0, 3) });
     await pass(3000);

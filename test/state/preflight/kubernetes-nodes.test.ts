@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
-import { fleetScenario } from '../../../source/simulator/clusters.ts';
+import { createFleetScenario } from '../../../source/simulator/clusters.ts';
 import {
   createKubernetesNodePoller,
   type KubernetesNodePoller,
@@ -13,7 +13,7 @@ import { type FeedLab, startLab } from '../../helpers/feed-lab.ts';
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
 afterEach(() => vi.useRealTimers());
 
-const scenario = fleetScenario(5, Date.parse('2026-11-23T05:00:00Z'));
+const scenario = createFleetScenario(5, Date.parse('2026-11-23T05:00:00Z'));
 const workers = scenario.nodes.slice(3);
 const machines = scenario.nodes.map(
   ({ hostname, address, role }): KubernetesMachine => ({

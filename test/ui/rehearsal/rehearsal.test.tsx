@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { createFaultControls } from '../../../source/program/practice/practice.ts';
-import { createPractice } from '../../../source/simulator/practice.ts';
+import { createPracticeCluster } from '../../../source/simulator/practice.ts';
 import type { AppFrame } from '../../helpers/app.tsx';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -13,7 +13,7 @@ const [down, right, left, enter, escapeKey] = ['\u001b[B', '\u001b[C', '\u001b[D
 
 /** As `talos-tui --demo upgrade --to v1.13.9` begins. */
 async function open({ isPractice = true, hasFault = false } = {}) {
-  const practice = createPractice({});
+  const practice = createPracticeCluster({});
   if (hasFault) practice.applyFault({ name: 'api-down', node: null });
   onTestFinished(practice.remove);
   const upgrade = fakeUpgrade(
