@@ -87,7 +87,7 @@ await joinStages(
   [
     ['source/cli.ts', 'source/commands/main.ts', 'source/commands/view/open.ts'],
     ['source/commands/view/run.ts'],
-    ['source/program/engine.ts', 'source/program/note-start.ts'],
+    ['source/program/engine.ts', 'source/program/save-start.ts'],
     ['source/commands/view/sources.ts'],
     ['source/commands/view/screen.ts'],
   ],

@@ -1,6 +1,6 @@
-import { formatKey } from '../../source/domain/own-keys.ts';
+import { formatKey } from '../../source/domain/custom-keys.ts';
 import type { KeyBinding } from '../../source/ui/core/screen.ts';
-import { getKeyGroups, keyGroups } from '../../source/ui/help/key-words.ts';
+import { getKeyGroups, keyGroups } from '../../source/ui/help/key-groups.ts';
 import { defaultBindings } from '../../source/ui/keys/keymap.ts';
 
 /** Only here are the fixed keys listed, too. Elsewhere they are Enter, Esc, digits and arrows, which the footer explains. */

@@ -3,6 +3,7 @@ import type { SettingsFlags } from '../config/settings.ts';
 import { type DemoChoice, demoNames, type ProgramOptions } from '../program/program-options.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
+import { expandAlias, findHelpPageForSynonym, unknownCommandHint } from './aliases.ts';
 import { allCommands } from './all.ts';
 import { type AnyCommand, type HelpPage, type OptionValues, withSubcommands } from './command.ts';
 import {
@@ -12,7 +13,6 @@ import {
   parsePartialCommandLine,
   type sharedOptions,
 } from './options.ts';
-import { expandAlias, findHelpPageForSynonym, unknownCommandHint } from './other-names.ts';
 import { createUsageError, parseOptionChoice, splitCommaLists, withCommandHelpHint } from './usage.ts';
 import { liveViewCommand } from './view/command.ts';
 

@@ -161,7 +161,7 @@ export function getDefaultLoadedConfig(): LoadedConfig {
 export async function loadConfig(places: HostEnvironment, flag: string | undefined): Promise<LoadedConfig> {
   const file = await findConfigFile(places, flag);
   if (!file) return getDefaultLoadedConfig();
-  const { resolveConfigFile } = await import('./applied-file.ts');
+  const { resolveConfigFile } = await import('./resolve-config-file.ts');
   return resolveConfigFile(places, file);
 }
 

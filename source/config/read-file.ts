@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { decodeText } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
-import { explainError } from '../text/file-words.ts';
+import { explainError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 const bytesPerMebibyte = 1024 * 1024;

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { findingNames } from '../domain/finding-kinds.ts';
+import { listCustomKeyErrors, parseKeyName, rebindableActionNames } from './custom-keys.ts';
 import {
   addressPattern,
   addressRuleText,
@@ -8,7 +9,6 @@ import {
   jumpDestinationPattern,
   jumpModes,
 } from './names.ts';
-import { listCustomKeyErrors, parseKeyName, rebindableActionNames } from './own-keys.ts';
 
 /** `rule` describes the pattern in words, for editors, error messages and the documentation. */
 function buildPatternSchema(pattern: RegExp, rule: string) {

@@ -3,7 +3,7 @@ import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { AppError } from '../text/errors.ts';
-import { explainError } from '../text/file-words.ts';
+import { explainError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { getStateFolder, type HostEnvironment } from './paths.ts';
 import { makePrivateFolder, replaceFileAtomically } from './private-file.ts';

@@ -13,7 +13,7 @@ const defaultFormatters: CommandFormatters = {
 
 let activeFormatters = defaultFormatters;
 
-/** Makes later commands target the open cluster (program/shown-command.ts). Only one is open at a time. */
+/** Makes later commands target the open cluster (program/command-lines.ts). Only one is open at a time. */
 export function setCommandFormatters(formatters: CommandFormatters | null): void {
   activeFormatters = formatters ?? defaultFormatters;
 }

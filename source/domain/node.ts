@@ -195,7 +195,7 @@ export interface NodeRecord {
     /** The node ID from `get members`. */
     readonly nodeId?: string;
   };
-  /** Whether another machine has the same host name (see same-names.ts). */
+  /** Whether another machine has the same host name (see shared-hostnames.ts). */
   readonly sharesName: boolean;
   /** This is positive if the node's clock is ahead, and 0 if it is correct or unknown (see clocks.ts). */
   readonly clockDifferenceMs: number;
@@ -203,7 +203,7 @@ export interface NodeRecord {
   readonly facts: NodeFacts;
   /** This is computed from two `cpu` samples, and is null until there are two. */
   readonly cpuPercent: number | null;
-  /** The displayed values, or null if unknown. They only change after a large enough difference (steady.ts). */
+  /** The displayed values, or null if unknown. They only change after a large enough difference (smoothing.ts). */
   readonly shown: { readonly cpuPercent: number | null; readonly memory: MemoryUsage | null };
   readonly remembered?: CachedNodeInfo;
   /** This is undefined on workers and until it has been read, and null if nothing is wrong. */

@@ -1,7 +1,7 @@
 import parse from 'semver/functions/parse.js';
 import { dayMs } from './duration.ts';
 import { builtInKubernetesReleases, type KubernetesReleaseList } from './kubernetes-releases.ts';
-import { compareMinors, getMinorVersion, isFullVersion, isStableVersion } from './minors.ts';
+import { compareMinors, getMinorVersion, isFullVersion, isStableVersion } from './minor-versions.ts';
 import { compareVersions } from './versions.ts';
 
 /** This range of Talos or Kubernetes minors includes both ends, e.g. "1.31" and "1.36". */

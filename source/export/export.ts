@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expandPath, getStateFolder, type HostEnvironment } from '../config/paths.ts';
 import { createFileAtomically, makePrivateFolder, pathExists, replaceFileAtomically } from '../config/private-file.ts';
 import { buildClipboardSequence } from '../terminal/clipboard.ts';
-import { describeFileError, formatDisplayPath } from '../text/file-words.ts';
+import { describeFileError, formatDisplayPath } from '../text/file-text.ts';
 import { createOpener, type ExportedLines, type OpenerOptions, type ProgramKind, writeLines } from './open-lines.ts';
 
 const formatLineCount = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;

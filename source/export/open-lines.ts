@@ -1,7 +1,7 @@
 import { type FileHandle, mkdtemp, open, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { HostEnvironment } from '../config/paths.ts';
-import { describeFileError } from '../text/file-words.ts';
+import { describeFileError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { ForegroundProgram, ProgramExit, StartProgram } from './foreground-program.ts';
 

@@ -19,11 +19,11 @@ import {
   hasAllDocumentKinds,
   readmeText,
 } from '../domain/deploy/patches.ts';
-import { isAtLeastMinor } from '../domain/minors.ts';
+import { isAtLeastMinor } from '../domain/minor-versions.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
-import type { ClusterValues } from './running.ts';
-import { clusterValuesFileName, formatClusterValues } from './written-values.ts';
+import { clusterValuesFileName, formatClusterValues } from './cluster-values.ts';
+import type { ClusterValues } from './running-cluster.ts';
 
 /** A schematic's ID is the SHA-256 hash of its file. */
 const hashSchematicText = (text: string): string => createHash('sha256').update(text).digest('hex');

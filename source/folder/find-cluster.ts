@@ -4,8 +4,8 @@ import { parse } from 'yaml';
 import { toCanonicalHost } from '../domain/address.ts';
 import type { ClusterToJoin } from '../domain/deploy/choices.ts';
 import { extractSharedSettings } from '../domain/deploy/shared-settings.ts';
+import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import { getDocumentValue } from '../domain/drift/facts-of.ts';
 import { getPersistedDocuments } from '../domain/drift/node-drift.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { DiscoveryMember } from '../domain/kubernetes-nodes.ts';
@@ -13,7 +13,7 @@ import type { TalosClient } from '../talosctl/client.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { RequestOptions } from '../talosctl/reading.ts';
 import { readFolderContract } from './deploy-files.ts';
-import { getGenConfigInputs } from './given.ts';
+import { getGenConfigInputs } from './gen-config-inputs.ts';
 import { getConfiguredClusterId } from './joining-secrets.ts';
 
 /** Describes the talosconfig's cluster, as reported by one of its control planes. */

@@ -1,12 +1,12 @@
 import path from 'node:path';
-import { getConfigurationFacts, getDocumentValue } from '../domain/drift/facts-of.ts';
+import { getConfigurationFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { SecretsFile } from '../domain/talosconfig.ts';
+import { clusterValuesFileName, type PatchFolder } from './cluster-values.ts';
 import { findConfigFolder } from './find-folder.ts';
 import { type ListedFile, listFiles, type ParsedFile } from './list-files.ts';
-import { hasEncryptedSecrets, parsePatchFolder } from './plain.ts';
+import { hasEncryptedSecrets, parsePatchFolder } from './patch-folder.ts';
 import { createFileReader, type FileReadResult, isParsedFile } from './read-files.ts';
 import { hasSopsMetadata } from './sops.ts';
-import { clusterValuesFileName, type PatchFolder } from './written-values.ts';
 
 const toUnencryptedText = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' && !value.startsWith('ENC[') ? value : null;

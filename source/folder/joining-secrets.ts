@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml';
+import { getConfigurationFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import { getConfigurationFacts, getDocumentValue } from '../domain/drift/facts-of.ts';
 import { parseConfigDocuments, stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { FolderFileError } from '../domain/drift/drift-state.ts';
 import type { LineFinder } from '../talosctl/parse/configuration-documents.ts';
-import { explainError } from '../text/file-words.ts';
+import { explainError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 /** These limits are far above any real configuration folder. They keep a wrong path from being read for minutes. */

@@ -1,31 +1,31 @@
 import type { PatchAnswerStore } from '../config/patch-answers.ts';
 import { readTextFile } from '../config/read-file.ts';
+import { pluralize } from '../domain/count-text.ts';
 import type { NodesByPatch } from '../domain/drift/assignment.ts';
 import type { FolderNote, FolderReading } from '../domain/drift/drift-state.ts';
-import { pluralize } from '../domain/words.ts';
-import type { ProgramRunner } from '../talosctl/child.ts';
+import type { ProgramRunner } from '../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { AppError } from '../text/errors.ts';
-import { explainError } from '../text/file-words.ts';
-import { type CommandFolder, createCommandFolder } from './by-command.ts';
-import { findConfigFolder, findDefaultFolder } from './find-folder.ts';
-import { isToolFolder, readToolFolderConfigs } from './forms/read-form.ts';
-import { applyAdjacentPatches } from './heap/beside.ts';
-import { findPatchFiles, readPatchFolder } from './heap/read-heap.ts';
-import { listFiles } from './list-files.ts';
-import { parsePatchTarget } from './patches.ts';
-import { parsePatchFolder } from './plain.ts';
-import { createFileReader, type FileReader, isParsedFile } from './read-files.ts';
-import { type PatchFolderEntries, renderPatchFolder } from './render-plain.ts';
-import { createRenderer } from './renderer.ts';
-import type { ClusterValues, RunningCluster } from './running.ts';
-import { explainNoConfigs, type FolderEntries, findCompleteConfigs } from './whole.ts';
+import { explainError } from '../text/file-text.ts';
 import {
   createFileSourceLocator,
   type FolderSourceLocator,
   type PatchFolder,
   writeClusterValues,
-} from './written-values.ts';
+} from './cluster-values.ts';
+import { type CommandFolder, createCommandFolder } from './command-folder.ts';
+import { explainNoConfigs, type FolderEntries, findCompleteConfigs } from './complete-configs.ts';
+import { findConfigFolder, findDefaultFolder } from './find-folder.ts';
+import { isToolFolder, readToolFolderConfigs } from './forms/read-form.ts';
+import { listFiles } from './list-files.ts';
+import { applyAdjacentPatches } from './loose-files/adjacent-patches.ts';
+import { findPatchFiles, readPatchFolder } from './loose-files/read-loose-files.ts';
+import { parsePatchFolder } from './patch-folder.ts';
+import { parsePatchTarget } from './patches.ts';
+import { createFileReader, type FileReader, isParsedFile } from './read-files.ts';
+import { type PatchFolderEntries, renderPatchFolder } from './render-patch-folder.ts';
+import { createRenderer } from './renderer.ts';
+import type { ClusterValues, RunningCluster } from './running-cluster.ts';
 
 export interface TrustedCommandStore {
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;

@@ -1,12 +1,12 @@
 import { parse, stringify } from 'yaml';
+import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import { buildFixPatch, type ConfigDifference } from '../domain/drift/difference.ts';
 import type { FolderFileError, PartialReadReason } from '../domain/drift/drift-state.ts';
-import { getDocumentValue } from '../domain/drift/facts-of.ts';
-import { isPlainObject, type PlainObject } from '../domain/fields.ts';
-import { actionKeyLabel } from '../domain/own-keys.ts';
+import { isPlainObject, type PlainObject } from '../domain/plain-object.ts';
 import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
 import type { ParsedFile } from './list-files.ts';
-import { hasRunningNodeName, type RunningNode } from './running.ts';
+import { hasRunningNodeName, type RunningNode } from './running-cluster.ts';
 
 /** Says which nodes a patch applies to. */
 export type PatchTarget = 'all' | 'controlplane' | 'worker' | { readonly node: string };

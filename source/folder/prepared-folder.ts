@@ -1,11 +1,12 @@
 import { talosTuiLine } from '../domain/command-line.ts';
 import type { PreparedMachine } from '../domain/deploy/choices.ts';
+import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { FolderConfiguration } from '../domain/drift/drift-state.ts';
-import { getDocumentValue } from '../domain/drift/facts-of.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import { AppError } from '../text/errors.ts';
-import { getGenConfigInputs } from './given.ts';
+import { allowKeysText } from './complete-configs.ts';
+import { getGenConfigInputs } from './gen-config-inputs.ts';
 import { fillSecretsPlaceholders } from './joining-secrets.ts';
 import type { ConfigFolder } from './open-folder.ts';
 import {
@@ -15,8 +16,7 @@ import {
   type RenderTools,
   withValidatedConfigFile,
 } from './render-machine.ts';
-import type { RunningNode } from './running.ts';
-import { allowKeysText } from './whole.ts';
+import type { RunningNode } from './running-cluster.ts';
 
 /** Represents a read-only folder that has complete configurations, or a program that generates them. */
 export interface PreparedFolder {

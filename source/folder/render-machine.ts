@@ -1,21 +1,21 @@
 import { readFile } from 'node:fs/promises';
 import { formatConfigLocation } from '../domain/drift/difference.ts';
-import { resolvePlaceholders } from '../domain/drift/open-values.ts';
-import type { ProgramRunner } from '../talosctl/child.ts';
+import { resolvePlaceholders } from '../domain/drift/placeholder-values.ts';
+import type { ProgramRunner } from '../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
 import { AppError } from '../text/errors.ts';
+import type { PatchFolder } from './cluster-values.ts';
 import { fillSecretsPlaceholders, withClusterSecrets } from './joining-secrets.ts';
 import { listFiles } from './list-files.ts';
+import { buildGenConfigArgs, findUnreadablePatch, parsePatchFolder } from './patch-folder.ts';
 import { listPatchesForNode, type PatchFile } from './patches.ts';
-import { buildGenConfigArgs, findUnreadablePatch, parsePatchFolder } from './plain.ts';
 import { createFileReader } from './read-files.ts';
 import { getRendererError, withDecryptedFiles } from './renderer.ts';
-import type { GenConfigInputs, RunningNode } from './running.ts';
+import type { GenConfigInputs, RunningNode } from './running-cluster.ts';
 import { decryptOrThrow, hasSopsMetadata } from './sops.ts';
-import type { PatchFolder } from './written-values.ts';
 
 const talosctlTimeoutMs = 30_000;
 

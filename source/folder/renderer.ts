@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import pLimit from 'p-limit';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import { isSecretText } from '../domain/tabs/resources.ts';
-import type { LocalProgram, ProgramRunner } from '../talosctl/child.ts';
+import type { LocalProgram, ProgramRunner } from '../talosctl/child-process.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFolder } from '../talosctl/private-file.ts';
 import type { CallResult } from '../talosctl/runner.ts';

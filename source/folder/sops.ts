@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import type { ProgramRunner } from '../talosctl/child.ts';
+import type { ProgramRunner } from '../talosctl/child-process.ts';
 import { AppError } from '../text/errors.ts';
 import { listFoldersUpToRepoRoot } from './find-folder.ts';
 import { getRendererError, isPassphraseError } from './renderer.ts';

@@ -1,6 +1,6 @@
 import type { TalosKeyPair } from '../config/client-certificate.ts';
 import { readConfigurationFile } from '../config/read-file.ts';
-import { getDocumentValue } from '../domain/drift/facts-of.ts';
+import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { SecretsFile } from '../domain/talosconfig.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';

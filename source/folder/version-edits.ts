@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { FolderLocation, PendingVersionEdits, VersionEdit } from '../domain/drift/drift-state.ts';
-import { parseVariables } from './forms/fill.ts';
+import { parseVariables } from './forms/fill-template.ts';
 import { replaceFileContents } from './write.ts';
 
 /** Pairs a version in the folder with the version that is running. */

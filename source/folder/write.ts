@@ -2,7 +2,7 @@ import { readFile, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { createFileAtomically, pathExists, replaceFileAtomically } from '../config/private-file.ts';
 import type { ConvertedFile } from '../domain/convert/conversion.ts';
-import type { ProgramRunner } from '../talosctl/child.ts';
+import type { ProgramRunner } from '../talosctl/child-process.ts';
 import { AppError } from '../text/errors.ts';
 
 type FileChange = NonNullable<ConvertedFile['change']>;

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { FailureKind } from '../domain/failure.ts';
-import { isPlainObject } from '../domain/fields.ts';
+import { isPlainObject } from '../domain/plain-object.ts';
 import { evaluateStorageSystem, supportedStorageSystems } from '../domain/storage/systems/all.ts';
 import { ObjectField, ObjectShapeError } from '../domain/storage/systems/field.ts';
 import type { CoreKubernetesObjects, ObjectListSpec, StorageSystem } from '../domain/storage/systems/system.ts';

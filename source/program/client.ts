@@ -3,7 +3,7 @@ import { withExpiredCertDetection } from '../talosctl/certificate-runner.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
 import { readTalosctlVersion } from '../talosctl/program-version.ts';
 import type { TalosctlRunner } from '../talosctl/runner.ts';
-import type { Transport } from './way.ts';
+import type { Transport } from './transport.ts';
 
 export interface TalosClientHandle {
   readonly client: TalosClient;

@@ -31,7 +31,7 @@ export async function findFolderCommand(flags: SettingsFlags): Promise<FolderCom
     );
   }
   const { getGeneratorCommand } = await import('../folder/forms/read-form.ts');
-  const { getFolderDecryptCommand } = await import('../folder/heap/read-heap.ts');
+  const { getFolderDecryptCommand } = await import('../folder/loose-files/read-loose-files.ts');
   const command =
     config.configCommand ?? (await getGeneratorCommand(folder)) ?? (await getFolderDecryptCommand(folder));
   if (command === null) {

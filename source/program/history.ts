@@ -2,7 +2,7 @@ import type { PastChange } from '../domain/history.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { readAuditedChanges } from '../state/audit.ts';
 import type { ClusterState } from '../state/cluster.ts';
-import type { ClusterSetup } from './find.ts';
+import type { ClusterSetup } from './cluster-setup.ts';
 
 /** Reads the changes that talos-tui made to the cluster, oldest first. `mapChangesToNodes` maps them to current machines. */
 export function readChangeHistory(

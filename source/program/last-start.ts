@@ -3,7 +3,7 @@ import path from 'node:path';
 import { getEnvVariable, getStateFolder, type HostEnvironment } from '../config/paths.ts';
 import type { SettingsFlags } from '../config/settings.ts';
 import { hashText } from '../domain/hash.ts';
-import { parseRememberedNodes, type RememberedNodes, type SavedNodeNames } from './remembered.ts';
+import { parseRememberedNodes, type RememberedNodes, type SavedNodeNames } from './remembered-nodes.ts';
 
 /** Records the first request and the nodes of the last start with the same flags and working directory. */
 export interface LastStart {

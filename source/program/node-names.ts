@@ -1,7 +1,7 @@
 import { findSimilarName } from '../config/names.ts';
 import { isSameHostName, toCanonicalHost } from '../domain/address.ts';
+import { formatShortList } from '../domain/count-text.ts';
 import { getHostname, type NodeRecord, nameWithAddress } from '../domain/node.ts';
-import { formatShortList } from '../domain/words.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 

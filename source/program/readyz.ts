@@ -1,5 +1,5 @@
-import type { ApiServerProberOptions } from '../state/health/ask-servers.ts';
-import { type Transport, withDialer } from './way.ts';
+import type { ApiServerProberOptions } from '../state/health/probe-api-servers.ts';
+import { type Transport, withDialer } from './transport.ts';
 
 /** Checks whether one API server is ready, through the jump host if any. TLS and HTTP load on first use. */
 export const createReadyzChecker =

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { makePrivateFolder, replaceFileAtomically } from '../config/private-file.ts';
 import type { Settings } from '../config/settings.ts';
-import { parseRememberedNodes, type RememberedNodes, type SavedNodeNames } from './remembered.ts';
+import { parseRememberedNodes, type RememberedNodes, type SavedNodeNames } from './remembered-nodes.ts';
 
 const maxFileBytes = 200_000;
 

@@ -2,7 +2,7 @@ import { getLastValue } from '../domain/loaded.ts';
 import { uncordonInReport } from '../domain/run/cordons.ts';
 import { updateSurvey } from '../state/preflight/survey-store.ts';
 import { listOwnCordons, saveOwnCordons } from '../state/run/own-cordons.ts';
-import type { RunDriver } from '../state/run/runner.ts';
+import type { RunDriver } from '../state/run/run-driver.ts';
 import type { Engine } from './engine.ts';
 
 /**

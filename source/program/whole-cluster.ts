@@ -1,4 +1,4 @@
-import type { ClusterSetup } from './find.ts';
+import type { ClusterSetup } from './cluster-setup.ts';
 
 /** Cluster-wide tasks need this, because a fixed list of nodes in config.json would hide the other nodes. */
 export function withAllNodes(setup: ClusterSetup): ClusterSetup {

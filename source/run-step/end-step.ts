@@ -1,4 +1,4 @@
-import { tryReadJsonFile } from './durable.ts';
+import { tryReadJsonFile } from './durable-files.ts';
 import { getProcessStatus } from './process-identity.ts';
 import { findWriterPids, getStepFiles, readStepState, type StepCommand, type StepState } from './step-state.ts';
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { makePrivateFolderSync, moveFile, syncFolder, writeJsonAtomically } from './durable.ts';
+import { makePrivateFolderSync, moveFile, syncFolder, writeJsonAtomically } from './durable-files.ts';
 import { getStepFiles, readStepState, type StepCommand, type StepFiles, type StepState } from './step-state.ts';
 
 /** The step's directory is polled until the supervisor has started. */

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { TalosctlExit } from '../domain/run/types.ts';
-import { moveFile, tryReadJsonFile } from './durable.ts';
+import { moveFile, tryReadJsonFile } from './durable-files.ts';
 import { getProcessStatus, type ProcessIdentity, parseProcessIdentity } from './process-identity.ts';
 
 /** The command is an argument array and is never passed to a shell. */

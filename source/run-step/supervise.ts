@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { moveFile, reserveJsonFile, tryReadJsonFile, writeJsonAtomically } from './durable.ts';
+import { moveFile, reserveJsonFile, tryReadJsonFile, writeJsonAtomically } from './durable-files.ts';
 import { getProcessIdentity } from './process-identity.ts';
 import { getStepFiles, type StepCommand, type StepExit } from './step-state.ts';
 

@@ -4,7 +4,7 @@ import type {
   PowerDownAction,
   PowerDownKind,
   SimulatedConfiguration,
-} from './bare/configure.ts';
+} from './bare/life-cycle-actions.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 
 export type ServiceVerb = 'start' | 'stop' | 'restart';

@@ -6,8 +6,8 @@ import {
   type TalosctlCall,
   withCurrentWorld,
 } from './call.ts';
-import { finalPhaseLine } from './down-lines.ts';
 import { isFaultActive } from './faults.ts';
+import { finalPhaseLine } from './shutdown-lines.ts';
 import { signalReceivedMessage } from './stream.ts';
 import type { SimulatedNodeState } from './world-state.ts';
 

@@ -2,8 +2,8 @@ import type { RebootAction, RebootOutcome } from './actions.ts';
 import { type ProgressTracker, startProgressTracker } from './await-down.ts';
 import { bootLines } from './boot-lines.ts';
 import { connectToNode, dialEndpoint, pauseScaled, type TalosctlCall, withCurrentWorld } from './call.ts';
-import { rebootSequenceLines } from './down-lines.ts';
 import { isFaultActive } from './faults.ts';
+import { rebootSequenceLines } from './shutdown-lines.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** These count from the request. In an upgrade, the node drains and installs before it goes down. */

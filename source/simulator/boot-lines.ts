@@ -1,5 +1,5 @@
-import { type SequenceTask, taskStartLines, taskStopLines } from './down-lines.ts';
 import { isTalosctlAtLeast } from './scenario.ts';
+import { type SequenceTask, taskStartLines, taskStopLines } from './shutdown-lines.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 const formatServiceEvent = (id: string, text: string, healthy = false) =>

@@ -1,6 +1,6 @@
 import type { RecordedAction } from './actions.ts';
 import type { CommandLine } from './arguments.ts';
-import { getNonMemberReachability } from './bare/standing.ts';
+import { getNonMemberReachability } from './bare/machine-status.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import type { Reachability } from './faults.ts';
 import { formatMultiError } from './go-format.ts';

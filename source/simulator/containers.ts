@@ -1,5 +1,5 @@
 import { formatKlogLine, type LogGenerator } from './log-texts.ts';
-import { pickBySeed, seededRandom } from './seeded.ts';
+import { pickBySeed, seededRandom } from './seeded-random.ts';
 import { countApiServerExits } from './static-pods.ts';
 import { secondMs } from './units.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';

@@ -1,6 +1,6 @@
-import type { EffectiveInstallation } from './installed.ts';
+import type { EffectiveInstallation } from './effective-installation.ts';
 import type { AttachedDisk, SimulatedDisk } from './scenario.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState } from './world-state.ts';
 
 export interface SystemPartition {

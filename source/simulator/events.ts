@@ -1,6 +1,6 @@
-import { restartDelaysMs } from './life.ts';
 import { findFaultIntervals, subtractIntervals } from './periods.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
+import { restartDelaysMs } from './service-restarts.ts';
 import {
   healthyMessage,
   listAutoRestartEvents,

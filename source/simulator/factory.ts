@@ -1,4 +1,4 @@
-import { appendAction } from './folder.ts';
+import { appendAction } from './practice-folder.ts';
 import { hashSchematic, practiceFactoryExtensions } from './schematics.ts';
 
 /** Responds like an Image Factory, without a network. The nodes can then install any posted schematic. */

@@ -1,13 +1,13 @@
 import { posix } from 'node:path';
 import { listSimulatedContainers, type SimulatedContainer } from './containers.ts';
 import { getFakeImageDigest, listSimulatedImages } from './images.ts';
-import { buildKernelLogFile } from './kept-kernel-log.ts';
 import { getSimulatedPodUid } from './kernel-lines.ts';
+import { buildKernelLogFile } from './kernel-log-file.ts';
 import { getSimulatedContainerLog, maxRetainedLogLines } from './logs.ts';
 import { getNodeConfigurationText } from './machine-configuration.ts';
 import { listSensorChips } from './meters/sensors.ts';
 import { parseMinorVersion } from './scenario.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** Describes a file, folder or link on a simulated machine. */

@@ -1,6 +1,6 @@
 import { type ResourceBuildersByType, resourceSinceBoot, type SimulatedResource } from './resource-specs.ts';
 import type { PciDevice, SmbiosBoardInfo } from './scenario.ts';
-import { pickBySeed, seededRandom } from './seeded.ts';
+import { pickBySeed, seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState } from './world-state.ts';
 
 /** Splits text such as "0x1002 AMD" at the first space. */

@@ -12,7 +12,7 @@ import { listSimulatedContainers } from './containers.ts';
 import { isFaultActive } from './faults.ts';
 import { formatGoTable, formatResourceTimestamp, humanizeBytes } from './go-format.ts';
 import { isTalosctlAtLeast, parseMinorVersion } from './scenario.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 type ImageNamespace = 'cri' | 'system';

@@ -1,6 +1,6 @@
 import { listSimulatedContainers } from './containers.ts';
 import type { SimulatedNode } from './scenario.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** @param pod - the pod's name in the form `NAMESPACE/POD` */

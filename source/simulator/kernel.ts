@@ -1,5 +1,5 @@
 import { getBusySeconds, getUsedMemoryShare } from './meters/load.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 const defaultKernelArguments =

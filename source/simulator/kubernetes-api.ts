@@ -4,8 +4,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { stringify } from 'yaml';
 import type { RecordedAction } from './actions.ts';
-import { appendAction, createActionReader, getPracticePaths, readScenario } from './folder.ts';
 import { buildNodeObject, listEvictablePods, objectListersByPath } from './kubernetes-objects.ts';
+import { appendAction, createActionReader, getPracticePaths, readScenario } from './practice-folder.ts';
 import { isApiServerServing } from './static-pods.ts';
 import { listCustomObjects, listStorageApis } from './storage/objects.ts';
 import { getWorldAt } from './world.ts';

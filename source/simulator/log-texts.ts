@@ -1,4 +1,4 @@
-import { pickBySeed, seededRandom } from './seeded.ts';
+import { pickBySeed, seededRandom } from './seeded-random.ts';
 import { minuteMs, secondMs } from './units.ts';
 import type { SimulatedNodeState } from './world-state.ts';
 

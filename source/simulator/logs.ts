@@ -3,7 +3,6 @@ import { listSimulatedContainers } from './containers.ts';
 import { listRuntimeEvents } from './events.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { oomKillLogLines, type SimulatedLogLine } from './kernel-lines.ts';
-import { restartDelaysMs } from './life.ts';
 import {
   extensionLogGenerator,
   formatCriLogLine,
@@ -17,7 +16,8 @@ import {
   logGeneratorsByService,
 } from './log-texts.ts';
 import { findFaultIntervals } from './periods.ts';
-import { pickBySeed, seededRandom } from './seeded.ts';
+import { pickBySeed, seededRandom } from './seeded-random.ts';
+import { restartDelaysMs } from './service-restarts.ts';
 import { listServiceIds, rebootHangDelayMs } from './services.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 

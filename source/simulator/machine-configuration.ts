@@ -1,5 +1,5 @@
+import { getEffectiveInstallation } from './effective-installation.ts';
 import type { SimulatedInstallation } from './installation.ts';
-import { getEffectiveInstallation } from './installed.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 

@@ -7,7 +7,7 @@ import {
   openPracticeEnvironment,
   practiceFolderEnvName,
   readScenario,
-} from './folder.ts';
+} from './practice-folder.ts';
 import type { Scenario } from './scenario.ts';
 import { serveTalosctlCalls } from './serve.ts';
 

@@ -1,7 +1,7 @@
-import { getUplinkName, listSimulatedLinks } from './links.ts';
+import { getUplinkName, listSimulatedLinks } from './network-links.ts';
 import { type ResourceBuildersByType, resourceSinceBoot, type SimulatedResource } from './resource-specs.ts';
 import type { SimulatedLink } from './scenario.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** The address is stable per machine. Virtual links get a locally administered one, as the kernel gives them. */

@@ -7,9 +7,9 @@ import {
   type RecordedAction,
   type TimeInterval,
 } from './actions.ts';
-import type { ConfigureAction, LifeCycleAction } from './bare/configure.ts';
-import { listConfigurationStates, makesNodeUnreachable, type NodeConfigurationState } from './configurations.ts';
-import { applyActionToMembers, getInitialMemberships } from './etcd-members.ts';
+import type { ConfigureAction, LifeCycleAction } from './bare/life-cycle-actions.ts';
+import { listConfigurationStates, makesNodeUnreachable, type NodeConfigurationState } from './configuration-history.ts';
+import { applyActionToMembers, getInitialMemberships } from './etcd-membership.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 import { isFaultActive, resolveFault } from './faults.ts';
 import { expandPowerDown, expandReboot, withBootEvents } from './power.ts';

@@ -1,5 +1,5 @@
 import type { FaultAction, RebootAction, RecordedAction } from './actions.ts';
-import type { PowerDownAction, PowerDownKind } from './bare/configure.ts';
+import type { PowerDownAction, PowerDownKind } from './bare/life-cycle-actions.ts';
 import type { Fault, FaultName } from './fault-catalogue.ts';
 import { resolveFault } from './faults.ts';
 import type { Scenario } from './scenario.ts';

@@ -7,6 +7,8 @@ import { getCertificateExpiry, getClientRole } from './call.ts';
 import { getCertFingerprint } from './checksums.ts';
 import { type ActiveFault, type Fault, faultNames } from './fault-catalogue.ts';
 import { parseFaultSpec, resolveFault } from './faults.ts';
+import { buildConfigurationFiles, getFakeTalosCa } from './machine-configuration.ts';
+import { buildFaultHistory } from './periods.ts';
 import {
   appendAction,
   createActionReader,
@@ -14,9 +16,7 @@ import {
   practiceFolderEnvName,
   practiceFolderPrefix,
   removeStalePracticeFolders,
-} from './folder.ts';
-import { buildConfigurationFiles, getFakeTalosCa } from './machine-configuration.ts';
-import { buildFaultHistory } from './periods.ts';
+} from './practice-folder.ts';
 import { createHomelabScenario, type Scenario } from './scenario.ts';
 import { getWorldAt } from './world.ts';
 
@@ -30,7 +30,7 @@ export {
   extraContextSettings,
   type MirroredCluster,
   type MirroredNode,
-} from './own-cluster.ts';
+} from './mirrored-cluster.ts';
 export type { Scenario } from './scenario.ts';
 export { createHomelabScenario } from './scenario.ts';
 

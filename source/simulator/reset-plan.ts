@@ -4,11 +4,11 @@ import { buildRebootAction } from './await-reboot.ts';
 import { type TalosctlCall, withCurrentWorld } from './call.ts';
 import { findRemovalBlocker } from './commands/etcd-changes.ts';
 import { listSystemPartitions } from './disks.ts';
-import type { ResetSequenceOptions } from './down-lines.ts';
 import { recordSelfDrain, shutdownDurationsMs } from './drain.ts';
-import { etcdWipeLabel } from './etcd-members.ts';
+import { etcdWipeLabel } from './etcd-membership.ts';
 import { isFaultActive } from './faults.ts';
 import { parseMinorVersion } from './scenario.ts';
+import type { ResetSequenceOptions } from './shutdown-lines.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 const wipeModes = ['all', 'system-disk', 'user-disks'];

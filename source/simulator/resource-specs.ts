@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type NodeConfigurationState, withActiveConfiguration } from './configurations.ts';
+import { type NodeConfigurationState, withActiveConfiguration } from './configuration-history.ts';
 import { isFaultActive } from './faults.ts';
 import { getProcessorTime, getSimulatedMemoryUsage, getStatsSample } from './kernel.ts';
 import type { SimulatedNode } from './scenario.ts';

@@ -22,7 +22,7 @@ import {
 } from './resource-specs.ts';
 import { findTypeByName, findTypesByAlias, type ResourceType, resourceDefinitions } from './resource-types.ts';
 import { parseMinorVersion } from './scenario.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
 import { listSimulatedServices } from './services.ts';
 import { buildStaticPodStatus } from './static-pods.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';

@@ -1,4 +1,4 @@
-import type { ControlPlaneComponents } from './bare/configure.ts';
+import type { ControlPlaneComponents } from './bare/life-cycle-actions.ts';
 import type { Fault } from './fault-catalogue.ts';
 import { createInstallation, type SimulatedInstallation } from './installation.ts';
 import { hourMs, minuteMs, secondMs } from './units.ts';

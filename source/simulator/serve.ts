@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import process from 'node:process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { executeTalosctl } from './execute.ts';
-import { encodeOutputBytes, getPracticePaths, openPracticeEnvironment } from './folder.ts';
+import { encodeOutputBytes, getPracticePaths, openPracticeEnvironment } from './practice-folder.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Handles many talosctl calls in this process until its parent exits (see talosctl/serving-program.ts). */
+/** Handles many talosctl calls in this process until its parent exits (see talosctl/program-server.ts). */
 export function serveTalosctlCalls(
   directory: string,
   scenario: Scenario,

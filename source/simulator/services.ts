@@ -1,6 +1,6 @@
-import { restartDelaysMs } from './life.ts';
 import type { SimulatedNode } from './scenario.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
+import { restartDelaysMs } from './service-restarts.ts';
 import type { ServiceEvent, ServiceTransition, SimulatedNodeState } from './world-state.ts';
 
 export interface SimulatedService {

@@ -1,7 +1,7 @@
 import { requestAllNodes, type TalosctlCall } from './call.ts';
 import { findPidByName } from './commands/processes.ts';
 import { formatGoTable } from './go-format.ts';
-import { seededRandom } from './seeded.ts';
+import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** `state` is empty for a UDP socket. */

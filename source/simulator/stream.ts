@@ -6,10 +6,10 @@ import {
   getTargetNodes,
   type TalosctlCall,
 } from './call.ts';
-import { getNextRestartChangeTime } from './life.ts';
 import { buildEventTimeline } from './periods.ts';
 import type { Scenario } from './scenario.ts';
 import { listServiceSettleTimes } from './service-actions.ts';
+import { getNextRestartChangeTime } from './service-restarts.ts';
 import { getWorldAt } from './world.ts';
 import type { World } from './world-state.ts';
 

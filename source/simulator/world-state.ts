@@ -1,11 +1,11 @@
 import type { FaultPeriod, PullAction, RecordedAction, ServiceAction, TimeInterval } from './actions.ts';
-import type { NodeConfigurationState } from './configurations.ts';
-import type { SimulatedRaftState } from './etcd-members.ts';
+import type { NodeConfigurationState } from './configuration-history.ts';
+import type { EffectiveInstallation } from './effective-installation.ts';
+import type { SimulatedRaftState } from './etcd-membership.ts';
 import type { ActiveFault, FaultName } from './fault-catalogue.ts';
 import type { Reachability } from './faults.ts';
-import type { EffectiveInstallation } from './installed.ts';
-import type { ServiceRestart } from './life.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
+import type { ServiceRestart } from './service-restarts.ts';
 
 /** The Talos version, schematic and extensions that an installer image puts on a machine. */
 export type InstalledRelease = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extensions'> & {

@@ -6,16 +6,16 @@ import {
   type TimeInterval,
 } from './actions.ts';
 import { withFormedCluster } from './bare/cluster.ts';
-import { listConfigurationStates, withActiveConfiguration } from './configurations.ts';
-import { computeRaftState, getLastRestoreTime, listUnhealthyPeriods } from './etcd-members.ts';
+import { listConfigurationStates, withActiveConfiguration } from './configuration-history.ts';
+import { getEffectiveInstallation } from './effective-installation.ts';
+import { computeRaftState, getLastRestoreTime, listUnhealthyPeriods } from './etcd-membership.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { getReachability, isFaultActive, type Reachability } from './faults.ts';
-import { getEffectiveInstallation } from './installed.ts';
-import { listServiceRestarts, restartDelaysMs, type ServiceRestart } from './life.ts';
 import { buildFaultHistory, findFaultIntervals } from './periods.ts';
 import { getMachineReleases } from './releases.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import { listServiceTransitions } from './service-actions.ts';
+import { listServiceRestarts, restartDelaysMs, type ServiceRestart } from './service-restarts.ts';
 import type { ObservedRestart, ResourceRevision, ServiceTransition, SimulatedNodeState, World } from './world-state.ts';
 
 /** The world is cached because many calls request it for the same time. */

@@ -2,8 +2,8 @@ import pLimit from 'p-limit';
 import { getLastValue } from '../domain/loaded.ts';
 import { type FactName, getHostname, getNodeRole, type NodeRecord } from '../domain/node.ts';
 import type { ClusterListReader } from './lists.ts';
-import type { FactReader, StartupReader } from './opening.ts';
 import { abortableDelay } from './pause.ts';
+import type { FactReader, StartupReader } from './startup-reader.ts';
 import type { ClusterStore } from './store.ts';
 import type { ClusterListName } from './updates.ts';
 

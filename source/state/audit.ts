@@ -10,9 +10,9 @@ import {
 } from '../domain/history.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { getNodeIdentity } from '../domain/machine.ts';
-import { makePrivateFolderSync, writeAll } from '../run-step/durable.ts';
+import { makePrivateFolderSync, writeAll } from '../run-step/durable-files.ts';
 import { AppError } from '../text/errors.ts';
-import { explainError } from '../text/file-words.ts';
+import { explainError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectNodes } from './selectors.ts';

@@ -1,5 +1,5 @@
 import { getBootMarker } from '../domain/node.ts';
-import { createLineSplitter } from '../talosctl/lines.ts';
+import { createLineSplitter } from '../talosctl/line-splitter.ts';
 import { createEventLineParser, type NodeEvent } from '../talosctl/parse/events.ts';
 import type { StreamResult } from '../talosctl/runner.ts';
 import { defaultCallTimeoutMs, type FailoverChannel } from './channel.ts';

@@ -5,10 +5,10 @@ import { getFactFanOutMode } from '../talosctl/client.ts';
 import type { NodeFailure, Reading } from '../talosctl/reading.ts';
 import { maxNodesPerCall, planBatches, splitIntoChunks } from './batches.ts';
 import { defaultCallTimeoutMs, type FailoverChannel } from './channel.ts';
-import { type ContactTracker, isNoResponseError, isUnreachableError } from './contact-keeper.ts';
-import type { FactReader } from './opening.ts';
-import type { LatencyTracker } from './pace.ts';
+import { type ContactTracker, isNoResponseError, isUnreachableError } from './contact-tracker.ts';
+import type { LatencyTracker } from './latency-tracker.ts';
 import type { RollCall } from './roll-call.ts';
+import type { FactReader } from './startup-reader.ts';
 import { type ClusterStore, updateStore } from './store.ts';
 import { applyInventory, applyReading } from './updates.ts';
 

@@ -1,4 +1,4 @@
-import { explainEndpointFailure } from '../domain/endpoint-trouble.ts';
+import { explainEndpointFailure } from '../domain/endpoint-failure.ts';
 import type { Failure } from '../domain/failure.ts';
 import type { DiscoveryMember, KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { TalosClient } from '../talosctl/client.ts';
@@ -7,23 +7,23 @@ import { createArrivalBatcher, createArrivalReader } from './arrivals.ts';
 import { createFailoverChannel, type FailoverChannel } from './channel.ts';
 import { startCoarseClock } from './clock.ts';
 import type { ClusterState } from './cluster.ts';
-import { type ContactTracker, createContactTracker } from './contact-keeper.ts';
+import { type ContactTracker, createContactTracker } from './contact-tracker.ts';
 import { createEndpointSwitcher } from './endpoint-choice.ts';
 import { createEndpointSelector, type EndpointSelector } from './endpoints.ts';
 import { createEventFeed, type EventFeed } from './event-feed.ts';
 import { createEventReadScheduler, createEventTimeTracker, type EventTimeTracker } from './event-reactions.ts';
 import { createFactReader } from './fact-reader.ts';
+import { createLatencyTracker } from './latency-tracker.ts';
 import { type ClusterListReader, createClusterListReader } from './lists.ts';
 import { createMembersWatch, watchEtcdList } from './members-watch.ts';
-import { createStartupReader, type FactReader, type StartupReader } from './opening.ts';
-import { createLatencyTracker } from './pace.ts';
+import { createPollScheduler, createPollTasks, type PollIntervals } from './poll-scheduler.ts';
 import { createNodeProber } from './prober.ts';
 import { createPreflightRefresher } from './read-now.ts';
 import { createRollCall } from './roll-call.ts';
-import { createPollScheduler, createPollTasks, type PollIntervals } from './schedule.ts';
 import { selectNodes } from './selectors.ts';
+import { createStartupReader, type FactReader, type StartupReader } from './startup-reader.ts';
 import { type ClusterStore, updateStore } from './store.ts';
-import { pollTransitioningNodes } from './transitions.ts';
+import { pollTransitioningNodes } from './transition-poller.ts';
 import { applyClusterList } from './updates.ts';
 
 export interface FeedOptions {

@@ -3,7 +3,7 @@ import type { MachineStatus } from '../domain/node.ts';
 import type { Reading } from '../talosctl/reading.ts';
 import type { FailoverChannel } from './channel.ts';
 import { type EndpointSelector, endpointTrustWindowMs } from './endpoints.ts';
-import type { LatencyTracker } from './pace.ts';
+import type { LatencyTracker } from './latency-tracker.ts';
 import { abortableDelay } from './pause.ts';
 
 /** If an endpoint has not responded after this long, another one is tried in parallel. */

@@ -3,11 +3,11 @@ import { getFreshEtcdStatus } from '../domain/etcd.ts';
 import { groupControlPlanes } from '../domain/etcd-members.ts';
 import type { Failure } from '../domain/failure.ts';
 import { type FactName, getNodeRole, isUnresponsive, type NodeRecord } from '../domain/node.ts';
-import type { ContactTracker } from './contact-keeper.ts';
+import type { ContactTracker } from './contact-tracker.ts';
 import type { ClusterListReader } from './lists.ts';
-import type { FactReader } from './opening.ts';
 import { abortableDelay } from './pause.ts';
 import { selectNodes } from './selectors.ts';
+import type { FactReader } from './startup-reader.ts';
 import { type ClusterStore, updateStore } from './store.ts';
 import { applyClusterList, applyReading } from './updates.ts';
 

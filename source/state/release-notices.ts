@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeRecord } from '../domain/node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../domain/node-facts.ts';
-import { listClusterVersionLags } from '../domain/releases/behind.ts';
 import { buildReleaseNotice, type ReleaseNotice } from '../domain/releases/notices.ts';
+import { listClusterVersionLags } from '../domain/releases/version-lag.ts';
 import type { ClusterState } from './cluster.ts';
 import { selectKubernetesVersions, selectTalosVersions } from './selectors.ts';
 

@@ -3,12 +3,12 @@ import type { Failure } from '../domain/failure.ts';
 import type { ArrivalBatcher } from './arrivals.ts';
 import { splitIntoChunks } from './batches.ts';
 import type { FailoverChannel } from './channel.ts';
-import type { ContactTracker } from './contact-keeper.ts';
+import type { ContactTracker } from './contact-tracker.ts';
 import type { EndpointSelector } from './endpoints.ts';
 import { followEvents } from './event-feed.ts';
-import { maxNodesInFirstRead } from './opening.ts';
-import type { LatencyTracker } from './pace.ts';
+import type { LatencyTracker } from './latency-tracker.ts';
 import { delayExcludingStalls } from './pause.ts';
+import { maxNodesInFirstRead } from './startup-reader.ts';
 import type { ClusterStore } from './store.ts';
 
 interface DetectNodesOptions {

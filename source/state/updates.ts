@@ -12,8 +12,8 @@ import {
   type NodeRecord,
   type TalosService,
 } from '../domain/node.ts';
-import { withSharedNames } from '../domain/same-names.ts';
-import { stabilizeMemory, stabilizePercent } from '../domain/steady.ts';
+import { withSharedNames } from '../domain/shared-hostnames.ts';
+import { stabilizeMemory, stabilizePercent } from '../domain/smoothing.ts';
 import type { ClusterState } from './cluster.ts';
 
 /** Every function in this file is pure, and returns the same state object if nothing changed. */

@@ -6,7 +6,7 @@ import type { FactName, FactValues } from '../domain/node.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ActionClient, createActionClient } from './action-client.ts';
-import { attributeResponse } from './attribute.ts';
+import { attributeResponse } from './attribute-response.ts';
 import { type ConfigurationClient, createConfigurationClient } from './configuration-client.ts';
 import { readKubeletVersion } from './kubelet-version.ts';
 import type { ContainerName } from './parse/containers.ts';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { PassThrough } from 'node:stream';
-import { killGroupOnExit } from './guard.ts';
+import { killGroupOnExit } from './cleanup-guard.ts';
 import type { ChildExit, RunningChild } from './runner.ts';
 
 interface EarlyChild {
@@ -40,7 +40,7 @@ export const rawOutputEnvironment = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
 
 /**
  * Starts a talosctl that only reads, before execa and the rest of the program are loaded. Whoever starts the same
- * command first gets this child instead (child.ts).
+ * command first gets this child instead (log-process.ts).
  *
  * @returns its standard output, once it has ended
  */

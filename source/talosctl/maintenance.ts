@@ -12,11 +12,11 @@ import {
 import { buildDiskViews } from '../domain/disks.ts';
 import type { InsecureProbeResult } from '../domain/machine.ts';
 import { type ActionOutcome, toActionOutcome } from './action-client.ts';
-import type { ProgramRunner } from './child.ts';
+import type { ProgramRunner } from './child-process.ts';
 import type { TalosctlExecutable } from './commands.ts';
 import { classifyFailure, isNonTalosServerError } from './failures.ts';
 import { readPciDevices } from './parse/hardware.ts';
-import { quoteOutput } from './parse/not-understood.ts';
+import { quoteOutput } from './parse/quote-output.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
 import { type Reader, resourceReader } from './reading.ts';

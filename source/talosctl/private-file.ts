@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { configDescriptorPath } from '../domain/apply/change.ts';
-import { removeFolderOnExit } from './guard.ts';
+import { removeFolderOnExit } from './cleanup-guard.ts';
 
 /** A child process opens the file by this path, which is its file descriptor 3. */
 export const privateFileArgument = configDescriptorPath;

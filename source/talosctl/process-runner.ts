@@ -1,9 +1,9 @@
 import type { Failure } from '../domain/failure.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWatchdog } from './child.ts';
+import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWatchdog } from './child-process.ts';
+import { killGroupOnExit } from './cleanup-guard.ts';
 import { buildTalosctlArguments, type TalosctlExecutable, type TalosctlIdentity } from './commands.ts';
 import { shortCallEnvironment, streamEnvironment } from './early-child.ts';
-import { killGroupOnExit } from './guard.ts';
 import { openPrivateFile, openPrivateInput } from './private-file.ts';
 import {
   type CallResult,
@@ -72,7 +72,7 @@ function createSpawnThrottle(): () => Promise<void> {
 
 /**
  * Starts talosctl with an argument array, never through a shell, and closes its stdin so that it cannot read our key
- * presses. Every child ends with this process (see `stop` and guard.ts).
+ * presses. Every child ends with this process (see `stop` and cleanup-guard.ts).
  */
 export function createProcessRunner(program: TalosctlExecutable, identity: TalosctlIdentity): TalosctlRunner {
   const stopping = new AbortController();

@@ -1,7 +1,7 @@
 import { buildConfigNewArgs } from '../domain/talosconfig.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
-import { attributeResponse } from './attribute.ts';
-import { quoteOutput } from './parse/not-understood.ts';
+import { attributeResponse } from './attribute-response.ts';
+import { quoteOutput } from './parse/quote-output.ts';
 import { createWholeTextParser, type OutputParser } from './parsers.ts';
 import type { Reader, Reading, RequestOptions } from './reading.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';

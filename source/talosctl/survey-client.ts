@@ -2,7 +2,7 @@ import { inferPendingKind } from '../domain/drift/node-drift.ts';
 import type { Loaded } from '../domain/loaded.ts';
 import type { MachineConfigSummary, NodeSurvey, NodeSurveyKey } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
-import { attributeResponse } from './attribute.ts';
+import { attributeResponse } from './attribute-response.ts';
 import { defaultBootEntryPath, parseDefaultBootVersion, readBootedEntry } from './parse/boot-entries.ts';
 import { type PrintedConfiguration, parseMachineConfigurations } from './parse/machine-configuration.ts';
 import * as resources from './parse/upgrade-resources.ts';

@@ -1,9 +1,9 @@
-import { isPlainObject } from '../domain/fields.ts';
+import { isPlainObject } from '../domain/plain-object.ts';
 import { getFieldsForKind } from '../domain/tabs/known-fields.ts';
 import { isLikelySecret } from '../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { truncate } from '../text/width.ts';
-import type { ProgramRunner } from './child.ts';
+import type { ProgramRunner } from './child-process.ts';
 import type { TalosctlExecutable } from './commands.ts';
 import {
   type ConfigurationParseError,

@@ -1,9 +1,9 @@
 import type { ReadStream, WriteStream } from 'node:tty';
 import { openInput, type TerminalInput } from './input.ts';
 import type { TerminalOutput } from './output.ts';
-import { createPaintThrottle, type PaintThrottle } from './paint-pace.ts';
+import { createPaintThrottle, type PaintThrottle } from './paint-throttle.ts';
 import { createPainter, type Painter } from './painter/painter.ts';
-import { createTerminalQueries } from './questions.ts';
+import { createTerminalQueries } from './queries.ts';
 import {
   classifyBackgroundColour,
   type EnvironmentVariables,

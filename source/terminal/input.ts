@@ -2,7 +2,7 @@ import type { ReadStream, WriteStream } from 'node:tty';
 import { startFocusReports, stopFocusReports } from './focus.ts';
 import { disableMouseSequence, enableMouseSequence, type MouseEvent, parseMouseReport } from './mouse.ts';
 import { type TerminalOutput, withOverrides } from './output.ts';
-import type { TerminalQueries } from './questions.ts';
+import type { TerminalQueries } from './queries.ts';
 
 /** Handlers for the reports that the terminal sends between key presses. */
 interface ReportHandlers {

@@ -6,7 +6,7 @@ import { useCluster, useView } from './core/stores.tsx';
 import { getFocus, isFirstScreen } from './core/view-state.ts';
 import { DeployBreadcrumbs } from './deploy/steps.tsx';
 import { layoutScreen, type ScreenLayout } from './format/layout.ts';
-import { countDesiredTableRows } from './format/rows.ts';
+import { countDesiredTableRows } from './format/node-rows.ts';
 import { splitInputIntoKeys } from './input/keys.ts';
 import { handleKey, handlePaste } from './keys/handle-key.ts';
 import { LogLinePage } from './logs/log-line.tsx';
@@ -16,10 +16,10 @@ import { ErrorBoundary } from './overview/panes.tsx';
 import { Page } from './router/page-view.tsx';
 import { QuitDialog } from './run/run-page.tsx';
 import { useRunText } from './run/use-run.ts';
+import { FaultPickerDialog, PracticeFaultsPage } from './screens/fault-picker.tsx';
 import { Footer } from './screens/footer.tsx';
 import { Header } from './screens/header.tsx';
 import { HelpDialog } from './screens/help.tsx';
-import { FaultPickerDialog, PracticeFaultsPage } from './screens/rehearsal.tsx';
 
 export interface AppProps {
   readonly screen: Screen;

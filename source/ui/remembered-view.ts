@@ -4,7 +4,7 @@ import { getTabForPage, type PageName, tabPages } from './core/page-names.ts';
 import type { Screen } from './core/screen.ts';
 import type { ViewState } from './core/view-state.ts';
 import { isValidTableShare } from './format/layout.ts';
-import { isNodeSort } from './format/rows.ts';
+import { isNodeSort } from './format/node-rows.ts';
 import { openNodeScreen } from './tabs/commands.ts';
 import { openView } from './views/commands.ts';
 

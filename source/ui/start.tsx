@@ -1,14 +1,14 @@
 import chalk from 'chalk';
 import { render } from 'ink';
+import type { CustomKeysByAction } from '../domain/custom-keys.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
-import type { CustomKeysByAction } from '../domain/own-keys.ts';
-import { createThrottledStore } from '../terminal/commit-gate.ts';
 import type { InkTerminal } from '../terminal/ink-terminal.ts';
 import { type TerminalOutput, watchResize } from '../terminal/output.ts';
 import { guardUnterminatedPaste } from '../terminal/paste-guard.ts';
 import { unmountInk } from '../terminal/restore.ts';
 import { createSuspension, createSuspensionEffects, type Suspension } from '../terminal/suspend.ts';
+import { createThrottledStore } from '../terminal/throttled-store.ts';
 import { App } from './app.tsx';
 import type { DataSource, PageSources } from './core/data-sources.ts';
 import type {
@@ -20,11 +20,11 @@ import type {
   UpgradeSource,
 } from './core/screen.ts';
 import { type ClusterSource, type LogsSource, StoresProvider } from './core/stores.tsx';
+import { createScreen } from './create-screen.ts';
 import { createMouseHandler } from './keys/handle-mouse.ts';
-import { createScreen } from './make-screen.ts';
 import { parseRememberedView, type RememberedView, reopenPage, toRememberedView } from './remembered-view.ts';
 
-/** New data is rendered at most this often, and never more often than it is painted (terminal/paint-pace.ts). */
+/** New data is rendered at most this often, and never more often than it is painted (terminal/paint-throttle.ts). */
 const minRenderIntervalMs = 100;
 
 /** This interval applies while more log lines arrive than fit on the screen, because nobody can read them. */

@@ -1,17 +1,17 @@
 import { describeCertificateExpiry, formatRemainingValidity } from '../domain/age.ts';
 import type { ContextCheck, ContextEntry } from '../domain/contexts/types.ts';
+import { formatNameList, limitLines } from '../domain/count-text.ts';
 import { assessEtcd } from '../domain/health/cluster.ts';
 import { assessNodeInDetail } from '../domain/health.ts';
 import { nodeName } from '../domain/node.ts';
-import { formatNameList, limitLines } from '../domain/words.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ContextListState } from '../state/contexts/context-list.ts';
 import { selectClusterVerdict, selectOtherHealthReasons } from '../state/findings.ts';
 import { selectEtcd, selectNodes, selectTalosVersions } from '../state/selectors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
+import { unknownText } from './format.ts';
 import type { DetailLine, SheetRow, SheetTone } from './sheet.ts';
 import type { ViewDefinition } from './view.ts';
-import { unknownText } from './words.ts';
 
 const maxListedReasons = 5;
 const maxListedNodes = 20;

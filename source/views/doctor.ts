@@ -1,5 +1,7 @@
 import { formatTimeSince } from '../domain/age.ts';
 import { talosTuiLine } from '../domain/command-line.ts';
+import { formatNameList, pluralize } from '../domain/count-text.ts';
+import { actionKeyLabel } from '../domain/custom-keys.ts';
 import type { RecentChange } from '../domain/doctor/changes-before.ts';
 import type { Diagnosis, FindingGroup } from '../domain/doctor/diagnose.ts';
 import {
@@ -11,21 +13,19 @@ import {
 } from '../domain/doctor/finding.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { type FindingName, isApplicationFinding } from '../domain/finding-kinds.ts';
-import { actionKeyLabel } from '../domain/own-keys.ts';
 import { releaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
-import { formatNameList, pluralize } from '../domain/words.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/findings.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
 import { selectEtcd, selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { truncate } from '../text/width.ts';
-import { getFindingStyle, getMostSevereStyle } from './finding-signs.ts';
+import { getFindingStyle, getMostSevereStyle } from './finding-styles.ts';
+import { withoutRpcWrapping } from './format.ts';
 import { dueReleaseLines, upgradeKeyHint } from './releases.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from './sheet.ts';
 import { doctorFindingDetails } from './tabs/diagnostics-tab.ts';
 import type { CommandReport, ViewDefinition, ViewInput, ViewVerdict } from './view.ts';
-import { withoutRpcWrapping } from './words.ts';
 
 type DoctorInput = ViewInput<DoctorState>;
 

@@ -14,16 +14,16 @@ import {
   formatAlarmTarget,
   getAlarmRemedy,
   getClusterAlarmRemedy,
-} from '../domain/etcd-words.ts';
+} from '../domain/etcd-text.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { type EtcdStatus, getNodeRole } from '../domain/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { selectEtcd, selectMembers } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
+import { unknownText } from './format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
 import type { TabDefinition } from './tabs/tab.ts';
 import type { CommandReport, ReportSection, ViewDefinition } from './view.ts';
-import { unknownText } from './words.ts';
 
 /** The glyph, colour and label are redundant, so that each works without the others. */
 const styleByMemberStatus: Readonly<Record<EtcdMemberHealth, readonly [glyph: string, tone: SheetTone]>> = {

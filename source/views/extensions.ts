@@ -1,10 +1,10 @@
+import { formatNameList, pluralize } from '../domain/count-text.ts';
+import { actionKeyLabel } from '../domain/custom-keys.ts';
 import { listKernelArgs } from '../domain/extensions/edit-schematic.ts';
 import { vanillaSchematicId } from '../domain/image-reference.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
-import { actionKeyLabel } from '../domain/own-keys.ts';
 import { describeSchematicEdits, normalizeExtensionName, type SchematicEdit } from '../domain/schematic-change.ts';
-import { formatNameList, pluralize } from '../domain/words.ts';
 import type { ExtensionsDraft } from '../state/extensions/draft.ts';
 import { selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';

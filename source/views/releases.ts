@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../domain/command-line.ts';
-import { actionKeyLabel } from '../domain/own-keys.ts';
+import { actionKeyLabel } from '../domain/custom-keys.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../domain/releases/notices.ts';
 
 export const upgradeCommandText = ({ product }: ReleaseNotice): string =>

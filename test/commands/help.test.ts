@@ -5,7 +5,7 @@ import { getOwnOptions, withSubcommands } from '../../source/commands/command.ts
 import { examplesByHelpPage } from '../../source/commands/examples.ts';
 import { formatHelp } from '../../source/commands/help.ts';
 import type { LogsRequest } from '../../source/commands/logs/command.ts';
-import { parseLogsQuery } from '../../source/commands/logs/wanted.ts';
+import { parseLogsQuery } from '../../source/commands/logs/query.ts';
 import { sharedOptions } from '../../source/commands/options.ts';
 import { parseFault } from '../../source/simulator/practice.ts';
 

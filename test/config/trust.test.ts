@@ -3,9 +3,9 @@ import { readFileSync, statSync } from 'node:fs';
 import { mkdir, readdir, readFile, realpath, stat, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { trustWorkingDirectory } from '../../source/config/applied-file.ts';
 import { loadConfig } from '../../source/config/load.ts';
 import { getStateFolder } from '../../source/config/paths.ts';
+import { trustWorkingDirectory } from '../../source/config/resolve-config-file.ts';
 import {
   getConfigTrustStatus,
   getTrustListPath,

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { type ApiServerReadings, detectApiServerProblem } from '../../source/domain/health/judge-api-server.ts';
+import { type ApiServerReadings, detectApiServerProblem } from '../../source/domain/health/assess-api-server.ts';
 import type { ApiServerProblem } from '../../source/domain/node.ts';
 import type { Container, StaticPod } from '../../source/domain/tabs/containers.ts';
 import { selectTalosChecks } from '../../source/state/health/select-checks.ts';
-import { buildJsonSnapshot } from '../../source/state/snapshot.ts';
+import { buildJsonSnapshot } from '../../source/state/json-snapshot.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';

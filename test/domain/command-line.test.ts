@@ -21,10 +21,10 @@ const writtenOut = [
 
 /** Files whose commands are for no particular cluster, and why. */
 const exempt: Readonly<Record<string, string>> = {
-  'commands/other-names.ts': 'a usage error comes before any cluster is open',
+  'commands/aliases.ts': 'a usage error comes before any cluster is open',
   'commands/actions/command.ts': 'help and usage errors',
   'commands/recovery/command.ts': 'help and usage errors',
-  'config/applied-file.ts': '`trust` is about ./config.json',
+  'config/resolve-config-file.ts': '`trust` is about ./config.json',
   'ui/actions/actions-page.ts': 'the list is short; `commandsAtCursor` completes what is copied',
 };
 

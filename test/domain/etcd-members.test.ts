@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type EtcdMember, summarizeEtcd } from '../../source/domain/etcd.ts';
 import { buildMemberViews, getFragmentationRatio, pickMemberToQuery } from '../../source/domain/etcd-members.ts';
-import { describeEtcd, getAlarmRemedy } from '../../source/domain/etcd-words.ts';
+import { describeEtcd, getAlarmRemedy } from '../../source/domain/etcd-text.ts';
 import { type Loaded, loadingState } from '../../source/domain/loaded.ts';
 import { createNodeRecord, type NodeRecord } from '../../source/domain/node.ts';
 import { homelabNodes } from '../helpers/cluster.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { PastChange } from '../../source/domain/history.ts';
 import { inferInstallations, predictNextBoot } from '../../source/domain/installations.ts';
-import { getBootTime } from '../../source/domain/on-the-way.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { PlanInput } from '../../source/domain/preflight/plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
+import { getBootTime } from '../../source/domain/transitions.ts';
 import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
 import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { addresses, doctorInput } from '../helpers/doctor.ts';

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { compareMinors, getMinorDistance, getMinorVersion, isStableVersion } from '../../source/domain/minors.ts';
+import {
+  compareMinors,
+  getMinorDistance,
+  getMinorVersion,
+  isStableVersion,
+} from '../../source/domain/minor-versions.ts';
 import {
   builtInReleases,
   describeReleaseTableAge,

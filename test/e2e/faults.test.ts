@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { appendAction } from '../../source/simulator/folder.ts';
+import { appendAction } from '../../source/simulator/practice-folder.ts';
 import { classifyFailure } from '../../source/talosctl/failures.ts';
 import { closeLabs, openLab, rebootOf } from '../helpers/lab.ts';
 import {

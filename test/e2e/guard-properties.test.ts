@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { getConfirmationWord, listAvailableChoices } from '../../source/domain/run/choices.ts';
-import { getCurrentStep, hasRunSucceeded } from '../../source/domain/run/turn.ts';
+import { getCurrentStep, hasRunSucceeded } from '../../source/domain/run/transitions.ts';
 import type { Workload } from '../../source/domain/run/workloads.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../domain/run/power-lab.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { backgroundColourQuery } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import { whenHealthy } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { afterAll, describe, expect, it } from 'vitest';
-import { backgroundColourQuery } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import { addresses, quit, whenHealthy } from '../helpers/live-view.ts';
 import { isRunning } from '../helpers/program.ts';

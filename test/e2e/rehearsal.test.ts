@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { JsonSnapshot } from '../../source/state/snapshot.ts';
+import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
 import { cleanUp, openProgram, runProgram } from '../helpers/program.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 

@@ -3,8 +3,8 @@ import path from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, expect, it } from 'vitest';
 import { buildSnapshotFile } from '../../source/simulator/etcd-data.ts';
-import { getPracticePaths } from '../../source/simulator/folder.ts';
 import { parseFault } from '../../source/simulator/practice.ts';
+import { getPracticePaths } from '../../source/simulator/practice-folder.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 

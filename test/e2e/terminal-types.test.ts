@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import process from 'node:process';
 import { afterAll, describe, expect, it } from 'vitest';
-import { backgroundColourQuery } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import { programPath } from '../helpers/program.ts';
 import { openTerminal, type Terminal } from '../helpers/pty.ts';

@@ -1,6 +1,6 @@
 import process from 'node:process';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { backgroundColourQuery } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { logPane, quit } from '../helpers/live-view.ts';

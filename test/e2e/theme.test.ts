@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { backgroundColourQuery } from '../../source/terminal/questions.ts';
+import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { palettesByContrast } from '../../source/terminal/theme.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { quit, whenHealthy } from '../helpers/live-view.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
-import { createActionReader, readScenario } from '../../source/simulator/folder.ts';
+import { createActionReader, readScenario } from '../../source/simulator/practice-folder.ts';
 import { isApiServerServing } from '../../source/simulator/static-pods.ts';
 import { getWorldAt } from '../../source/simulator/world.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';

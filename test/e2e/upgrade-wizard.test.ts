@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { getPracticePaths } from '../../source/simulator/folder.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
+import { getPracticePaths } from '../../source/simulator/practice-folder.ts';
 import { canary } from '../helpers/canary.ts';
 import { closeLabs, type Lab, type LabOptions, type LabView, openLab } from '../helpers/lab.ts';
 import { quit } from '../helpers/live-view.ts';

@@ -6,7 +6,7 @@ import { builtInReleases } from '../../source/domain/releases.ts';
 import { planDeployFiles, readFolderContract, writePlannedFiles } from '../../source/folder/deploy-files.ts';
 import { generateSecrets, withRenderedConfig } from '../../source/folder/render-machine.ts';
 import { runOfflineCommand } from '../../source/simulator/generate/commands.ts';
-import type { ProgramRunner } from '../../source/talosctl/child.ts';
+import type { ProgramRunner } from '../../source/talosctl/child-process.ts';
 import { imageOf, machineOf } from '../helpers/machines.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 

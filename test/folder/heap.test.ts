@@ -10,7 +10,7 @@ import {
   reassignPatch,
 } from '../../source/domain/drift/assignment.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
-import type { RunningCluster } from '../../source/folder/running.ts';
+import type { RunningCluster } from '../../source/folder/running-cluster.ts';
 import { matchFolderToNodes } from '../../source/state/apply/from-folder.ts';
 import { documentsOf } from '../helpers/configurations.ts';
 import { answer } from '../helpers/fake-runner.ts';

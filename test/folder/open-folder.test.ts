@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
-import type { NodeConfigReport, RunningCluster, RunningNode } from '../../source/folder/running.ts';
-import type { ProgramRunner } from '../../source/talosctl/child.ts';
+import type { NodeConfigReport, RunningCluster, RunningNode } from '../../source/folder/running-cluster.ts';
+import type { ProgramRunner } from '../../source/talosctl/child-process.ts';
 import { documentsOf } from '../helpers/configurations.ts';
 import { answer } from '../helpers/fake-runner.ts';
 

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { serviceLogKeyHint } from '../../source/domain/actions/judge.ts';
-import { setCustomKeys } from '../../source/domain/own-keys.ts';
+import { serviceLogKeyHint } from '../../source/domain/actions/evaluate-step.ts';
+import { setCustomKeys } from '../../source/domain/custom-keys.ts';
+import { allowProgramRemedy, errorToMissingPart, refreshHint } from '../../source/folder/complete-configs.ts';
 import { buildPatchForFolder } from '../../source/folder/patches.ts';
-import { allowProgramRemedy, errorToMissingPart, refreshHint } from '../../source/folder/whole.ts';
 
 afterEach(() => setCustomKeys({}));
 

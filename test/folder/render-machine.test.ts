@@ -6,7 +6,7 @@ import { parse, stringify } from 'yaml';
 import { withClusterSecrets } from '../../source/folder/joining-secrets.ts';
 import { withRenderedConfig, withValidatedConfigFile } from '../../source/folder/render-machine.ts';
 import { encryptIfSetUp } from '../../source/folder/sops.ts';
-import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child.ts';
+import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child-process.ts';
 import { answer } from '../helpers/fake-runner.ts';
 
 const folders: string[] = [];

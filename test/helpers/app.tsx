@@ -1,7 +1,7 @@
 import { createStore } from 'zustand/vanilla';
+import type { CustomKeysByAction } from '../../source/domain/custom-keys.ts';
 import { createLogArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
 import { getLogSourceKey, type LogSource } from '../../source/domain/logs/source.ts';
-import type { CustomKeysByAction } from '../../source/domain/own-keys.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { createLogStore } from '../../source/state/logs/log-tail.ts';
 import type { FollowedLog } from '../../source/state/logs/track.ts';
@@ -18,7 +18,7 @@ import type {
 } from '../../source/ui/core/screen.ts';
 import { StoresProvider } from '../../source/ui/core/stores.tsx';
 import type { ViewState } from '../../source/ui/core/view-state.ts';
-import { createScreen } from '../../source/ui/make-screen.ts';
+import { createScreen } from '../../source/ui/create-screen.ts';
 import { fakeEveryday } from './everyday.ts';
 import { appendLines } from './log-lines.ts';
 import { readAt } from './nodes.ts';

@@ -1,6 +1,6 @@
 import { loadingState } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
-import { withSharedNames } from '../../source/domain/same-names.ts';
+import { withSharedNames } from '../../source/domain/shared-hostnames.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { homelabMembers, homelabNode, ok, readAt } from './nodes.ts';
 

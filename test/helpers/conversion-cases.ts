@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { type FileConversionPlan, planConversion } from '../../source/domain/convert/plan.ts';
 import { applyConversionPlan } from '../../source/domain/convert/result.ts';
 import type { ConfigurationDocument } from '../../source/domain/drift/difference.ts';
-import { isPlainObject, type PlainObject } from '../../source/domain/fields.ts';
+import { isPlainObject, type PlainObject } from '../../source/domain/plain-object.ts';
 
 type Path = readonly (string | number)[];
 type Documents = readonly ConfigurationDocument[];

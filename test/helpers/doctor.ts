@@ -1,4 +1,4 @@
-import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../source/domain/doctor/diagnosed-node.ts';
 import type { InsecureProbeResult } from '../../source/domain/machine.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';

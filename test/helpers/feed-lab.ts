@@ -3,7 +3,7 @@ import type { NodeRecord } from '../../source/domain/node.ts';
 import { createHomelabScenario, type Fault, type Scenario } from '../../source/simulator/practice.ts';
 import { type ClusterState, createInitialClusterState } from '../../source/state/cluster.ts';
 import { type ClusterFeed, createClusterFeed } from '../../source/state/feed.ts';
-import type { PollIntervals } from '../../source/state/schedule.ts';
+import type { PollIntervals } from '../../source/state/poll-scheduler.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from '../../source/talosctl/runner.ts';

@@ -1,6 +1,6 @@
 import { getPartCommand, type PartRequest } from '../../source/talosctl/tabs/parts.ts';
+import { getPartRequestKey } from '../../source/views/tabs/part-requests.ts';
 import { initialTabChoices, type TabChoices } from '../../source/views/tabs/tab.ts';
-import { getPartRequestKey } from '../../source/views/tabs/wanted.ts';
 import { simulate, start } from './simulate.ts';
 import { partValue, type Readings, reported, ryzen } from './tabs.tsx';
 

@@ -7,7 +7,7 @@ import { type DriftState, formatComparison } from '../../source/domain/drift/dri
 import { getDesiredVersions } from '../../source/domain/drift/node-drift.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import { compareNodesWithFolder, toMatchedNode } from '../../source/state/drift/compare-nodes.ts';
-import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child.ts';
+import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child-process.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { clusterOf } from './cluster.ts';
 import { documentsOf, publicKeyOf } from './configurations.ts';

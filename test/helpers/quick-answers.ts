@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
-import { encodeOutputBytes, openPracticeEnvironment, readScenario } from '../../source/simulator/folder.ts';
+import { encodeOutputBytes, openPracticeEnvironment, readScenario } from '../../source/simulator/practice-folder.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 
 /**

@@ -1,7 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunEvent } from '../../source/domain/run/types.ts';
-import { createActionReader } from '../../source/simulator/folder.ts';
 import { type SimulatedKubernetesApi, startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
 import {
   createHomelabScenario,
@@ -10,6 +9,7 @@ import {
   parseFault,
   type Scenario,
 } from '../../source/simulator/practice.ts';
+import { createActionReader } from '../../source/simulator/practice-folder.ts';
 import { parseJournal, type RunRecord } from '../../source/state/run/journal.ts';
 import { cleanUp, type Ended, isRunning, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
-import { getCurrentStep } from '../../source/domain/run/turn.ts';
+import { getCurrentStep } from '../../source/domain/run/transitions.ts';
 import type { NodeCondition, RunState } from '../../source/domain/run/types.ts';
 import { type Fault, parseFault } from '../../source/simulator/practice.ts';
-import type { JsonSnapshot } from '../../source/state/snapshot.ts';
+import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
 import { isRunning } from './program.ts';
 import type { Terminal } from './pty.ts';
 import { drive, expectNothingRuns, type RunDriver } from './run-driver.ts';

@@ -1,6 +1,6 @@
 import type { RecordedAction } from '../../source/simulator/actions.ts';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
-import { createActionObserver } from '../../source/simulator/folder.ts';
+import { createActionObserver } from '../../source/simulator/practice-folder.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 import { start } from './simulate.ts';
 

@@ -1,7 +1,7 @@
 import type { RecordedAction } from '../../source/simulator/actions.ts';
 import type { ActionLogSnapshot } from '../../source/simulator/call.ts';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
-import { createActionObserver } from '../../source/simulator/folder.ts';
+import { createActionObserver } from '../../source/simulator/practice-folder.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 
 /** What one simulated command printed, and how long it would have waited, in ms. */

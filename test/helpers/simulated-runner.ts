@@ -3,7 +3,7 @@ import type { RecordedAction } from '../../source/simulator/actions.ts';
 import type { CallerFileSystem } from '../../source/simulator/call.ts';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
 import type { Fault, FaultName } from '../../source/simulator/fault-catalogue.ts';
-import { createActionObserver, encodeOutputBytes } from '../../source/simulator/folder.ts';
+import { createActionObserver, encodeOutputBytes } from '../../source/simulator/practice-folder.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { getWorldAt } from '../../source/simulator/world.ts';
 import type { World } from '../../source/simulator/world-state.ts';

@@ -6,9 +6,9 @@ import { getPartReading, type PartReading, type TabsState } from '../../source/s
 import { getPart, type PartRequest } from '../../source/talosctl/tabs/parts.ts';
 import type { TabsSource } from '../../source/ui/core/data-sources.ts';
 import type { Sheet, TabName } from '../../source/views/sheet.ts';
+import { getPartRequestKey } from '../../source/views/tabs/part-requests.ts';
 import { initialTabChoices, type TabChoices, type TabInput } from '../../source/views/tabs/tab.ts';
 import { tabsByName } from '../../source/views/tabs/tabs.ts';
-import { getPartRequestKey } from '../../source/views/tabs/wanted.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from './app.tsx';
 import { fakeEveryday } from './everyday.ts';
 import { readAt } from './nodes.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getStorageReadProblem } from '../../source/domain/storage/obstacles.ts';
+import { getStorageReadProblem } from '../../source/domain/storage/blockers.ts';
 import { readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
 import { AppError } from '../../source/text/errors.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../helpers/api-server.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
-import type { JsonSnapshot } from '../../source/state/snapshot.ts';
+import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';

@@ -4,8 +4,8 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
 import { readLastStart } from '../../source/program/last-start.ts';
-import { buildStartCacheEntry, saveStartCacheEntry } from '../../source/program/note-start.ts';
-import { createLocalTransport } from '../../source/program/way.ts';
+import { buildStartCacheEntry, saveStartCacheEntry } from '../../source/program/save-start.ts';
+import { createLocalTransport } from '../../source/program/transport.ts';
 
 let folder = '';
 const at = () => ({ environment: {}, workingDirectory: folder, homeDirectory: folder });

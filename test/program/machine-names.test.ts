@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import type { Settings } from '../../source/config/settings.ts';
 import { type NameLookupContext, resolveNodeAddresses } from '../../source/program/machine-names.ts';
-import type { Transport } from '../../source/program/way.ts';
+import type { Transport } from '../../source/program/transport.ts';
 import type { RunnerCall, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { answer, callText } from '../helpers/fake-runner.ts';
 

@@ -2,7 +2,7 @@ import { copyFileSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listSnapshotNodeNames } from '../../source/state/etcd-database.ts';
-import { checkRestorable } from '../../source/state/snapshot-file.ts';
+import { checkRestorable } from '../../source/state/etcd-snapshot-file.ts';
 import { type RealEtcd, startEtcd } from './helpers/etcd.ts';
 import { lacksEtcd } from './helpers/programs.ts';
 

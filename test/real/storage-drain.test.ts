@@ -1,14 +1,14 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { withDrainFirst } from '../../source/domain/run/drain-first.ts';
-import { advanceRun, initRunState } from '../../source/domain/run/machine.ts';
+import { advanceRun, initRunState } from '../../source/domain/run/state-machine.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { listDetachingVolumes } from '../../source/kubernetes/attached-volumes.ts';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
 import { listWorkloads } from '../../source/kubernetes/node-workloads.ts';
 import { readKubernetesReport, readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
-import { drainRunNode } from '../../source/state/run/hands/drain.ts';
-import type { HandlerOptions } from '../../source/state/run/hands.ts';
+import type { HandlerOptions } from '../../source/state/run/effect-handlers.ts';
+import { drainRunNode } from '../../source/state/run/handlers/drain.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { foundAt, runNode, runPlan } from '../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';

@@ -14,7 +14,7 @@ import { readSourceFolder } from '../../source/folder/convert/read-folder.ts';
 import { createUpgradedScenario } from '../../source/simulator/clusters.ts';
 import { buildConfigurationFiles } from '../../source/simulator/machine-configuration.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
-import type { ProgramRunner } from '../../source/talosctl/child.ts';
+import type { ProgramRunner } from '../../source/talosctl/child-process.ts';
 import { openWorkbench } from '../helpers/bare-machines.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { documents, start } from '../helpers/simulate.ts';

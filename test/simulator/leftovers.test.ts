@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { practiceFolderPrefix, removeStalePracticeFolders } from '../../source/simulator/folder.ts';
+import { practiceFolderPrefix, removeStalePracticeFolders } from '../../source/simulator/practice-folder.ts';
 
 it('removes the folders of programs that are gone, and no others', () => {
   const parent = mkdtempSync(join(tmpdir(), 'talos-tui-test-'));

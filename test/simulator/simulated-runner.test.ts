@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createLineSplitter } from '../../source/talosctl/lines.ts';
+import { createLineSplitter } from '../../source/talosctl/line-splitter.ts';
 import type { StreamCall, StreamResult } from '../../source/talosctl/runner.ts';
 import { type SimulatedRunner, simulatedRunner } from '../helpers/simulated-runner.ts';
 

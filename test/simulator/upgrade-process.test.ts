@@ -2,10 +2,10 @@ import { spawn, spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { createActionReader, readScenario } from '../../source/simulator/folder.ts';
 import { createHomelabScenario, createPracticeCluster, parseFault } from '../../source/simulator/practice.ts';
+import { createActionReader, readScenario } from '../../source/simulator/practice-folder.ts';
 import { getWorldAt } from '../../source/simulator/world.ts';
-import { readZipEntries } from '../../source/state/support/zip-names.ts';
+import { readZipEntries } from '../../source/state/support/zip-entries.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
 const node = '192.168.1.103';

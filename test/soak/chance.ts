@@ -1,4 +1,4 @@
-import { pickBySeed, seededRandom } from '../../source/simulator/seeded.ts';
+import { pickBySeed, seededRandom } from '../../source/simulator/seeded-random.ts';
 
 /** Chance that repeats itself: the same seed gives the same numbers in the same order. */
 export interface Chance {

@@ -6,7 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { buildSnapshotFile } from '../../source/simulator/etcd-data.ts';
 import { listSnapshotNodeNames, readSnapshotRevision } from '../../source/state/etcd-database.ts';
-import { checkRestorable } from '../../source/state/snapshot-file.ts';
+import { checkRestorable } from '../../source/state/etcd-snapshot-file.ts';
 import { snapshotFile } from '../helpers/etcd-snapshot.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'database-'));

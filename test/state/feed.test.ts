@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../source/domain/loaded.ts';
 import { createHomelabScenario, type Fault } from '../../source/simulator/practice.ts';
 import { selectClusterVerdict } from '../../source/state/findings.ts';
+import { isClusterFullyRead } from '../../source/state/fully-read.ts';
 import { selectEtcd, selectNodeVerdict } from '../../source/state/selectors.ts';
-import { isClusterFullyRead } from '../../source/state/settled.ts';
 import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
-import { isClusterFullyRead } from '../../source/state/settled.ts';
+import { isClusterFullyRead } from '../../source/state/fully-read.ts';
 import { type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
 const now = Date.parse('2026-11-23T05:00:00Z');

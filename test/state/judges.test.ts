@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
+import type { NodeDetails } from '../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
-import type { NodeDetails } from '../../source/domain/doctor/patient.ts';
 import { type FindingName, findingRulesByName, getImpliedHealth } from '../../source/domain/finding-kinds.ts';
 import { getHealthSeverity } from '../../source/domain/health.ts';
 import { getLastValue } from '../../source/domain/loaded.ts';

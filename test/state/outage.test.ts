@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
-import { applyReloadedTalosconfig } from '../../source/state/replaced.ts';
-import { isClusterFullyRead } from '../../source/state/settled.ts';
+import { isClusterFullyRead } from '../../source/state/fully-read.ts';
 import { updateStore } from '../../source/state/store.ts';
+import { applyReloadedTalosconfig } from '../../source/state/talosconfig-reload.ts';
 import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, standardPoll, startLab } from '../helpers/feed-lab.ts';
 

@@ -2,9 +2,9 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createArrivalBatcher } from '../../source/state/arrivals.ts';
 import { maxNodesPerCall, planBatches } from '../../source/state/batches.ts';
 import { createEndpointSelector } from '../../source/state/endpoints.ts';
-import { createLatencyTracker } from '../../source/state/pace.ts';
-import { getRetryDelayMs, toFailingContact, toWaitingContact } from '../../source/state/retries.ts';
-import { createPollScheduler } from '../../source/state/schedule.ts';
+import { createLatencyTracker } from '../../source/state/latency-tracker.ts';
+import { createPollScheduler } from '../../source/state/poll-scheduler.ts';
+import { getRetryDelayMs, toFailingContact, toWaitingContact } from '../../source/state/retry-scheduler.ts';
 import { answeringContact } from '../helpers/nodes.ts';
 
 beforeEach(() => vi.useFakeTimers());

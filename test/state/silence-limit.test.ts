@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import { createHomelabScenario } from '../../source/simulator/practice.ts';
+import { waitUntilFullyRead } from '../../source/state/fully-read.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
-import { waitUntilFullyRead } from '../../source/state/settled.ts';
 import { failSilentNodesEarly } from '../../source/state/silence-limit.ts';
 import { type FeedLab, startLab } from '../helpers/feed-lab.ts';
 import { simulatedRunner } from '../helpers/simulated-runner.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { attributeResponse } from '../../source/talosctl/attribute.ts';
+import { attributeResponse } from '../../source/talosctl/attribute-response.ts';
 import { classifyFailure, parseErrorReport } from '../../source/talosctl/failures.ts';
 import { parseServices } from '../../source/talosctl/parsers.ts';
 import { answer } from '../helpers/fake-runner.ts';

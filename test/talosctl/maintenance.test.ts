@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { describeDiskContents } from '../../source/domain/deploy/machine.ts';
-import type { LocalProgram } from '../../source/talosctl/child.ts';
+import type { LocalProgram } from '../../source/talosctl/child-process.ts';
 import { createMaintenanceClient } from '../../source/talosctl/maintenance.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 

@@ -4,7 +4,7 @@ import { classifyFailure } from '../../source/talosctl/failures.ts';
 import { parseErrorsCell } from '../../source/talosctl/parse/etcd.ts';
 import { initialEventsParserState, parseEventsChunk } from '../../source/talosctl/parse/events.ts';
 import { createHealthProgressParser } from '../../source/talosctl/parse/health.ts';
-import { quoteOutput } from '../../source/talosctl/parse/not-understood.ts';
+import { quoteOutput } from '../../source/talosctl/parse/quote-output.ts';
 import { parseServiceEventLines, parseServiceRow } from '../../source/talosctl/parse/services.ts';
 import { parseUpgradeLine } from '../../source/talosctl/parse/upgrade-lines.ts';
 import { parseLogLines } from '../../source/talosctl/tabs/doctor-parts.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
-import { type LocalProgram, runLocalProgram } from '../../source/talosctl/child.ts';
+import { type LocalProgram, runLocalProgram } from '../../source/talosctl/child-process.ts';
 
 const run = (parts: Partial<LocalProgram>) =>
   runLocalProgram({

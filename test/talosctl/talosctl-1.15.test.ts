@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { createRemoteRunner } from '../../source/jump/runner-there.ts';
+import { createRemoteRunner } from '../../source/jump/remote-runner.ts';
 import { workerCommand } from '../../source/jump/scripts.ts';
 import { createWorkerPool } from '../../source/jump/workers.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeRunChanges } from '../../source/commands/run/next-lines.ts';
+import { describeRunChanges } from '../../source/commands/run/progress-lines.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf } from '../helpers/cluster.ts';

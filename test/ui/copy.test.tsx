@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../source/views/tabs/part-requests.ts';
 import { renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { fileReadings } from '../helpers/files.ts';

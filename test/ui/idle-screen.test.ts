@@ -4,7 +4,7 @@ import { getLastValue } from '../../source/domain/loaded.ts';
 import { pickClusterNotice } from '../../source/ui/components/notice.tsx';
 import { serviceStateLine } from '../../source/ui/core/services.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
-import { inventoryOrderSort } from '../../source/ui/format/rows.ts';
+import { inventoryOrderSort } from '../../source/ui/format/node-rows.ts';
 import { buildTableContent } from '../../source/ui/format/table-content.ts';
 import { noDrift } from '../helpers/everyday.ts';
 import { standardPoll, startLab } from '../helpers/feed-lab.ts';

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { formatKey } from '../../source/domain/own-keys.ts';
+import { formatKey } from '../../source/domain/custom-keys.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { deployPageNames, tabPages } from '../../source/ui/core/page-names.ts';
 import type { KeyboardFocus } from '../../source/ui/core/view-state.ts';
-import { getKeyGroups, keyGroupByFocus } from '../../source/ui/help/key-words.ts';
+import { getKeyGroups, keyGroupByFocus } from '../../source/ui/help/key-groups.ts';
 import { defaultBindings, findBinding } from '../../source/ui/keys/keymap.ts';
 import { footerLine } from '../../source/ui/screens/footer.tsx';
 import { lineToText } from '../../source/ui/text/lines.ts';

@@ -10,7 +10,7 @@ import {
   selectNodeAddresses,
   selectVisibleNodes,
   sortNodes,
-} from '../../source/ui/format/rows.ts';
+} from '../../source/ui/format/node-rows.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { failingContact, makeNode } from '../helpers/nodes.ts';
 

@@ -1,8 +1,8 @@
 import type { ActionStep } from '../../domain/actions/types.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { formatOverrideHint } from '../shared/overrides.ts';
 import { formatJsonOutput } from '../shared/print.ts';

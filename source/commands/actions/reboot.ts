@@ -1,20 +1,20 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
-import { isInFinalCheck } from '../../domain/run/turn.ts';
+import { isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { Engine } from '../../program/engine.ts';
 import { openUpgradeServices } from '../../program/upgrade/upgrade.ts';
 import { waitForState } from '../../state/pause.ts';
 import { findRun } from '../../state/run/find-run.ts';
-import { hasClusterFacts } from '../../state/run/hands/read.ts';
+import { hasClusterFacts } from '../../state/run/handlers/read.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
 import { followRunToExitCode, type RunDialogue } from '../run/run-flow.ts';
 import type { AnswerIntent, RunQuestion } from '../run/run-question.ts';
 import { resolveOverrideKeys } from '../shared/overrides.ts';
 import type { TypedAnswer } from '../shared/question.ts';
-import { waitForPlan } from '../shared/when-planned.ts';
+import { waitForPlan } from '../shared/wait-for-plan.ts';
 import { confirmPurposeByKind, type RequestedChange } from './command.ts';
 import { blockedPreview, buildRebootPreview, type ChangePreview, type NodeChangeContext } from './preview.ts';
 

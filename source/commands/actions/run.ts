@@ -1,7 +1,7 @@
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine, waitForAllNodesRead } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';

@@ -1,18 +1,18 @@
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import type { PowerCheck, PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { type KubernetesUpgrade, resolveKubernetesTarget } from '../../domain/upgrade-k8s/images.ts';
 import { planNextKubernetesUpgrade } from '../../domain/upgrade-k8s/offers.ts';
 import { buildKubernetesOverview, type KubernetesVersionOverview } from '../../domain/upgrade-k8s/outlook.ts';
-import { pluralize } from '../../domain/words.ts';
 import { type Engine, waitForAllNodesRead } from '../../program/engine.ts';
 import type { UpgradeServices } from '../../program/upgrade/upgrade.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
 import { formatOverrideHint, resolveOverrideKeys } from '../shared/overrides.ts';
 import { findNodesByName } from '../shared/read-cluster.ts';
-import { waitForPlan } from '../shared/when-planned.ts';
+import { waitForPlan } from '../shared/wait-for-plan.ts';
 import type { ApplyRequest } from './command.ts';
 
 /** This limits how long the plan waits for unreachable nodes. */

@@ -1,13 +1,13 @@
 import { getLastValue } from '../../domain/loaded.ts';
 import { kubernetesOverviewLines } from '../../domain/upgrade-k8s/outlook.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { findUnconfirmedPatches } from '../../program/drift/drift.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
+import type { PlainSession } from '../run/plain-session.ts';
+import { openPlainSession } from '../run/plain-session.ts';
 import { followRunToExitCode, waitForRunLookup } from '../run/run-flow.ts';
-import type { PlainSession } from '../run/talk.ts';
-import { openPlainSession } from '../run/talk.ts';
 import { hasUpgraded, updateFolderAfterUpgrade } from '../run/update-folder.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
 import { confirmOverrides } from '../shared/overrides.ts';

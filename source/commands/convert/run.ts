@@ -8,16 +8,16 @@ import {
   listChangedFiles,
 } from '../../domain/convert/conversion.ts';
 import { backupNoticeLines, conversionLines, conversionWarningLines } from '../../domain/convert/lines.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { type ClusterSetup, resolveClusterSetup } from '../../program/cluster-setup.ts';
 import { type PreparedConversion, prepareConversion } from '../../program/convert/convert.ts';
 import { findUnconfirmedPatches } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
-import { type ClusterSetup, resolveClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { describeFileError } from '../../text/file-words.ts';
+import { describeFileError } from '../../text/file-text.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';

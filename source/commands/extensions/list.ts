@@ -1,7 +1,7 @@
 import type { NodeRecord } from '../../domain/node.ts';
 import { normalizeExtensionName } from '../../domain/schematic-change.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { getImageFactory } from '../../program/extensions/extensions.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { emptyExtensionsDraft } from '../../state/extensions/draft.ts';
 import { fetchOfficialExtensions, findNewestTalosVersion } from '../../state/extensions/factory.ts';

@@ -1,4 +1,4 @@
-import { storageHealthChecks } from '../../domain/health/data.ts';
+import { storageHealthChecks } from '../../domain/health/storage-checks.ts';
 import { evaluateHealthSteps } from '../../domain/health/talosctl-steps.ts';
 import type { HealthCheck } from '../../domain/health/types.ts';
 import { getLastValue } from '../../domain/loaded.ts';

@@ -1,17 +1,17 @@
 import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { isKubeconfigUpToDate } from '../../domain/kubeconfig/plan-kubeconfig.ts';
-import type { AdminKubeconfigInfo, KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import {
   describeCertExpiry,
   describeKubeconfigPlan,
   describeWrittenFile,
   getServerWarning,
   listSideEffects,
-} from '../../domain/kubeconfig/words.ts';
+} from '../../domain/kubeconfig/messages.ts';
+import { isKubeconfigUpToDate } from '../../domain/kubeconfig/plan-kubeconfig.ts';
+import type { AdminKubeconfigInfo, KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import { findUserKubeconfig, openKubeconfigFiles } from '../../program/kubeconfig/kubeconfig.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { KubeconfigExporter, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';

@@ -1,8 +1,8 @@
 import type { Settings } from '../../config/settings.ts';
-import { explainEndpointFailure } from '../../domain/endpoint-trouble.ts';
+import { explainEndpointFailure } from '../../domain/endpoint-failure.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { openTalosClient } from '../../program/client.ts';
-import type { Transport } from '../../program/way.ts';
+import type { Transport } from '../../program/transport.ts';
 import { createFailoverChannel, type FailoverChannel } from '../../state/channel.ts';
 import { createEndpointSelector } from '../../state/endpoints.ts';
 import type { TalosClient } from '../../talosctl/client.ts';

@@ -1,6 +1,6 @@
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import { findClosestName } from '../../program/node-names.ts';
-import { isNoLogMessage } from '../../state/logs/follow-end.ts';
+import { isNoLogMessage } from '../../state/logs/log-interruptions.ts';
 import { formatLogSourceLabel, getShortLogName } from './format.ts';
 import type { LogReadResult } from './read-log.ts';
 

@@ -5,7 +5,7 @@ import { mergeInventory } from '../../domain/inventory.ts';
 import type { DiscoveryMember } from '../../domain/kubernetes-nodes.ts';
 import { logsWithoutService } from '../../domain/logs/source.ts';
 import { type NodeRecord, type NodeRole, nodeName } from '../../domain/node.ts';
-import { withSharedNames } from '../../domain/same-names.ts';
+import { withSharedNames } from '../../domain/shared-hostnames.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
 import { findClosestName, formatNodeList, hasNameOrAddress, pickNodeByName } from '../../program/node-names.ts';
 import type { NodeFailure, Reading } from '../../talosctl/reading.ts';

@@ -1,8 +1,8 @@
 import pLimit from 'p-limit';
 import { toCanonicalHost } from '../../domain/address.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
-import { isNoLogMessage } from '../../state/logs/follow-end.ts';
-import { attributeResponse } from '../../talosctl/attribute.ts';
+import { isNoLogMessage } from '../../state/logs/log-interruptions.ts';
+import { attributeResponse } from '../../talosctl/attribute-response.ts';
 import { type ClassifiedFailure, parseErrorReport } from '../../talosctl/failures.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import {
@@ -111,7 +111,7 @@ const maxNodesPerProcess = 25;
 
 /**
  * Only service logs can share a process. A container is on one node, events never end, and the kernel lines of
- * different nodes may cut into each other (see intake.ts).
+ * different nodes may cut into each other (see output-parser.ts).
  */
 function groupSourcesByProcess(sources: readonly LogSource[]): readonly (readonly LogSource[])[] {
   const alike = Map.groupBy(sources, (source) =>

@@ -1,14 +1,14 @@
 import type { Settings } from '../../config/settings.ts';
 import { createLogArchive } from '../../domain/logs/archive.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openOutput } from '../../terminal/output.ts';
 import { watchHangup } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { loadSetupForCommand, printWarning } from '../shared/print.ts';
 import { type LogsClusterConnection, openLogsConnection } from './cluster.ts';
 import type { LogsRequest } from './command.ts';
@@ -18,9 +18,9 @@ import { createLogLineFormatter, type LogLineFormatter } from './format.ts';
 import { createLogMerger } from './merger.ts';
 import { type LogTargetNode, readServiceLogNames, resolveLogNodes } from './nodes.ts';
 import { createLogOutput, createLogPrinter, type LogOutput } from './printer.ts';
+import { isTailFiltered, type LogsQuery, parseLogsQuery, shouldHideApiRequests } from './query.ts';
 import { readAllLogs } from './read-all.ts';
 import { buildNoLogChosenError, resolveLogSources } from './sources.ts';
-import { isTailFiltered, type LogsQuery, parseLogsQuery, shouldHideApiRequests } from './wanted.ts';
 
 /** The buffer holds lines that wait to be printed. While following, new lines are also matched up with it. */
 const bufferMegabytesByMode = { once: 256, follow: 64 } as const;

@@ -1,3 +1,4 @@
+import { formatShortList } from '../../domain/count-text.ts';
 import {
   containerLogSource,
   earlierBootLogSource,
@@ -7,7 +8,6 @@ import {
   type LogSource,
   serviceLogSource,
 } from '../../domain/logs/source.ts';
-import { formatShortList } from '../../domain/words.ts';
 import type { ContainerName } from '../../talosctl/parse/containers.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -15,7 +15,7 @@ import { createUsageError } from '../usage.ts';
 import type { LogsClusterConnection } from './cluster.ts';
 import { getShortLogName } from './format.ts';
 import { type LogTargetNode, readServiceLogNames } from './nodes.ts';
-import type { LogsQuery } from './wanted.ts';
+import type { LogsQuery } from './query.ts';
 
 const maxContainerSuggestions = 5;
 const maxListedMatches = 20;

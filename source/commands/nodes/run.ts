@@ -1,11 +1,12 @@
 import { getCpuPercentSinceBoot } from '../../domain/cpu.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { describeUnknownStorage } from '../../domain/health/data.ts';
+import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../state/findings.ts';
+import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   selectEtcd,
@@ -15,7 +16,6 @@ import {
   selectStorage,
   selectUncertainReason,
 } from '../../state/selectors.ts';
-import { buildJsonSnapshot, hasNoNodeData } from '../../state/snapshot.ts';
 import { applyContacts } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';

@@ -3,8 +3,8 @@ import { prepareRestoreSnapshot, restoreFromSnapshot } from '../../program/recov
 import type { OpenedSnapshot } from '../../program/recovery/snapshots.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
+import { withProgressHeartbeat } from './heartbeat.ts';
 import { type RecoveryJob, withRecoveryJob } from './job.ts';
-import { withProgressHeartbeat } from './keep-talking.ts';
 import { createPlainRecoveryGuide, printRecoveryResult } from './plain-guide.ts';
 
 /** Returns the exit code. */

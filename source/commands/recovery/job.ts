@@ -4,7 +4,7 @@ import { findPermissionBlocker } from '../../domain/roles.ts';
 import { openActions } from '../../program/actions/actions.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { prepareRecovery, type RecoveryContext } from '../../program/recovery/work.ts';
+import { prepareRecovery, type RecoveryContext } from '../../program/recovery/recovery-context.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';

@@ -8,10 +8,10 @@ import {
   type RemovalRequest,
 } from '../../domain/recovery/replacement.ts';
 import { openActions } from '../../program/actions/actions.ts';
-import { waitForActionPhase } from '../../program/actions/when-in.ts';
+import { waitForActionPhase } from '../../program/actions/wait-for-phase.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
+import { formatPlannedCommand } from '../../program/command-lines.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
-import { formatPlannedCommand } from '../../program/shown-command.ts';
 import { findNodeRemains } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';

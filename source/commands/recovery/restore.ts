@@ -8,8 +8,8 @@ import {
   restorePreviewLines,
 } from '../../domain/recovery/restore-preview.ts';
 import { createRestoreProgress } from '../../domain/recovery/restore-state.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import { openRestoreReader } from '../../program/recovery/restore-reader.ts';
 import { buildDecryptCommand, type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
 import { exitCodes } from '../../text/errors.ts';

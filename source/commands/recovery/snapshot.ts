@@ -1,6 +1,6 @@
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { describeRestoreSecrets } from '../../program/deploy/cluster-secrets.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import { type BackupRequest, backUpEtcd, describeBackup } from '../../program/recovery/back-up.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { etcdView } from '../../views/etcd.ts';

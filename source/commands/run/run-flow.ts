@@ -1,13 +1,13 @@
 import { getLastValue } from '../../domain/loaded.ts';
 import type { BlockedEviction } from '../../domain/preflight/survey.ts';
-import { hasRunSucceeded } from '../../domain/run/turn.ts';
+import { hasRunSucceeded } from '../../domain/run/transitions.ts';
 import { waitForState } from '../../state/pause.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { RunSource, UpgradeSource } from '../../ui/core/screen.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import type { Question, TypedAnswer } from '../shared/question.ts';
-import { describeRunChanges } from './next-lines.ts';
+import { describeRunChanges } from './progress-lines.ts';
 import {
   type AnswerIntent,
   getRunQuestion,
@@ -15,7 +15,7 @@ import {
   type PendingRunChoice,
   type RunQuestion,
 } from './run-question.ts';
-import { createTrialReminder, fullRunStatusLines, runHeartbeatLines } from './standing-lines.ts';
+import { createTrialReminder, fullRunStatusLines, runHeartbeatLines } from './status-lines.ts';
 
 /** Prints a run's progress and provides the answers to its questions. */
 export interface RunDialogue extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatusLines' | 'openKey' | 'close'> {

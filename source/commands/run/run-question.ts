@@ -2,10 +2,10 @@ import type { CheckStatus, PlannedCommand } from '../../domain/preflight/plan.ts
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
+import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
+import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
-import { describeRunChoice, getRunConfirmationText } from '../../domain/run/words.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getChoicePrompt, isConfirmedChoice } from '../../ui/pages/run-view.ts';
 import { createQuestionOption, type Question, type QuestionOption } from '../shared/question.ts';

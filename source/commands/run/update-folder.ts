@@ -1,18 +1,18 @@
+import { formatNameList, pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { getKubeUpgrade } from '../../domain/run/turn.ts';
+import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import { findChangedKubernetesParts } from '../../domain/upgrade-k8s/images.ts';
-import { formatNameList, pluralize } from '../../domain/words.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { createFolderOpener, openDrift } from '../../program/drift/drift.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import { refreshLiveData } from '../../state/preflight/read-live.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { createQuestionOption } from '../shared/question.ts';
-import type { PlainSession } from './talk.ts';
+import type { PlainSession } from './plain-session.ts';
 
 /** Lists the old versions that remain in the folder, with file and line, and without duplicates. */
 function listOutdatedVersions({ nodes }: DriftState): readonly string[] {

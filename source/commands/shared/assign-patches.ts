@@ -1,6 +1,6 @@
 import { assignmentLines, reassignHint, reassignPatch, toNodesByPatch } from '../../domain/drift/assignment.ts';
 import type { findUnconfirmedPatches } from '../../program/drift/drift.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import type { Dialogue } from './dialogue.ts';
 import { createQuestionOption } from './question.ts';
 

@@ -1,11 +1,11 @@
 import type { NotifySettings } from '../../config/settings.ts';
-import { describeHealthChanges, isHealthChange } from '../../domain/changes/looks.ts';
+import { describeHealthChanges, isHealthChange } from '../../domain/changes/health-observations.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/own-work.ts';
-import { reportHealthChanges } from '../../state/changes/tell-changes.ts';
-import { reportUnansweredQuestions } from '../../state/changes/tell-questions.ts';
+import { reportHealthChanges } from '../../state/changes/report-changes.ts';
+import { reportUnansweredQuestions } from '../../state/changes/report-questions.ts';
+import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/user-changes.ts';
 import type { ClusterStore } from '../../state/store.ts';
-import { type ProgramRunner, runLocalProgram } from '../../talosctl/child.ts';
+import { type ProgramRunner, runLocalProgram } from '../../talosctl/child-process.ts';
 import { buildNotificationSequence } from '../../terminal/notification.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { truncate } from '../../text/width.ts';

@@ -6,11 +6,11 @@ import {
   missingPrerequisiteLines,
   practiceHint,
   resolveClusterSetup,
-} from '../../program/find.ts';
+} from '../../program/cluster-setup.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 
 export interface CommandOutput {

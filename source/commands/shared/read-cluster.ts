@@ -1,15 +1,15 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { NodeRecord } from '../../domain/node.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, startEngine, waitForAllNodesRead } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import { resolveMachineNames } from '../../program/machine-names.ts';
-import { syncReleasesToStore } from '../../program/releases/show-releases.ts';
+import { syncReleasesToStore } from '../../program/releases/sync-releases.ts';
 import { readRememberedCluster } from '../../program/remembered-file.ts';
 import { resolveNodeAddress } from '../../program/upgrade/choices.ts';
 import { clusterReadTimeoutMs, withAllNodes } from '../../program/whole-cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { waitUntilFullyRead } from '../../state/fully-read.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { waitUntilFullyRead } from '../../state/settled.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError } from '../../text/errors.ts';
 import { printWarning } from './print.ts';

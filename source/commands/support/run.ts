@@ -2,11 +2,11 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { expandPath, getHostEnvironment } from '../../config/paths.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { encryptedBundleText, sharingWarningText } from '../../domain/support/about.ts';
+import { describeBundle } from '../../domain/support/bundle-summary.ts';
+import { encryptedBundleText, sharingWarningText } from '../../domain/support/bundle-texts.ts';
 import { withUniqueNames } from '../../domain/support/distinct-names.ts';
-import { describeBundle } from '../../domain/support/words.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openSupportFiles } from '../../program/support/support.ts';
 import {
@@ -18,7 +18,7 @@ import {
 } from '../../state/support/support-bundle.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { toFileNamePart } from '../../text/file-words.ts';
+import { toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { openLogsConnection } from '../logs/cluster.ts';
 import { type LogTargetNode, resolveLogNodes } from '../logs/nodes.ts';

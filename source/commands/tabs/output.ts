@@ -1,15 +1,15 @@
+import { formatNameList } from '../../domain/count-text.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { getLastValue, getLoadError, loadingState } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import { formatNameList } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { getPartReading, type TabsState } from '../../state/tabs/tab-store.ts';
 import { formatPlainTable } from '../../text/width.ts';
+import { getFailureAdvice } from '../../views/format.ts';
 import type { Sheet, SheetRow, SheetSection } from '../../views/sheet.ts';
+import { partCommandText } from '../../views/tabs/part-requests.ts';
 import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
 import { tabsByName } from '../../views/tabs/tabs.ts';
-import { partCommandText } from '../../views/tabs/wanted.ts';
-import { getFailureAdvice } from '../../views/words.ts';
 import { type CommandOutput, exitCodeForReadNodes, formatJsonOutput } from '../shared/print.ts';
 import type { TabRequest } from './command.ts';
 

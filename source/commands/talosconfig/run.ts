@@ -4,7 +4,7 @@ import { recreateTalosconfig, type TalosconfigRequest } from '../../program/reco
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { describeFileError } from '../../text/file-words.ts';
+import { describeFileError } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
 import { readClusterOnce } from '../shared/read-cluster.ts';

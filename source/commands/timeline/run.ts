@@ -1,9 +1,9 @@
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { readTimeline } from '../../program/timeline/timeline.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
+import { isActiveSince } from '../../views/timeline/format.ts';
 import { timelineReport } from '../../views/timeline/timeline.ts';
-import { isActiveSince } from '../../views/timeline/words.ts';
-import { parseTimeOption } from '../logs/wanted.ts';
+import { parseTimeOption } from '../logs/query.ts';
 import { printWarning, runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
 import { reportJsonOutput, reportTextOutput } from '../views/run.ts';

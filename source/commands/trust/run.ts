@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
-import { trustWorkingDirectory } from '../../config/applied-file.ts';
 import { getHostEnvironment } from '../../config/paths.ts';
+import { trustWorkingDirectory } from '../../config/resolve-config-file.ts';
 import type { SettingsFlags } from '../../config/settings.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { findFolderCommand } from '../../program/folder-command.ts';

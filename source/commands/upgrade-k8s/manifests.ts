@@ -1,7 +1,7 @@
-import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-guide.ts';
-import type { ClusterSetup } from '../../program/find.ts';
+import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-prompter.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { offerManifestsUpdate } from '../../program/upgrade-k8s/manifests.ts';
-import type { PlainSession } from '../run/talk.ts';
+import type { PlainSession } from '../run/plain-session.ts';
 import { updateFolderAfterUpgrade } from '../run/update-folder.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { createQuestionOption } from '../shared/question.ts';

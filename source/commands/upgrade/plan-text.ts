@@ -4,9 +4,9 @@ import {
   describeExtensionOutcome,
   describeImageOrigin,
   formatSchematicChange,
-} from '../../domain/upgrade/image-words.ts';
+} from '../../domain/upgrade/image-text.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import { formatPlannedCommand } from '../../program/shown-command.ts';
+import { formatPlannedCommand } from '../../program/command-lines.ts';
 import type { TalosctlIdentity } from '../../talosctl/commands.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';

@@ -2,7 +2,7 @@ import type { ReadStream } from 'node:tty';
 import type { FirstPage, ProgramOptions } from '../../program/program-options.ts';
 import { watchHangup } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
-import { startFromLastLaunch } from './head-start.ts';
+import { startFromLastLaunch } from './early-start.ts';
 import { takeOverTerminal } from './terminal.ts';
 
 /** `firstPage` is a page to show before the live view, or null to open the live view directly. */

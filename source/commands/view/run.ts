@@ -6,8 +6,8 @@ import {
   missingPrerequisiteLines,
   practiceHint,
   resolveClusterSetup,
-} from '../../program/find.ts';
-import type { TerminalHandover } from '../../program/jump/find-by-jump.ts';
+} from '../../program/cluster-setup.ts';
+import type { TerminalHandover } from '../../program/jump/jump-setup.ts';
 import type { DemoChoice, DeployArguments, FirstPage, ProgramOptions } from '../../program/program-options.ts';
 import { stopEarlyChild } from '../../talosctl/early-child.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
@@ -46,7 +46,7 @@ async function runDeployWizard(
   screen: ViewTerminal & { readonly shutdown: Shutdown },
 ): Promise<ClusterSetup | null> {
   const { openDeployment } = await import('../../program/deploy/deploy.ts');
-  const { runDeployScreen, deployExitMessage } = await import('../../ui/ask-deploy.tsx');
+  const { runDeployScreen, deployExitMessage } = await import('../../ui/deploy-screen.tsx');
   const source = await openDeployment(setup, deployment);
   const { keys, mouse } = setup.settings;
   if ((await runDeployScreen({ ...screen, source, keys, mouse })) === 'quit') {

@@ -1,13 +1,13 @@
 import { tmpdir } from 'node:os';
 import { setTimeout as delay, setImmediate } from 'node:timers/promises';
 import { getHostEnvironment } from '../../config/paths.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import { prefetchStartupCalls, type StartupPrefetch } from '../../program/first-calls.ts';
 import type { FirstPage, ProgramOptions } from '../../program/program-options.ts';
-import { type RememberedNodes, toSavedNodeNames } from '../../program/remembered.ts';
 import { type RememberedCluster, readRememberedCluster, saveRememberedCluster } from '../../program/remembered-file.ts';
-import { getInitialNodes } from '../../program/way.ts';
+import { type RememberedNodes, toSavedNodeNames } from '../../program/remembered-nodes.ts';
+import { getInitialNodes } from '../../program/transport.ts';
 import { parseInitialNodeStates } from '../../talosctl/parse/json-stream.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import { enterAltScreenSequence } from '../../terminal/painter/ink-writes.ts';
@@ -16,7 +16,7 @@ import { AppError, exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ScreenHandle } from '../../ui/start.tsx';
 import type { StartNotifyingOptions } from '../shared/notify.ts';
-import { drawPlaceholderFrame, maxStateWaitMs } from './head-start.ts';
+import { drawPlaceholderFrame, maxStateWaitMs } from './early-start.ts';
 import type { ViewTerminal } from './terminal.ts';
 
 interface NotificationContext extends Pick<StartNotifyingOptions, 'run' | 'actions'> {
@@ -131,7 +131,7 @@ async function startViewEngine(
   { program, shutdown }: LiveViewContext,
 ): Promise<Engine> {
   const { startEngine } = await import('../../program/engine.ts');
-  const { buildStartCacheEntry, saveStartCacheEntry } = await import('../../program/note-start.ts');
+  const { buildStartCacheEntry, saveStartCacheEntry } = await import('../../program/save-start.ts');
   const transport = initialRequests?.transport ?? setup.transport;
   const engine = startEngine({ ...setup, transport, remembered, keepUpdated: true, showsHealth: true });
   const isNoted = setup.faults === null && !isSwitched;

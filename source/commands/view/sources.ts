@@ -2,7 +2,7 @@
 
 export { createExporter } from '../../export/export.ts';
 export { startForegroundProgram } from '../../export/foreground-program.ts';
+export { openPageSources } from '../../program/page-sources.ts';
 export { startReleaseRefresh } from '../../program/releases/releases.ts';
-export { syncReleasesToStore } from '../../program/releases/show-releases.ts';
-export { openPageSources } from '../../program/sources.ts';
+export { syncReleasesToStore } from '../../program/releases/sync-releases.ts';
 export { openUpgradeServices } from '../../program/upgrade/upgrade.ts';

@@ -1,12 +1,12 @@
+import { pluralize } from '../../domain/count-text.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
-import { pluralize } from '../../domain/words.ts';
+import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { openDoctor } from '../../program/doctor/doctor.ts';
 import { createFolderOpener, openDrift } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
-import type { ClusterSetup } from '../../program/find.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { canTakeBackup } from '../../program/recovery/back-up.ts';
-import { isReadyForRestore } from '../../program/recovery/work.ts';
+import { isReadyForRestore } from '../../program/recovery/recovery-context.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

@@ -1,9 +1,9 @@
 import { getNodeIdentity, type TargetMachine } from '../machine.ts';
 import { nodeName } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import { findNodeByAddress } from './part.ts';
 import { planForfeitLeadership, planRemoveMember } from './plan-etcd-members.ts';
 import { planDefragment, planDisarmAlarms } from './plan-etcd-space.ts';
+import { findNodeByAddress } from './plan-helpers.ts';
 import { planCordon, planDeleteNode, planDrain, planUncordon } from './plan-node-object.ts';
 import { planRestoreEtcd, planWipeEtcd } from './plan-restore.ts';
 import { planServiceAction } from './plan-service.ts';

@@ -19,7 +19,7 @@ import {
   getKnownEtcdMembers,
   getStepConfirmationWord,
   type KnownEtcdMembers,
-} from './part.ts';
+} from './plan-helpers.ts';
 import type { ActionStep } from './types.ts';
 
 interface LeadershipStatus {

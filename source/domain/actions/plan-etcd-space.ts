@@ -1,7 +1,7 @@
 import { formatBytes } from '../bytes.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { isClusterWideAlarm } from '../etcd-members.ts';
-import { formatAlarmTarget, unnamedCorruptionRemedy } from '../etcd-words.ts';
+import { formatAlarmTarget, unnamedCorruptionRemedy } from '../etcd-text.ts';
 import { getLastValue } from '../loaded.ts';
 import { type EtcdAlarm, type EtcdStatus, type NodeRecord, nodeName } from '../node.ts';
 import { findLeaderAddress, findNodeMemberId } from '../node-facts.ts';
@@ -16,7 +16,7 @@ import {
   findPermissionBlockers,
   getKnownEtcdMembers,
   getStepConfirmationWord,
-} from './part.ts';
+} from './plan-helpers.ts';
 import type { ActionStep } from './types.ts';
 
 /* Plans the actions that free space in etcd: defragmenting, and disarming the alarm afterwards. */

@@ -1,5 +1,6 @@
 import { toCanonicalHost } from '../address.ts';
 import { kubectlLine } from '../command-line.ts';
+import { pluralize } from '../count-text.ts';
 import { getLastValue } from '../loaded.ts';
 import { failureThreshold, getHostname, type NodeRecord, nodeName } from '../node.ts';
 import { checkSlowPods, listRefusedEvictions } from '../preflight/evictions.ts';
@@ -9,9 +10,8 @@ import { describeLostReplicas } from '../preflight/replicas.ts';
 import { checkStorageSystems, warnUncheckedStorage } from '../preflight/storage.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../preflight/virtual-machines.ts';
-import { pluralize } from '../words.ts';
 import { stillCheckingMessage, stillReadyMessage } from './dead-machine.ts';
-import { createActionStep, createUnknownNodeStep, findNodeByAddress, findPermissionBlockers } from './part.ts';
+import { createActionStep, createUnknownNodeStep, findNodeByAddress, findPermissionBlockers } from './plan-helpers.ts';
 import type { ActionStep } from './types.ts';
 
 /* Plans the actions on a Kubernetes Node object: cordon, drain, uncordon and delete. */

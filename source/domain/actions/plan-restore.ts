@@ -16,7 +16,7 @@ import {
   findNodeByAddress,
   findPermissionBlockers,
   findReachabilityBlockers,
-} from './part.ts';
+} from './plan-helpers.ts';
 import type { ActionRequest, ActionStep } from './types.ts';
 
 /* Plans the steps that restore etcd after it has permanently lost its quorum. */

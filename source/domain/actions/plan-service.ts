@@ -12,7 +12,7 @@ import {
   findPermissionBlockers,
   findReachabilityBlockers,
   getStepConfirmationWord,
-} from './part.ts';
+} from './plan-helpers.ts';
 import type { ActionStep, ServiceTarget } from './types.ts';
 
 /** Both start and restart bring up a service that is in one of these states. */

@@ -1,6 +1,6 @@
 import { getTalosDefault } from '../drift/compare.ts';
+import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
-import { getDocumentValue } from '../drift/facts-of.ts';
 
 type ConfigurationDocuments = readonly ConfigurationDocument[];
 

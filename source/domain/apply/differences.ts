@@ -1,12 +1,12 @@
 import { talosTuiLine } from '../command-line.ts';
+import { formatNameList } from '../count-text.ts';
+import { actionKeyLabel } from '../custom-keys.ts';
+import { getDocumentValue } from '../drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigurationDocument, formatConfigLocation } from '../drift/difference.ts';
-import { getDocumentValue } from '../drift/facts-of.ts';
 import { extractVersion, findOlderSide, getEffectTiming } from '../drift/meaning.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 import { formatImage, parseImage } from '../image-reference.ts';
-import { isFullVersion } from '../minors.ts';
-import { actionKeyLabel } from '../own-keys.ts';
-import { formatNameList } from '../words.ts';
+import { isFullVersion } from '../minor-versions.ts';
 import type { ApplyMethod } from './change.ts';
 
 /** A new value in a document. It may contain a secret, so use it only in the text that is sent to the node. */

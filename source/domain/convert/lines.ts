@@ -1,6 +1,6 @@
+import { formatNameList, pluralize } from '../count-text.ts';
 import type { ConversionPreviewLine } from '../drift/drift-state.ts';
 import { findUnsupportedKinds } from '../preflight/documents.ts';
-import { formatNameList, pluralize } from '../words.ts';
 import {
   type ConversionReport,
   type ConvertedFile,

@@ -1,10 +1,10 @@
-import { getMinorVersion, isAtLeastMinor } from '../minors.ts';
+import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
 import { findUnsupportedKinds } from '../preflight/documents.ts';
 import { type ConversionAttempt, type ConvertibleFile, tryConvertFile } from './convert-file.ts';
-import { isAffectedBy, isPathWithin, listAffectedSubsystems, type Uncertainty } from './doubts.ts';
 import { type DocumentContent, MovedValue } from './old-form.ts';
 import { conflictingPathsByKind, requiredFieldsByKind, requiredKindsByKind } from './rules.ts';
 import type { ConvertedRole, NewDocument } from './subsystem.ts';
+import { isAffectedBy, isPathWithin, listAffectedSubsystems, type Uncertainty } from './uncertainties.ts';
 
 export interface MachineToConvert {
   readonly name: string;

@@ -1,8 +1,8 @@
 import { compareConfigurations } from '../drift/compare.ts';
 import { type ConfigDifference, type ConfigurationDocument, formatConfigLocation } from '../drift/difference.ts';
-import { withPatchLayers } from '../drift/layers.ts';
-import type { PublicKeyGetter } from '../drift/open-values.ts';
-import { isPlainObject, type PlainObject } from '../fields.ts';
+import { withPatchLayers } from '../drift/merge-patches.ts';
+import type { PublicKeyGetter } from '../drift/placeholder-values.ts';
+import { isPlainObject, type PlainObject } from '../plain-object.ts';
 import { type DocumentContent, getValueAtPath, MovedValue, parseFieldPath } from './old-form.ts';
 import { type FileConversionPlan, type MachineToConvert, type MovedSubsystem, planConversion } from './plan.ts';
 import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';

@@ -1,7 +1,7 @@
-import { controlPlaneSubsystems } from './of-control-plane.ts';
-import { kubernetesSubsystems } from './of-kubernetes.ts';
-import { machineSubsystems } from './of-machine.ts';
-import { networkSubsystems } from './of-network.ts';
+import { controlPlaneSubsystems } from './control-plane-rules.ts';
+import { kubernetesSubsystems } from './kubernetes-rules.ts';
+import { machineSubsystems } from './machine-rules.ts';
+import { networkSubsystems } from './network-rules.ts';
 import type { Subsystem } from './subsystem.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { isPlainObject } from '../fields.ts';
+import { isPlainObject } from '../plain-object.ts';
 import {
   type DocumentContent,
   formatFieldPath,

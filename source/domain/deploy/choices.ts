@@ -1,4 +1,4 @@
-import { getMinorVersion } from '../minors.ts';
+import { getMinorVersion } from '../minor-versions.ts';
 import { findLatestStablePatch, findRelease, isWithdrawn, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { getDefaultExtensions } from './extensions.ts';

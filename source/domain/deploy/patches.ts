@@ -1,5 +1,5 @@
 import type { LinkAddress } from '../address.ts';
-import { compareMinors } from '../minors.ts';
+import { compareMinors } from '../minor-versions.ts';
 import {
   type DeployChoices,
   getChosenEndpointHost,

@@ -1,5 +1,5 @@
-import { getMinorDistance, getMinorVersion } from '../minors.ts';
-import { actionKeyLabel } from '../own-keys.ts';
+import { actionKeyLabel } from '../custom-keys.ts';
+import { getMinorDistance, getMinorVersion } from '../minor-versions.ts';
 import { builtInReleases, describeWithdrawal, findRelease, type ReleaseTable } from '../releases.ts';
 import { isSingleIpAddress } from './addresses.ts';
 import {

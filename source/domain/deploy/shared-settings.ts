@@ -1,6 +1,6 @@
+import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
-import { getDocumentValue } from '../drift/facts-of.ts';
-import { isPlainObject, type PlainObject } from '../fields.ts';
+import { isPlainObject, type PlainObject } from '../plain-object.ts';
 import type { PatchDocument, SharedSettings } from './choices.ts';
 import { buildPatchDocument, hasAllDocumentKinds } from './patches.ts';
 

@@ -3,8 +3,8 @@ import type { Failure } from '../failure.ts';
 import { isClientSideFailure } from '../health.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { formatConfigNewCommand, formatTalosconfigCommand } from '../talosconfig.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 export interface ClusterAccessState {
   readonly now: number;

@@ -1,6 +1,6 @@
 import { describeApiServerProblem, getApiServerProblem } from '../api-server.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { DoctorCheck } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 /** This equals the key of the static pod's finding, which this more detailed finding replaces. */
 export const apiServerFindingKey = 'static-pod:kube-apiserver';

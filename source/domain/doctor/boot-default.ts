@@ -3,9 +3,9 @@ import type { PastChange } from '../history.ts';
 import { inferInstallations, predictNextBoot } from '../installations.ts';
 import { getLastValue } from '../loaded.ts';
 import { getTalosVersion } from '../node-facts.ts';
-import { getBootTime } from '../on-the-way.ts';
+import { getBootTime } from '../transitions.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 /**
  * Reports a boot loader whose default is not the running version. Returns null if the default is unknown, which is

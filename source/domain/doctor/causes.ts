@@ -6,7 +6,7 @@ import {
   isProblemFinding,
 } from '../finding-kinds.ts';
 import { compareBySeverity, type DoctorFinding } from './finding.ts';
-import { canCause } from './plausible.ts';
+import { canCause } from './plausible-causes.ts';
 
 /** Findings indexed by name and node. Cluster-wide findings have no node. */
 type FindingIndex = ReadonlyMap<string, readonly DoctorFinding[]>;

@@ -1,11 +1,11 @@
 import { talosctlLine } from '../command-line.ts';
+import { formatNameList } from '../count-text.ts';
 import { hourMs, minuteMs } from '../duration.ts';
 import { isCauseOfConfigUpdate, maxStepDurationMs, type PastChange } from '../history.ts';
 import { getLastValue } from '../loaded.ts';
-import { getBootTime } from '../on-the-way.ts';
-import { formatNameList } from '../words.ts';
+import { getBootTime } from '../transitions.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type DoctorFinding, toLocalClock } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 /** A change from the audit log, or an event that only the machine reports. */
 export type RecentChange = (

@@ -4,20 +4,20 @@ import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
-import { getStorageReadProblem } from '../storage/obstacles.ts';
+import { getStorageReadProblem } from '../storage/blockers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
 import { checkBootDefault } from './boot-default.ts';
 import { type CauseWithEffects, groupByRootCause, includesProblem, mayExplain } from './causes.ts';
 import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
-import { checkSettingsAcrossNodes } from './compare.ts';
-import { checkTalosLog, withTalosLogEvidence } from './complaints.ts';
-import { checkStorageData } from './data.ts';
+import { checkSettingsAcrossNodes } from './compare-nodes.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { runEtcdClusterChecks } from './etcd-cluster.ts';
 import { foreignEtcdDataKey } from './etcd-data.ts';
 import { checkBootstrap, checkEtcdMember } from './etcd-member.ts';
 import { checkEtcdSpeed } from './etcd-speed.ts';
+import { withLogEvidence } from './evidence-logs.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
 import { collectFindings, isPermanentFailure } from './finding.ts';
 import { checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
@@ -37,17 +37,17 @@ import { checkClock, checkMachineStage, checkMemoryUsage, checkOutOfMemory, chec
 import { getMuteId, isFindingMuted } from './mute.ts';
 import { checkKubeSpan, checkNameServers, checkVirtualIp } from './network.ts';
 import { findLostNodes, findNodeConditionProblems } from './node-objects.ts';
-import type { DiagnosedNode } from './patient.ts';
 import { groupMatchingFindings, mergeFindings } from './same-problem.ts';
 import { checkServices } from './services.ts';
 import { withoutTransientFindings } from './starting.ts';
 import { checkStaticPods } from './static-pods.ts';
-import { checkUnexpectedStops, findRebootsInEvents } from './stops.ts';
 import { diskHealthChecks, fileSystemsCheck, volumesCheck } from './storage.ts';
+import { checkStorageData } from './storage-data.ts';
 import { failedJobFindings, stuckPodFindings, warningEventFindings } from './stuck-pods.ts';
 import { systemPodChecks } from './system-pods.ts';
+import { checkTalosLog, withTalosLogEvidence } from './talos-log-check.ts';
+import { checkUnexpectedStops, findRebootsInEvents } from './unexpected-stops.ts';
 import { findUnexplainedProblems } from './unexplained.ts';
-import { withLogEvidence } from './witness.ts';
 
 /** Runs the checks of the diagnostics tab, in the order in which it shows them. */
 export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorCheck[] => [

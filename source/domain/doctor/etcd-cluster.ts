@@ -1,18 +1,18 @@
 import { toCanonicalHost } from '../address.ts';
 import { hasNoEtcdYet } from '../bootstrap.ts';
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
+import { formatNameList } from '../count-text.ts';
 import { type EtcdMember, type EtcdSummary, getFreshEtcdStatus } from '../etcd.ts';
 import { getLastValue } from '../loaded.ts';
 import { getHostname, getNodeRole, isUnresponsive, nodeName } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
-import { formatNameList } from '../words.ts';
-import { listKnownHosts } from './compare.ts';
+import { listKnownHosts } from './compare-nodes.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { checkClusterAlarms, checkEtcdQuorum, getLostQuorumRemedy } from './etcd.ts';
 import { findEtcdDataProblems } from './etcd-data.ts';
 import { getEtcdLogEntries, padMemberId } from './etcd-log.ts';
 import { findEtcdPeerProblems } from './etcd-peers.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 const etcdTabLink = { tab: 'etcd' } as const;
 

@@ -4,10 +4,10 @@ import { getFreshEtcdStatus, hasEtcdPartition, wipeEtcdCommand } from '../etcd.t
 import { getLastValue } from '../loaded.ts';
 import { isUnresponsive } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type EtcdLogEntry, getEtcdLogEntries } from './etcd-log.ts';
+import { cleanLogLine } from './evidence-line.ts';
 import type { DoctorFinding } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
-import { cleanLogLine } from './witness-line.ts';
 
 /** This is the finding key for a member that has the data of another cluster. */
 export const foreignEtcdDataKey = 'etcd:other-data';

@@ -1,8 +1,8 @@
 import { toCanonicalHost } from '../address.ts';
 import { getLastValue } from '../loaded.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { toLocalClock } from './finding.ts';
 import { memoizeByLog } from './kernel-log.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 /** A line of etcd's JSON log. A panic is not JSON, so its whole line becomes the message. */
 export interface EtcdLogEntry {

@@ -1,16 +1,16 @@
 import { isAwaitingBootstrap, isEtcdWaitingToJoin } from '../bootstrap.ts';
 import { talosctlLine } from '../command-line.ts';
+import { formatNameList } from '../count-text.ts';
 import { type EtcdSummary, getFreshEtcdStatus } from '../etcd.ts';
 import type { EtcdMemberView } from '../etcd-members.ts';
-import { etcdNotAllowedMessage, isCorruptEverywhere } from '../etcd-words.ts';
+import { etcdNotAllowedMessage, isCorruptEverywhere } from '../etcd-text.ts';
 import { hasServiceFailed } from '../health.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
 import { getNodeRole, isUnresponsive } from '../node.ts';
-import { formatNameList } from '../words.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
 import type { DoctorCheck, DoctorFinding } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
 import { tryAgainRemedy } from './unexplained.ts';
 

@@ -1,13 +1,13 @@
 import { isIpAddress } from '../address.ts';
 import { getEtcdService } from '../bootstrap.ts';
+import { formatNameList } from '../count-text.ts';
 import { getFreshEtcdStatus } from '../etcd.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
-import { formatNameList } from '../words.ts';
-import { listKnownHosts } from './compare.ts';
+import { listKnownHosts } from './compare-nodes.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type EtcdPeerError, listCurrentPeerErrors } from './etcd-log.ts';
+import { cleanLogLine } from './evidence-line.ts';
 import type { DoctorFinding } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
-import { cleanLogLine } from './witness-line.ts';
 
 /** An error that one member keeps logging about another. */
 interface PeerFailure {

@@ -1,7 +1,7 @@
 import { getFreshEtcdStatus } from '../etcd.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type EtcdLogEntry, getEtcdLogEntries, listCurrentPeerErrors } from './etcd-log.ts';
 import { buildNodeCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 /** Single pauses are normal in a healthy cluster, e.g. during a snapshot or a defragmentation. */
 const slowThresholds = { tookMs: 500, pauses: 5, withinMs: 10 * 60_000 };

@@ -1,4 +1,5 @@
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
+import { formatNameList } from '../count-text.ts';
 import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../etcd.ts';
 import {
   allCorruptRemedy,
@@ -9,10 +10,9 @@ import {
   getClusterAlarmRemedy,
   isCorruptEverywhere,
   noMemberListMessage,
-} from '../etcd-words.ts';
+} from '../etcd-text.ts';
 import type { Failure } from '../failure.ts';
 import { createHealthReason, type HealthReason } from '../health.ts';
-import { formatNameList } from '../words.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
 const etcdTabLink = { tab: 'etcd' } as const;

@@ -4,11 +4,11 @@ import type { PastChange } from '../history.ts';
 import { getLastValue } from '../loaded.ts';
 import { getNodeIdentity } from '../machine.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
-import { getBootTime } from '../on-the-way.ts';
+import { getBootTime } from '../transitions.ts';
 import { compareVersions } from '../versions.ts';
+import { type DiagnosedNode, getUnresponsiveSince } from './diagnosed-node.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import { isGoingDown } from './machine.ts';
-import { type DiagnosedNode, getUnresponsiveSince } from './patient.ts';
 
 /** Evictions can be ignored because every drain also records a cordon. */
 const isIgnoredChange = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';

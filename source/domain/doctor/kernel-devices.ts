@@ -1,7 +1,7 @@
 import type { Disk } from '../disks.ts';
 import { getLastValue } from '../loaded.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type KernelMessage, memoizeByLog } from './kernel-log.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 /**
  * Talos or etcd needs a `system` disk. A `volume` is attached over the network for a pod. `media` is a CD-ROM, an image

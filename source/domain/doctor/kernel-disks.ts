@@ -1,3 +1,4 @@
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { NodeFinding } from './finding.ts';
 import { buildDiskEvidence, createDiskResolver, formatDiskLabel, type IdentifiedDisk } from './kernel-devices.ts';
 import {
@@ -8,7 +9,6 @@ import {
   memoizeByLog,
   parseKernelMessages,
 } from './kernel-log.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 /**
  * `dead` and `stopped` (of a file system) last until the next `mounted`. The kernel retries after a `reset` or a

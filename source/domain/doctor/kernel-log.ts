@@ -2,8 +2,8 @@ import { getLastValue } from '../loaded.ts';
 import type { LogLevel } from '../logs/level.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { isContainerNode } from '../node.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type NodeFinding, toLocalClock } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 /** A line that the kernel wrote itself. Talos writes to the same log with the facility `user`. */
 export interface KernelMessage {

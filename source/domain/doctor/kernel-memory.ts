@@ -1,4 +1,5 @@
-import { formatNameList } from '../words.ts';
+import { formatNameList } from '../count-text.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { NodeFinding } from './finding.ts';
 import {
   buildKernelEvidence,
@@ -7,7 +8,6 @@ import {
   type KernelMessage,
   memoizeByLog,
 } from './kernel-log.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 interface MemoryKill extends KernelMessage {
   readonly process: string;

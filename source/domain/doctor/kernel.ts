@@ -1,9 +1,10 @@
 import { listSymptoms } from '../health.ts';
 import { isContainerNode } from '../node.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type NodeFinding } from './finding.ts';
-import { isHarmlessMessage } from './harmless.ts';
-import { type KernelErrorRule, kernelErrorRules } from './kernel-complaints.ts';
+import { isHarmlessMessage } from './harmless-messages.ts';
 import { findKernelDiskProblems, isDiskMessage } from './kernel-disks.ts';
+import { type KernelErrorRule, kernelErrorRules } from './kernel-error-rules.ts';
 import {
   buildKernelEvidence,
   countOccurrences,
@@ -16,7 +17,6 @@ import {
   parseKernelMessages,
 } from './kernel-log.ts';
 import { findKernelOomKills, isMemoryKill } from './kernel-memory.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 interface MatchedKernelMessage extends KernelMessage {
   readonly complaint: KernelErrorRule;

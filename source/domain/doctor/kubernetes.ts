@@ -1,12 +1,14 @@
 import { toCanonicalHost } from '../address.ts';
 import { kubectlLine, talosTuiLine } from '../command-line.ts';
+import { pluralize } from '../count-text.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { getLastValue, type Loaded } from '../loaded.ts';
 import { type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
 import { getKubernetesVersion } from '../node-facts.ts';
 import { type Diagnostic, getDiagnosticDocsUrl } from '../tabs/diagnostics.ts';
-import { pluralize } from '../words.ts';
+import { type DiagnosedNode, getNotReadySince } from './diagnosed-node.ts';
+import { cleanLogLine, cleanMessage } from './evidence-line.ts';
 import {
   buildNodeCheck,
   type DoctorCheck,
@@ -15,9 +17,7 @@ import {
   type NodeFinding,
   toLocalClock,
 } from './finding.ts';
-import { type DiagnosedNode, getNotReadySince } from './patient.ts';
 import type { PodFailure } from './pod-failure.ts';
-import { cleanLogLine, cleanMessage } from './witness-line.ts';
 
 /** The kubelet logs these errors while no pod network is installed. */
 const missingCniPattern = /cni plugin not initialized|NetworkPluginNotReady/;

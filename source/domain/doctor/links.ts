@@ -1,8 +1,8 @@
+import { formatNameList } from '../count-text.ts';
 import { getLastValue } from '../loaded.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
-import { formatNameList } from '../words.ts';
+import type { DiagnosedNode, LinkSpec } from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type NodeFinding } from './finding.ts';
-import type { DiagnosedNode, LinkSpec } from './patient.ts';
 
 const networkTabLink = { tab: 'network' } as const;
 

@@ -3,18 +3,18 @@ import type { FindingName } from '../finding-kinds.ts';
 import { getLastValue } from '../loaded.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { getNodeRole } from '../node.ts';
-import { getBootTime, maxBootDurationMs } from '../on-the-way.ts';
 import { isContainerRunning } from '../tabs/containers.ts';
+import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
+import { parseEvidenceLine } from './evidence-line.ts';
+import type { LogToRead } from './evidence-logs.ts';
 import type { DoctorFinding } from './finding.ts';
-import { isHarmlessMessage } from './harmless.ts';
+import { isHarmlessMessage } from './harmless-messages.ts';
 import { memoizeByLog } from './kernel-log.ts';
-import type { DiagnosedNode } from './patient.ts';
+import { findKeyErrorLines, joinMultilineValues } from './log-errors.ts';
 import { findRecurrence, getMessageSignature, type Recurrence } from './recurring.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
 import { getWorkloadName, isNetworkWorkload, isSystemPod } from './system-pods.ts';
-import type { LogToRead } from './witness.ts';
-import { parseEvidenceLine } from './witness-line.ts';
-import { findKeyErrorLines, joinMultilineValues } from './witness-words.ts';
 
 /** These errors concern a single application or request. A missing CNI config is already reported as NotReady. */
 const routineErrorPattern =

@@ -1,16 +1,21 @@
 import { formatGibibytes } from '../bytes.ts';
 import { describeClockSkew } from '../clocks.ts';
+import { formatNameList, pluralize } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
 import { listSymptoms } from '../health.ts';
 import { getLastValue, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../node.ts';
-import { getBootTime, maxBootDurationMs } from '../on-the-way.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { describeTimeCheck, isClockOff, type TimeCheck } from '../tabs/overview.ts';
-import { formatNameList, pluralize } from '../words.ts';
+import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import {
+  type DiagnosedNode,
+  getUnresponsiveSince,
+  isAddressMissingFromCert,
+  type OomAction,
+} from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type FindingLink, type NodeFinding } from './finding.ts';
-import { type DiagnosedNode, getUnresponsiveSince, isAddressMissingFromCert, type OomAction } from './patient.ts';
-import { stuckBootFinding, stuckShutdownFinding } from './stuck.ts';
+import { stuckBootFinding, stuckShutdownFinding } from './stuck-tasks.ts';
 
 type MachineCheckInput = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'object'>;
 

@@ -1,12 +1,12 @@
 import { toCanonicalHost } from '../address.ts';
+import { formatNameList, pluralize } from '../count-text.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
 import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
-import { getBootTime, maxBootDurationMs } from '../on-the-way.ts';
-import { formatNameList, pluralize } from '../words.ts';
-import { formatTalosMessage, listTalosMessages } from './complaint-log.ts';
+import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import type { DiagnosedNode, KubeSpanPeer, NameServer } from './diagnosed-node.ts';
 import type { DoctorCheck } from './finding.ts';
 import { buildNodeCheck, type NodeFinding, toLocalClock } from './finding.ts';
-import type { DiagnosedNode, KubeSpanPeer, NameServer } from './patient.ts';
+import { formatTalosMessage, listTalosMessages } from './talos-log.ts';
 
 const networkTabLink = { tab: 'network' } as const;
 

@@ -1,8 +1,8 @@
 import { minuteMs } from '../duration.ts';
 import { isSameKubernetesNode, type KubernetesMachine } from '../kubernetes-nodes.ts';
 import { isUnresponsive } from '../node.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { DoctorFinding } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 const remediesByCondition: Readonly<Record<string, string>> = {
   DiskPressure: 'The kubelet evicts pods until space is free. The disks tab shows what fills the disk.',

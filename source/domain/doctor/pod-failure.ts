@@ -1,12 +1,12 @@
+import { pluralize } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
 import { getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
-import { pluralize } from '../words.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
+import { cleanMessage } from './evidence-line.ts';
 import type { DoctorFinding, EvidenceLog } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
-import { cleanMessage } from './witness-line.ts';
 
 /** A failing pod, as reported by the kubelet, the Kubernetes API or the container list. */
 export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running' | 'lastExit' | 'waiting'> {

@@ -3,9 +3,9 @@ import { isServiceDown } from '../health.ts';
 import { getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import type { NodeRecord, TalosService } from '../node.ts';
-import { getBootTime } from '../on-the-way.ts';
+import { getBootTime } from '../transitions.ts';
+import type { DiagnosedNode, ServiceHistory } from './diagnosed-node.ts';
 import { memoizeByLog } from './kernel-log.ts';
-import type { DiagnosedNode, ServiceHistory } from './patient.ts';
 import { findRecurrence, type Recurrence } from './recurring.ts';
 
 type ServiceEvents = ServiceHistory['events'];

@@ -3,8 +3,9 @@ import { countServices, describeServiceProblem, formatLastEvent, hasServiceFaile
 import { getLastValue } from '../loaded.ts';
 import type { TalosService } from '../node.ts';
 import { explainUnsupportedVerb } from '../service-verbs.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type EvidenceLog, type FindingLink, type NodeFinding } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
+import { findKeyErrorLines } from './log-errors.ts';
 import type { Recurrence } from './recurring.ts';
 import {
   findHealthFlapping,
@@ -14,7 +15,6 @@ import {
   type RestartLoop,
 } from './service-loop.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
-import { findKeyErrorLines } from './witness-words.ts';
 
 type ServiceCheckInput = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
 

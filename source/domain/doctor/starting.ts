@@ -4,11 +4,11 @@ import { type FindingName, findingRulesByName, isProblemFinding } from '../findi
 import type { PastChange } from '../history.ts';
 import { getLastValue } from '../loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
-import { getBootTime, maxBootDurationMs } from '../on-the-way.ts';
+import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { isWithinJoinTimeout } from './etcd-member.ts';
 import { type DoctorFinding, isPermanentFailure, toLocalClock } from './finding.ts';
 import { isDownForRestart } from './history.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 /** A reason why a machine is not ready for a few minutes. Each one needs evidence and has a time limit. */
 type NodeTransition = 'away' | 'going down' | 'booting' | 'joining' | 'reconfigured';

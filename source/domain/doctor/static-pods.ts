@@ -1,12 +1,12 @@
+import { pluralize } from '../count-text.ts';
 import { getLastValue } from '../loaded.ts';
 import { parseContainerId, staticPodNames } from '../logs/source.ts';
 import { getNodeRole, nodeName } from '../node.ts';
-import { getBootTime } from '../on-the-way.ts';
 import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
-import { pluralize } from '../words.ts';
+import { getBootTime } from '../transitions.ts';
 import { apiServerFindingKey, checkApiServer } from './api-server.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type NodeFinding, toLocalClock } from './finding.ts';
-import type { DiagnosedNode } from './patient.ts';
 import {
   buildPodFindingFields,
   countCrashesInLog,

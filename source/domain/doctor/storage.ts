@@ -1,13 +1,13 @@
 import { formatBytes } from '../bytes.ts';
+import { pluralize } from '../count-text.ts';
 import { type DiskHealth, hasVolumeProblem, isContainerMetaVolume, type VolumeStatus } from '../disks.ts';
 import { type FileSystem, listFileSystems } from '../file-systems.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
-import { pluralize } from '../words.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type NodeFinding, toLocalClock } from './finding.ts';
 import { buildDiskEvidence, createDiskResolver, formatDiskLabel, systemVolumeNames } from './kernel-devices.ts';
 import { isGoingDown } from './machine.ts';
-import type { DiagnosedNode } from './patient.ts';
 
 const formatSize = (bytes: number | null): string => (bytes === null ? '–' : formatBytes(bytes));
 

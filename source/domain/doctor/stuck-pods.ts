@@ -1,11 +1,11 @@
 import { kubectlLine } from '../command-line.ts';
+import { cleanMessage } from './evidence-line.ts';
 import type { DoctorFinding } from './finding.ts';
-import { isHarmlessMessage } from './harmless.ts';
+import { isHarmlessMessage } from './harmless-messages.ts';
 import type { PodWarning } from './kubernetes.ts';
 import { describeLastExit, isBetweenCrashes } from './pod-failure.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
 import { getWorkloadName, isNodeLevelPod, isPodCrashLooping, isSystemPod, podStartTimeoutMs } from './system-pods.ts';
-import { cleanMessage } from './witness-line.ts';
 
 type StuckState = 'crashing' | 'not ready' | 'stuck starting' | 'stuck in Pending' | 'stuck in Terminating';
 

@@ -1,8 +1,9 @@
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { getLastValue, type Loaded } from '../loaded.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
+import { cleanMessage } from './evidence-line.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
-import type { DiagnosedNode } from './patient.ts';
 import {
   buildPodFindingFields,
   countCrashesInLog,
@@ -12,7 +13,6 @@ import {
   type PodFailure,
 } from './pod-failure.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
-import { cleanMessage } from './witness-line.ts';
 
 /** Matches the CNI and kube-proxy, without which no other pod on the node works. */
 const networkWorkloadPattern = /flannel|cilium|calico|canal|kube-proxy|kube-router|kube-ovn|weave|antrea|multus/;

@@ -1,12 +1,12 @@
 import { isKubernetesApiDown, noApiServerMessage } from '../api-server.ts';
 import { getEtcdService } from '../bootstrap.ts';
+import { pluralize } from '../count-text.ts';
 import type { EtcdSummary } from '../etcd.ts';
-import { describeUnknownEtcd } from '../etcd-words.ts';
+import { describeUnknownEtcd } from '../etcd-text.ts';
 import { assessNodeInDetail, hasServiceFailed, isServiceDown } from '../health.ts';
 import { getLoadError, type Loaded } from '../loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
-import { pluralize } from '../words.ts';
 import { listEtcdMemberProblems } from './etcd.ts';
 import type { DoctorFinding } from './finding.ts';
 

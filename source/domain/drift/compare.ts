@@ -1,9 +1,9 @@
-import { isPlainObject } from '../fields.ts';
+import { isPlainObject } from '../plain-object.ts';
 import { getFieldsForKind, type KnownConfigField } from '../tabs/known-fields.ts';
 import { hiddenSecretText, redactField } from '../tabs/secrets.ts';
 import type { ConfigDifference, ConfigurationDocument, KeyPathSegment } from './difference.ts';
-import { pairListEntries } from './layers.ts';
-import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './open-values.ts';
+import { pairListEntries } from './merge-patches.ts';
+import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './placeholder-values.ts';
 
 /**
  * Talos uses these values for missing fields, so writing them out changes nothing. Defaults that are false, empty or

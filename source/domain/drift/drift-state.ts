@@ -1,6 +1,6 @@
+import { pluralize } from '../count-text.ts';
 import type { Failure } from '../failure.ts';
-import { isPlainObject } from '../fields.ts';
-import { pluralize } from '../words.ts';
+import { isPlainObject } from '../plain-object.ts';
 import type { PatchAssignment, PatchAssignments } from './assignment.ts';
 import {
   type ConfigDeletion,

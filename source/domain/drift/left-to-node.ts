@@ -1,6 +1,6 @@
-import { isPlainObject, type PlainObject } from '../fields.ts';
+import { isPlainObject, type PlainObject } from '../plain-object.ts';
+import { getDocumentValue } from './configuration-facts.ts';
 import type { ConfigurationDocument } from './difference.ts';
-import { getDocumentValue } from './facts-of.ts';
 
 /** Flags the values that the folder does not set, so that each node keeps its own. */
 export interface ValuesLeftToNode {

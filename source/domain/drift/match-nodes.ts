@@ -1,4 +1,4 @@
-import type { ConfigurationFacts } from './facts-of.ts';
+import type { ConfigurationFacts } from './configuration-facts.ts';
 
 export interface FolderConfigEntry extends ConfigurationFacts {
   /** A path relative to the folder, or the name of the program that printed the configuration. */

@@ -1,5 +1,5 @@
-import { isPlainObject } from '../fields.ts';
 import { parseImage } from '../image-reference.ts';
+import { isPlainObject } from '../plain-object.ts';
 import { compareVersions } from '../versions.ts';
 import type { ConfigDifference } from './difference.ts';
 

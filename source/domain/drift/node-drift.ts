@@ -1,8 +1,8 @@
 import { findSchematicId, parseImage } from '../image-reference.ts';
 import { compareConfigurations } from './compare.ts';
+import { getConfigurationFacts, getDocumentValue } from './configuration-facts.ts';
 import type { ConfigDifference, ConfigurationDocument } from './difference.ts';
-import { getConfigurationFacts, getDocumentValue } from './facts-of.ts';
-import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './open-values.ts';
+import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './placeholder-values.ts';
 
 export interface NodeConfiguration {
   /** The time of the last write in epoch milliseconds, or null if it is unknown. */

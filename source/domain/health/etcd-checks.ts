@@ -1,10 +1,10 @@
+import { pluralize } from '../count-text.ts';
 import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
 import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
 import { isUnresponsive } from '../node.ts';
-import { pluralize } from '../words.ts';
 import {
   createHealthCheck,
   createHealthFinding,

@@ -1,15 +1,15 @@
+import { pluralize } from '../count-text.ts';
 import { checkApiServer } from '../doctor/api-server.ts';
+import { withoutNodeDetails } from '../doctor/diagnosed-node.ts';
 import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
 import { checkKubernetesNode } from '../doctor/kubernetes.ts';
 import { checkMachineStage, checkTalosApiContact, findClockSkew } from '../doctor/machine.ts';
-import { withoutNodeDetails } from '../doctor/patient.ts';
 import { checkServices } from '../doctor/services.ts';
 import type { Failure } from '../failure.ts';
 import { isProblemFinding } from '../finding-kinds.ts';
 import { describeServiceProblem, isServiceDown } from '../health.ts';
 import { getLastValue } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
-import { pluralize } from '../words.ts';
 import {
   createHealthCheck,
   createHealthFinding,

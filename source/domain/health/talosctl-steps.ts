@@ -1,8 +1,8 @@
 import { kubectlLine } from '../command-line.ts';
+import { andMore } from '../count-text.ts';
 import { getLastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
-import { andMore } from '../words.ts';
-import { findInspectTarget, splitStepMessage, withNodeName } from './look-at.ts';
+import { findInspectTarget, splitStepMessage, withNodeName } from './inspect-target.ts';
 import {
   createHealthFinding,
   getWorstState,

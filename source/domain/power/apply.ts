@@ -7,13 +7,13 @@ import {
 } from '../apply/change.ts';
 import { listAffectedStaticPods } from '../apply/derived.ts';
 import { talosTuiLine } from '../command-line.ts';
+import { formatNameList, joinFirst, pluralize } from '../count-text.ts';
 import type { ConfigDifference } from '../drift/difference.ts';
 import { formatTrialDuration } from '../duration.ts';
 import { getNodeRole, nodeName } from '../node.ts';
 import { makeFinding } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
-import { formatNameList, joinFirst, pluralize } from '../words.ts';
 import type { NodeGoingDown } from './going-down.ts';
 import type { ApplyTask, FollowUpStep, PowerTask } from './types.ts';
 

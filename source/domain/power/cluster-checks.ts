@@ -1,3 +1,4 @@
+import { formatNameList, pluralize } from '../count-text.ts';
 import type { Failure } from '../failure.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
 import { nodeName } from '../node.ts';
@@ -9,7 +10,6 @@ import { checkUnmovablePods, filterNodesWithFinding, getKubernetesNodeName } fro
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
-import { formatNameList, pluralize } from '../words.ts';
 import { isRebootFree, isStoppingApiServer } from './apply.ts';
 import { decideDrain, isEtcdMemberLost, isSelfDraining, type NodeGoingDown, type NodeTakenDown } from './going-down.ts';
 import { isDrainedForKubelet } from './outages.ts';

@@ -1,6 +1,6 @@
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { getLastValue } from '../loaded.ts';
-import { isAtLeastMinor } from '../minors.ts';
+import { isAtLeastMinor } from '../minor-versions.ts';
 import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';

@@ -1,5 +1,5 @@
 import { getLastValue, getLoadError } from '../loaded.ts';
-import { isAtLeastMinor } from '../minors.ts';
+import { isAtLeastMinor } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
 import { findNodeMemberId, getTalosVersion, isControlPlane, isKubeletStopped } from '../node-facts.ts';
 import type { EtcdNodeOutage } from '../preflight/etcd.ts';

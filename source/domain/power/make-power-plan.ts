@@ -1,8 +1,8 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
+import { actionKeyLabel } from '../custom-keys.ts';
 import { getLastValue } from '../loaded.ts';
 import { getNodeRole } from '../node.ts';
 import { findLeaderAddress, getTalosVersion } from '../node-facts.ts';
-import { actionKeyLabel } from '../own-keys.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';

@@ -1,7 +1,8 @@
-import { withoutNodeDetails } from '../doctor/patient.ts';
+import { formatNameList } from '../count-text.ts';
+import { withoutNodeDetails } from '../doctor/diagnosed-node.ts';
 import { checkServices } from '../doctor/services.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
-import { getMinorVersion, getNextMinor, isAtLeastMinor } from '../minors.ts';
+import { getMinorVersion, getNextMinor, isAtLeastMinor } from '../minor-versions.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
 import type { NodeLabel } from '../preflight/answers.ts';
@@ -18,7 +19,6 @@ import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
 import { findDefaultVersionChanges, pinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
-import { formatNameList } from '../words.ts';
 import { isRebootFree, stagedRebootTask } from './apply.ts';
 import type { NodeGoingDown } from './going-down.ts';
 import { checkRollbackVersion } from './rollback.ts';

@@ -1,4 +1,4 @@
-import { getMinorVersion } from '../minors.ts';
+import { getMinorVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
 import { makeFinding } from '../preflight/finding.ts';

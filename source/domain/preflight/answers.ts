@@ -1,6 +1,6 @@
+import { formatNameList } from '../count-text.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import { createNodeRecord, isUnresponsive, type NodeFacts, type NodeRecord } from '../node.ts';
-import { formatNameList } from '../words.ts';
 import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';

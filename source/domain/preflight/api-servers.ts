@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../command-line.ts';
+import { formatNameList } from '../count-text.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
-import { formatNameList } from '../words.ts';
 import { makeFinding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { RuleResult } from './policy.ts';

@@ -1,9 +1,9 @@
+import { pluralize } from '../count-text.ts';
 import type { EtcdMemberCondition, EtcdSummary } from '../etcd.ts';
 import { getLastValue } from '../loaded.ts';
 import { failureThreshold, getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
-import { explainStuckBoot } from '../on-the-way.ts';
 import { computeQuorum } from '../quorum.ts';
-import { pluralize } from '../words.ts';
+import { explainStuckBoot } from '../transitions.ts';
 import { getPodDestinations } from './disruptions.ts';
 import type { PlanInput } from './plan.ts';
 import type { KubernetesReport } from './survey.ts';

@@ -1,6 +1,6 @@
+import { formatNameList } from '../count-text.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
-import { getMinorVersion, isAtLeastMinor } from '../minors.ts';
-import { formatNameList } from '../words.ts';
+import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
 import type { MachineConfigSummary } from './survey.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { formatNameList } from '../words.ts';
+import { formatNameList } from '../count-text.ts';
 import type { KubernetesReport } from './survey.ts';
 
 /** A run waits this long for running backups, and as long again for volumes to detach. */

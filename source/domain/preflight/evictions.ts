@@ -1,5 +1,5 @@
+import { formatNameList } from '../count-text.ts';
 import { formatDuration } from '../duration.ts';
-import { formatNameList } from '../words.ts';
 import { evictionRemedy } from './disruptions.ts';
 import { makeFinding } from './finding.ts';
 import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';

@@ -1,8 +1,8 @@
+import { pluralize } from '../count-text.ts';
+import { withoutNodeDetails } from '../doctor/diagnosed-node.ts';
 import { checkKubernetesNode } from '../doctor/kubernetes.ts';
-import { withoutNodeDetails } from '../doctor/patient.ts';
 import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { KubernetesNode } from '../node.ts';
-import { pluralize } from '../words.ts';
 import { markStaleIfSilent } from './answers.ts';
 import { getPodDestinations } from './disruptions.ts';
 import { makeFinding } from './finding.ts';

@@ -3,7 +3,7 @@ import { mapChangesToNodes } from '../history.ts';
 import { type DiskInstallations, inferInstallations, type NextBootVersion, predictNextBoot } from '../installations.ts';
 import type { NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
-import { getBootTime } from '../on-the-way.ts';
+import { getBootTime } from '../transitions.ts';
 import { makeFinding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import { type Finding, getNodeSurvey, type PlanSurvey } from './survey.ts';

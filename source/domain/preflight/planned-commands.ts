@@ -1,5 +1,5 @@
 import { getLastValue, getLoadError } from '../loaded.ts';
-import { getMinorDistance, getMinorVersion, isAtLeastMinor } from '../minors.ts';
+import { getMinorDistance, getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
 import type { NodeRecord } from '../node.ts';
 import { getTalosVersion, isControlPlane, isKubeletStopped } from '../node-facts.ts';
 import { chooseEndpointForNode } from './endpoint.ts';

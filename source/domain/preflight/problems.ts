@@ -1,7 +1,7 @@
 import { apiServerFindingKey } from '../doctor/api-server.ts';
 import { runBasicNodeChecks } from '../doctor/diagnose.ts';
+import { withoutNodeDetails } from '../doctor/diagnosed-node.ts';
 import { collectFindings, type DoctorFinding } from '../doctor/finding.ts';
-import { withoutNodeDetails } from '../doctor/patient.ts';
 import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
 import { getLastValue } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';

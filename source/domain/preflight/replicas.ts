@@ -1,6 +1,6 @@
+import { formatNameList } from '../count-text.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import type { DataCopy, StorageState } from '../storage/types.ts';
-import { formatNameList } from '../words.ts';
 import type { KubernetesReport } from './survey.ts';
 
 /** This rates the data on a lost node. `with the others` means that its other good replicas are lost first. */

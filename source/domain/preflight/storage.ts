@@ -1,8 +1,8 @@
+import { formatNameList } from '../count-text.ts';
 import type { Failure } from '../failure.ts';
 import { hashText } from '../hash.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
 import type { DataDamage, NodeHazard, StorageReading, StorageState } from '../storage/types.ts';
-import { formatNameList } from '../words.ts';
 import { makeFinding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import { groupDataByRisk } from './replicas.ts';

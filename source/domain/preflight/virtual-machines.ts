@@ -1,5 +1,5 @@
 import { kubectlLine } from '../command-line.ts';
-import { formatNameList } from '../words.ts';
+import { formatNameList } from '../count-text.ts';
 import { getPodDestinations, type Pod } from './disruptions.ts';
 import { makeFinding } from './finding.ts';
 import type { Finding, KubernetesReport, VirtualMachine } from './survey.ts';

@@ -8,7 +8,7 @@ import {
   hasDedicatedEtcdVolume,
   isRestartingAfterWipe,
   isWaitingForTimeSync,
-} from './planes.ts';
+} from './control-plane-state.ts';
 import {
   getMsSinceProgress,
   type RestoreBlocker,

@@ -1,12 +1,12 @@
 import { formatTimeSince } from '../age.ts';
 import { kubectlLine, talosTuiLine } from '../command-line.ts';
+import { actionKeyLabel } from '../custom-keys.ts';
 import { hasSingleControlPlane } from '../etcd-members.ts';
 import type { MessageLine } from '../lines.ts';
 import { joinNodeNames, nodeName } from '../node.ts';
-import { actionKeyLabel } from '../own-keys.ts';
 import type { RecoveryUiMode } from './guide.ts';
 import type { RestoreObservation, RestoreOutcome } from './restore-state.ts';
-import { directTalosctlLine, etcdServiceMessages, talosTuiCommandLine } from './restore-words.ts';
+import { directTalosctlLine, etcdServiceMessages, talosTuiCommandLine } from './restore-text.ts';
 import { getRecoveryKeyLabel } from './session.ts';
 
 type RestoreEndOfKind<Kind extends RestoreOutcome['kind']> = Extract<RestoreOutcome, { readonly kind: Kind }>;

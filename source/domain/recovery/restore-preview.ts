@@ -4,8 +4,8 @@ import { restoreEtcdCommand, type SnapshotToRestore, wipeEtcdCommand } from '../
 import { hasSingleControlPlane } from '../etcd-members.ts';
 import type { MessageLine } from '../lines.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
+import { hasDedicatedEtcdVolume } from './control-plane-state.ts';
 import { isEtcdUsable, nextRestoreStep } from './next-restore.ts';
-import { hasDedicatedEtcdVolume } from './planes.ts';
 import { restoreOutcomeLines } from './restore-end.ts';
 import {
   type RestoreObservation,
@@ -23,7 +23,7 @@ import {
   restoreQuestionLines,
   saveFailedLines,
   talosTuiCommandLine,
-} from './restore-words.ts';
+} from './restore-text.ts';
 import { describeWipeLosses } from './wipe-loss.ts';
 
 type SaveStep = Extract<RestoreStep, { readonly kind: 'save' }>;

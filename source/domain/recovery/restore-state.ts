@@ -3,7 +3,7 @@ import { minuteMs } from '../duration.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
 import type { PendingConfiguration } from '../preflight/pending.ts';
-import type { RestoreCommandHistory } from './restore-orders.ts';
+import type { RestoreCommandHistory } from './restore-history.ts';
 
 /** A restore reads these from each control plane. A field is null if it could not be read. */
 export interface ControlPlaneDetails {

@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../command-line.ts';
+import { actionKeyLabel } from '../custom-keys.ts';
 import type { MessageLine } from '../lines.ts';
-import { actionKeyLabel } from '../own-keys.ts';
 import {
   type RecoveryChange,
   type RecoveryNoteKind,

@@ -1,3 +1,4 @@
+import { joinFirst } from '../count-text.ts';
 import { getShortHostname } from '../drift/match-nodes.ts';
 import { dayMs } from '../duration.ts';
 import { maxRaftLagEntries } from '../etcd.ts';
@@ -11,7 +12,6 @@ import {
   type SnapshotOwner,
 } from '../snapshot-names.ts';
 import { type DatedSnapshot, isDatedInFuture, sortSnapshotsByAge } from '../snapshot-order.ts';
-import { joinFirst } from '../words.ts';
 
 /** Judging by its name, this file is a snapshot of this cluster. */
 export interface BackupFile extends ParsedSnapshotName {

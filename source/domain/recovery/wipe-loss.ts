@@ -3,7 +3,7 @@ import type { VolumeStatus } from '../disks.ts';
 import { joinNodeNames, type NodeRecord, nodeName } from '../node.ts';
 import { checkPendingConfig } from '../preflight/pending.ts';
 import type { DiskUsageTree } from '../tabs/files.ts';
-import { getControlPlaneDetails, hasDedicatedEtcdVolume } from './planes.ts';
+import { getControlPlaneDetails, hasDedicatedEtcdVolume } from './control-plane-state.ts';
 import type { RestoreObservation, RestoreProgress } from './restore-state.ts';
 
 /** Talos and Kubernetes recreate these folders. */

@@ -1,4 +1,4 @@
-import { describeReleaseListDate, describeVersionLag, type VersionLag } from './behind.ts';
+import { describeReleaseListDate, describeVersionLag, type VersionLag } from './version-lag.ts';
 
 /** These are also the names that `doctor.muted` accepts. */
 export const releaseNoticeKinds = ['withdrawn', 'unsupported', 'behind'] as const;

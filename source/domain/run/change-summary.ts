@@ -1,6 +1,6 @@
+import { joinFirst } from '../count-text.ts';
 import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
-import { joinFirst } from '../words.ts';
-import { getKubeUpgrade } from './turn.ts';
+import { getKubeUpgrade } from './transitions.ts';
 import type { RunTask } from './types.ts';
 
 const maxListedPaths = 3;

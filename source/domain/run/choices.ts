@@ -3,7 +3,7 @@ import { isLeftCordoned } from './health.ts';
 import { isAppliedExternally, isTrialHeldByPods } from './kinds/apply.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
-import { getLeftoverCordons } from './left-running.ts';
+import { getLeftoverCordons } from './leftovers.ts';
 import {
   getCurrentStep,
   getKubeUpgrade,
@@ -16,7 +16,7 @@ import {
   withNodeState,
   withoutEffects,
   withStorageWait,
-} from './turn.ts';
+} from './transitions.ts';
 import type {
   NodeBeforeStep,
   NodeCondition,

@@ -1,7 +1,7 @@
 import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../etcd.ts';
 import { failureThreshold, getBootMarker, type NodeRecord, nodeName } from '../node.ts';
-import { isTransitionalStage } from '../on-the-way.ts';
 import { computeQuorum } from '../quorum.ts';
+import { isTransitionalStage } from '../transitions.ts';
 
 /** A field is null if the node did not report it. */
 interface NodeObservation {

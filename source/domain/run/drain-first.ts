@@ -3,7 +3,7 @@ import type { KubernetesReport } from '../preflight/survey.ts';
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { getCommandTraits } from './progress.ts';
-import { getKubeUpgrade, getTaskAt } from './turn.ts';
+import { getKubeUpgrade, getTaskAt } from './transitions.ts';
 import type { PendingConfirmation, RunAction, RunState, StepAttempt } from './types.ts';
 
 type StepCommand = Pick<StepAttempt, 'action' | 'command'>;

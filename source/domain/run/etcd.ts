@@ -8,7 +8,7 @@ import type { ApiServerStatus } from '../preflight/survey.ts';
 import { infoByAction, isPowerTask } from './kinds.ts';
 import { getActiveOverrides } from './overrides.ts';
 import type { ProgressStepName, ReportedProgress } from './progress.ts';
-import { getTaskAt } from './turn.ts';
+import { getTaskAt } from './transitions.ts';
 import type { RunPlanNode, RunState, RunTask } from './types.ts';
 
 /**

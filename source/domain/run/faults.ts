@@ -1,10 +1,10 @@
 import { runAllNodeChecks } from '../doctor/diagnose.ts';
+import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { type DoctorCheck, type DoctorFinding, toLocalClock } from '../doctor/finding.ts';
 import { parseKernelMessages } from '../doctor/kernel-log.ts';
-import type { DiagnosedNode } from '../doctor/patient.ts';
 import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
 import { getLastValue } from '../loaded.ts';
-import { getBootTime } from '../on-the-way.ts';
+import { getBootTime } from '../transitions.ts';
 import type { FaultBaseline, WorkloadReport } from './types.ts';
 
 /** The doctor's rules need these node details to find the faults that stop a run. */

@@ -3,10 +3,10 @@ import { getLastValue } from '../loaded.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
 import { apiServerProblemText } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import type { FirstStatusTimes } from '../storage/obstacles.ts';
+import type { FirstStatusTimes } from '../storage/blockers.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { findFinalStorageBlockers, type StorageReadResult } from './storage-wait.ts';
-import { getTaskAt } from './turn.ts';
+import { getTaskAt } from './transitions.ts';
 import type { RunPlan, RunState } from './types.ts';
 
 interface ClusterProblem {

@@ -1,6 +1,6 @@
+import { pluralize } from '../count-text.ts';
 import { isDowngrade } from '../upgrade/path.ts';
 import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
-import { pluralize } from '../words.ts';
 import { applyStepDefinition, keepActionInfo } from './kinds/apply.ts';
 import type { ActionInfo, RunTitleInput, StepKindDefinition } from './kinds/kind.ts';
 import {

@@ -9,7 +9,7 @@ import {
   type ProgressStepName,
   type ReportedProgress,
 } from './progress.ts';
-import { getCurrentStep, getKubeUpgrade } from './turn.ts';
+import { getCurrentStep, getKubeUpgrade } from './transitions.ts';
 import type { RunState, StepAttempt } from './types.ts';
 
 /** talos-tui adds the `verify` step because talosctl's report alone is not enough. */

@@ -1,4 +1,4 @@
-import type { AcceptedStorageBlocker } from '../storage/obstacles.ts';
+import type { AcceptedStorageBlocker } from '../storage/blockers.ts';
 import { isPowerTask } from './kinds.ts';
 import type { ReducedStorageBlocker, RunOverride, RunPlan, RunState, RunTask } from './types.ts';
 

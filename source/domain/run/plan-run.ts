@@ -1,6 +1,6 @@
 import { getLastValue } from '../loaded.ts';
 import { getNodeIdentity } from '../machine.ts';
-import { getMinorVersion } from '../minors.ts';
+import { getMinorVersion } from '../minor-versions.ts';
 import type { NodeRecord } from '../node.ts';
 import { getKubernetesVersion, isControlPlane } from '../node-facts.ts';
 import type { PowerPlan } from '../power/types.ts';

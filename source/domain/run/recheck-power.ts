@@ -1,5 +1,5 @@
 import { getLastValue } from '../loaded.ts';
-import { getMinorVersion, isAtLeastMinor } from '../minors.ts';
+import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
 import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { stagedRebootTask } from '../power/apply.ts';

@@ -1,15 +1,15 @@
 import type { MachineStatus, NodeRecord } from '../node.ts';
-import { getBootTime, maxBootDurationMs } from '../on-the-way.ts';
 import { buildPowerPlan } from '../power/make-power-plan.ts';
 import type { Check, CheckId, NodePlan, PlanInput, UpgradeOverride } from '../preflight/plan.ts';
 import type { Finding, PlanSurvey } from '../preflight/survey.ts';
+import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { makePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
 import { captureStateBeforeStep, getCordonState, mapLoaded, uncordonInReport, withoutCordon } from './cordons.ts';
 import { listNodesTakenDown } from './etcd.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { isPowerTask } from './kinds.ts';
-import { getLeftoverCordons } from './left-running.ts';
+import { getLeftoverCordons } from './leftovers.ts';
 import { getActiveOverrides } from './overrides.ts';
 import {
   formatFindingWithRemedy,
@@ -21,7 +21,7 @@ import {
   recheckRestart,
 } from './recheck-power.ts';
 import { withoutStorageBlockers } from './storage-wait.ts';
-import { getCurrentStep } from './turn.ts';
+import { getCurrentStep } from './transitions.ts';
 import type { RunAction, RunPlanNode, RunState } from './types.ts';
 
 /** A node under repair may fail these checks without blocking another attempt. */

@@ -1,9 +1,9 @@
 import type { PlannedCommand } from '../preflight/plan.ts';
-import { summarizeStorageBlockers } from '../storage/obstacles.ts';
-import { describeRunChoice } from './choice-words.ts';
+import { summarizeStorageBlockers } from '../storage/blockers.ts';
+import { describeRunChoice } from './choice-text.ts';
 import { infoByAction } from './kinds.ts';
-import { advanceRun, initRunState } from './machine.ts';
-import { getCurrentStep } from './turn.ts';
+import { advanceRun, initRunState } from './state-machine.ts';
+import { getCurrentStep } from './transitions.ts';
 import type {
   InstallStatus,
   PendingConfirmation,

@@ -2,9 +2,9 @@ import { talosTuiLine } from '../command-line.ts';
 import { listStageCommands } from '../upgrade-k8s/path.ts';
 import type { KubernetesPart } from '../upgrade-k8s/pods.ts';
 import { formatRunTitle } from './kinds.ts';
-import { describeRunLeftovers } from './left-running.ts';
+import { describeRunLeftovers } from './leftovers.ts';
 import { buildRunHistory, type CommandRecord, type StepTimes, type TimedEvent } from './report-history.ts';
-import { getKubeUpgrade, getTaskAt, isRunComplete } from './turn.ts';
+import { getKubeUpgrade, getTaskAt, isRunComplete } from './transitions.ts';
 import type {
   InstallStatus,
   NodeCondition,

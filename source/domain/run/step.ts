@@ -10,7 +10,7 @@ import {
   proceedToNextPhase,
   withNodeState,
   withoutEffects,
-} from './turn.ts';
+} from './transitions.ts';
 import type {
   NodeCondition,
   RunEffect,

@@ -11,12 +11,12 @@ import {
   makeUnreadableBlocker,
   type StorageBlocker,
   type StorageBlockerScope,
-} from '../storage/obstacles.ts';
+} from '../storage/blockers.ts';
 import { emptyStorageState } from '../storage/systems/system.ts';
 import type { DataDamage, StorageReading, StorageState } from '../storage/types.ts';
 import { mapLoaded } from './cordons.ts';
 import { isDownAfterTask } from './kinds.ts';
-import { getCurrentStep, getTaskAt, isAwaitingStorage, isStorageWatched } from './turn.ts';
+import { getCurrentStep, getTaskAt, isAwaitingStorage, isStorageWatched } from './transitions.ts';
 import type { ReducedStorageBlocker, RunPlan, RunState } from './types.ts';
 
 /** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */

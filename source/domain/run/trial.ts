@@ -1,6 +1,6 @@
 import { getTrialSeconds } from '../apply/change.ts';
 import { isSuccessfulExit } from './health.ts';
-import { getCurrentStep, getKubeUpgrade } from './turn.ts';
+import { getCurrentStep, getKubeUpgrade } from './transitions.ts';
 import type { ConfigReplacement, NodeCondition, RunAction, RunNodeObservation, RunState } from './types.ts';
 
 /** In these conditions, nothing reverts on its own any more. */

@@ -3,7 +3,7 @@ import type { StaticPodGroups } from '../apply/derived.ts';
 import type { NodeRole } from '../node.ts';
 import type { FollowUpStep, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
 import type { BlockerOverride, CheckId, PlannedCommand, TalosUpgradeStep, UpgradeChoices } from '../preflight/plan.ts';
-import type { AcceptedStorageBlocker, StorageBlocker } from '../storage/obstacles.ts';
+import type { AcceptedStorageBlocker, StorageBlocker } from '../storage/blockers.ts';
 
 /** This is a task planned by `domain/power`, with the user's overrides. */
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };

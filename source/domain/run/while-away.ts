@@ -1,8 +1,8 @@
-import { describeStepCondition } from './condition-words.ts';
+import { describeStepCondition } from './condition-text.ts';
 import { hasRebooted } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { infoByAction } from './kinds.ts';
-import { getCurrentStep, isInFinalCheck } from './turn.ts';
+import { getCurrentStep, isInFinalCheck } from './transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState, StepAttempt } from './types.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { isAtLeastMinor } from '../minors.ts';
+import { isAtLeastMinor } from '../minor-versions.ts';
 
 /** The data comes from `get securitystate`. A value is null if this Talos version does not report it. */
 export interface SecurityState {

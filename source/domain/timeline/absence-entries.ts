@@ -9,7 +9,7 @@ import {
   getPeriodTimes,
   isPeriodOngoing,
   type MergedPeriod,
-} from './spells.ts';
+} from './periods.ts';
 
 /** A planned reboot that takes longer than this counts as a problem. */
 const maxPlannedRebootMs = 15 * minuteMs;

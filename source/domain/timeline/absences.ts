@@ -3,7 +3,7 @@ import type { PastChange } from '../history.ts';
 import type { TimelineContext } from './drafts.ts';
 import { type KnownBoot, listKnownBoots } from './known-boots.ts';
 import { filterNotesByKind, type MachineNotes, type MachineSnapshot } from './notes.ts';
-import { type MergedPeriod, mergePeriods } from './spells.ts';
+import { type MergedPeriod, mergePeriods } from './periods.ts';
 
 /** Describes one occasion on which a machine was down. It has a boot, an observed period, or both. */
 export interface MachineAbsence {

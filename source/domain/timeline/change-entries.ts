@@ -12,7 +12,7 @@ import {
   type NoteOfKind,
   type TimelineNote,
 } from './notes.ts';
-import { findUnwatchedStart } from './spells.ts';
+import { findUnwatchedStart } from './periods.ts';
 
 const draftChangeEntry = (kind: EntryDraft['kind'], at: number, text: string) =>
   ({

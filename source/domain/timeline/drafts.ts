@@ -1,7 +1,7 @@
+import { limitLines } from '../count-text.ts';
 import type { PastChange } from '../history.ts';
-import { limitLines } from '../words.ts';
 import type { MachineSnapshot } from './notes.ts';
-import type { WatchedSpan } from './spells.ts';
+import type { WatchedSpan } from './periods.ts';
 import type { TimelineEntry } from './types.ts';
 
 /** Holds what every timeline rule needs besides the notes. */

@@ -32,7 +32,7 @@ import {
   type MergedPeriod,
   mergePeriods,
   mergeWatchedSpans,
-} from './spells.ts';
+} from './periods.ts';
 import type { TimelineEntry } from './types.ts';
 
 export interface TimelineInput {

@@ -6,7 +6,7 @@ import { assessNodeInDetail, formatLastEvent, hasServiceFailed, isClientSideFail
 import { getLastValue } from '../loaded.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../node.ts';
 import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
-import { getBootTime, maxBootDurationMs } from '../on-the-way.ts';
+import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import {
   filterNotesByKind,
   groupNotesByMachine,

@@ -1,15 +1,15 @@
 import type { ManifestsCommandResult } from '../apply/change.ts';
 import type { DocumentValueChange } from '../apply/differences.ts';
+import { formatNameList } from '../count-text.ts';
+import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDifference, ConfigurationDocument } from '../drift/difference.ts';
-import { getDocumentValue } from '../drift/facts-of.ts';
 import { extractVersion, listChangedFields } from '../drift/meaning.ts';
 import { formatImage, parseImage } from '../image-reference.ts';
-import { getMinorDistance, getMinorVersion, getNextMinor, isFullVersion } from '../minors.ts';
+import { getMinorDistance, getMinorVersion, getNextMinor, isFullVersion } from '../minor-versions.ts';
 import type { NodeRole } from '../node.ts';
 import { findLatestKubernetesPatch, type ReleaseTable } from '../releases.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
-import { formatNameList } from '../words.ts';
 import { isPodOfPart, type KubernetesPart, kubernetesParts, listUnreadyPodNames } from './pods.ts';
 
 export const kubernetesPartLabels: Readonly<Record<KubernetesPart, string>> = {

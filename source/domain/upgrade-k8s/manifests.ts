@@ -1,13 +1,13 @@
 import { talosTuiLine } from '../command-line.ts';
+import { formatNameList } from '../count-text.ts';
+import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
-import { getDocumentValue } from '../drift/facts-of.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { Failure } from '../failure.ts';
 import { parseImage } from '../image-reference.ts';
-import { compareMinors, getMinorVersion, isAtLeastMinor, isFullVersion } from '../minors.ts';
+import { compareMinors, getMinorVersion, isAtLeastMinor, isFullVersion } from '../minor-versions.ts';
 import { findRelease, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
-import { formatNameList } from '../words.ts';
 import {
   buildManifestsUpdate,
   getConfiguredImage,

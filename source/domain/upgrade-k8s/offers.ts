@@ -1,4 +1,4 @@
-import { getMinorVersion } from '../minors.ts';
+import { getMinorVersion } from '../minor-versions.ts';
 import type { ReleaseTable } from '../releases.ts';
 import { type KubernetesUpgrade, resolveKubernetesTarget } from './images.ts';
 import { buildKubernetesOverview } from './outlook.ts';

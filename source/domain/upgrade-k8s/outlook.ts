@@ -1,10 +1,10 @@
-import { compareMinors, getMinorVersion, isFullVersion } from '../minors.ts';
+import { compareMinors, getMinorVersion, isFullVersion } from '../minor-versions.ts';
 import {
   describeReleaseListDate,
   describeVersionLag,
   listClusterVersionLags,
   type VersionLag,
-} from '../releases/behind.ts';
+} from '../releases/version-lag.ts';
 import { findLatestKubernetesPatch, findRelease, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 

@@ -1,5 +1,6 @@
 import { talosTuiLine } from '../command-line.ts';
-import { compareMinors, getMinorDistance, getMinorVersion, getNextMinor } from '../minors.ts';
+import { pluralize } from '../count-text.ts';
+import { compareMinors, getMinorDistance, getMinorVersion, getNextMinor } from '../minor-versions.ts';
 import { clusterBlocker, clusterWarning } from '../preflight/finding.ts';
 import type { KubernetesUpgradeStep, PathStep, TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
@@ -11,7 +12,6 @@ import {
   type ReleaseTable,
 } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
-import { pluralize } from '../words.ts';
 
 interface RunningVersionRange {
   readonly oldest: string;

@@ -1,5 +1,5 @@
 import { parseImage } from '../image-reference.ts';
-import { isFullVersion } from '../minors.ts';
+import { isFullVersion } from '../minor-versions.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
 

@@ -1,7 +1,7 @@
+import { getDocumentValue } from '../drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigurationDocument, formatConfigLocation } from '../drift/difference.ts';
-import { getDocumentValue } from '../drift/facts-of.ts';
-import { isPlainObject } from '../fields.ts';
-import { compareMinors } from '../minors.ts';
+import { compareMinors } from '../minor-versions.ts';
+import { isPlainObject } from '../plain-object.ts';
 import { type KubernetesComponent as Component, removedFeaturesByMinor } from './removed-by-minor.ts';
 
 export const lastMinorWithRemovalData = Object.keys(removedFeaturesByMinor).sort(compareMinors).at(-1) ?? '';

@@ -1,6 +1,6 @@
+import { formatNameList } from '../count-text.ts';
 import type { ApiServerStatus } from '../preflight/survey.ts';
 import type { StaticPod } from '../tabs/containers.ts';
-import { formatNameList } from '../words.ts';
 import { isPodOfPart, type KubernetesPart, kubernetesParts } from './pods.ts';
 
 /** Holds the response of one control plane's API server at `/readyz`. */

@@ -1,8 +1,8 @@
+import { formatNameList } from '../count-text.ts';
 import { parseImage } from '../image-reference.ts';
-import { isFullVersion } from '../minors.ts';
+import { isFullVersion } from '../minor-versions.ts';
 import type { NodeRole } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
-import { formatNameList } from '../words.ts';
 import { findVersionJumpBlocker, hasImageVersion, type KubernetesUpgrade } from './images.ts';
 import { hasNewerImage, isPodOfPart, listUnreadyPodNames } from './pods.ts';
 import type { ApiServerState } from './serving.ts';

@@ -1,11 +1,11 @@
+import { formatNameList } from '../count-text.ts';
+import { actionKeyLabel } from '../custom-keys.ts';
 import { getLastValue } from '../loaded.ts';
-import { getMinorDistance, getMinorVersion } from '../minors.ts';
+import { getMinorDistance, getMinorVersion } from '../minor-versions.ts';
 import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
-import { actionKeyLabel } from '../own-keys.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
 import { findRelease } from '../releases.ts';
-import { formatNameList } from '../words.ts';
 import type { KubernetesPart } from './pods.ts';
 
 /** Describes a node that will boot a different Talos version. */

@@ -1,9 +1,9 @@
 import { talosTuiLine } from '../command-line.ts';
+import { formatNameList } from '../count-text.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { parseImage } from '../image-reference.ts';
-import { compareMinors, getMinorVersion, isFullVersion } from '../minors.ts';
+import { compareMinors, getMinorVersion, isFullVersion } from '../minor-versions.ts';
 import type { NodeRole } from '../node.ts';
-import { formatNameList } from '../words.ts';
 import { getConfiguredImage, listImageLocations, withoutTagVariant } from './images.ts';
 import { type KubernetesPart, kubernetesParts } from './pods.ts';
 import { describeRemovedFeatureUse, listRemovedFeatureUses } from './removals.ts';

@@ -5,7 +5,7 @@ import {
   parseInstallerName,
   vanillaSchematicId,
 } from '../image-reference.ts';
-import { isAtLeastMinor, isFullVersion } from '../minors.ts';
+import { isAtLeastMinor, isFullVersion } from '../minor-versions.ts';
 import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
 import { compareVersions } from '../versions.ts';
 import { type RunningImage, unknownBoard } from './running-image.ts';

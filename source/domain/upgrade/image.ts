@@ -7,7 +7,7 @@ import {
   vanillaSchematicId,
 } from '../image-reference.ts';
 import { getLastValue } from '../loaded.ts';
-import { isAtLeastMinor, isFullVersion } from '../minors.ts';
+import { isAtLeastMinor, isFullVersion } from '../minor-versions.ts';
 import type { NodeRecord } from '../node.ts';
 import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
 import type { NodeSurvey } from '../preflight/survey.ts';

@@ -1,5 +1,5 @@
 import { getLastValue } from '../loaded.ts';
-import { isFullVersion } from '../minors.ts';
+import { isFullVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
 import { findLeaderAddress, findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';

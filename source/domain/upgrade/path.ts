@@ -1,3 +1,4 @@
+import { pluralize } from '../count-text.ts';
 import {
   compareMinors,
   getMinorDistance,
@@ -5,14 +6,13 @@ import {
   getNextMinor,
   isFullVersion,
   isStableVersion,
-} from '../minors.ts';
+} from '../minor-versions.ts';
 import { clusterBlocker, clusterWarning } from '../preflight/finding.ts';
 import type { TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import { describeWithdrawal, findLatestStablePatch, findRelease, type ReleaseTable } from '../releases.ts';
 import { withKubernetesSteps } from '../upgrade-k8s/path.ts';
 import { compareVersions } from '../versions.ts';
-import { pluralize } from '../words.ts';
 
 /** The steps stop short of the target if the rest of the path is unknown. */
 interface TalosPath {

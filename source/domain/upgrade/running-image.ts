@@ -1,6 +1,6 @@
 import { type ImageReference, parseImage, parseInstallerName, vanillaSchematicId } from '../image-reference.ts';
 import { getLastValue, type Loaded } from '../loaded.ts';
-import { isAtLeastMinor } from '../minors.ts';
+import { isAtLeastMinor } from '../minor-versions.ts';
 import type { NodeRecord } from '../node.ts';
 import type { NodeSurvey } from '../preflight/survey.ts';
 

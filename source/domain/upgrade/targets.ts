@@ -1,6 +1,6 @@
 import type { UpgradeTarget } from '../image-reference.ts';
 import { parseImage } from '../image-reference.ts';
-import { getMinorVersion, getNextMinor, isFullVersion } from '../minors.ts';
+import { getMinorVersion, getNextMinor, isFullVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord } from '../node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
 import type { PathStep, PlanInput, TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';

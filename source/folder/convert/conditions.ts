@@ -1,4 +1,4 @@
-import { keepLineBreaks, scanTemplate } from '../forms/fill.ts';
+import { keepLineBreaks, scanTemplate } from '../forms/fill-template.ts';
 
 /** Holds a template without its loops and without the conditions that do not hold for all its machines. */
 interface StrippedTemplate {

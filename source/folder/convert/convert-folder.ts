@@ -1,19 +1,19 @@
 import { stringify } from 'yaml';
 import type { Conversion, ConvertedFile, MachineValidation, ManualEdit } from '../../domain/convert/conversion.ts';
-import { coversWholeSection } from '../../domain/convert/doubts.ts';
 import { getValueAtPath, parseFieldPath } from '../../domain/convert/old-form.ts';
 import { type FileConversionPlan, type MachineToConvert, planConversion } from '../../domain/convert/plan.ts';
 import { applyConversionPlan, mergeFileDocuments, verifyConversion } from '../../domain/convert/result.ts';
 import { convertibleSubsystems } from '../../domain/convert/rules.ts';
+import { coversWholeSection } from '../../domain/convert/uncertainties.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
-import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
+import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { formatNewDocuments, rewriteToNewForm } from '../../talosctl/parse/converted-text.ts';
 import { toEditableConfiguration } from '../../talosctl/parse/editable-configuration.ts';
-import { type ConversionValidator, type ConversionValidatorTools, createConversionValidator } from './judge.ts';
 import { maskTemplate } from './masked.ts';
 import type { SourceFile, SourceFolder } from './source-folder.ts';
+import { type ConversionValidator, type ConversionValidatorTools, createConversionValidator } from './validator.ts';
 
 export interface ConvertTools extends ConversionValidatorTools {
   readonly publicKeyOf: PublicKeyGetter;

@@ -1,9 +1,9 @@
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
-import { getConfigurationFacts, getDocumentValue } from '../../domain/drift/facts-of.ts';
-import { isPlainObject } from '../../domain/fields.ts';
-import { findRoleInPath } from '../heap/assign.ts';
+import { getConfigurationFacts, getDocumentValue } from '../../domain/drift/configuration-facts.ts';
+import { isPlainObject } from '../../domain/plain-object.ts';
+import { findRoleInPath } from '../loose-files/assign.ts';
 import { listPatchesForNode, type PatchFile } from '../patches.ts';
-import type { RunningNode } from '../running.ts';
+import type { RunningNode } from '../running-cluster.ts';
 import { lastLegacyContract } from './generated-base.ts';
 
 /** Talos refuses etcd and virtual IPs on a worker. */

@@ -1,6 +1,6 @@
 import type { FolderFileError, FolderLocation, FolderNote } from '../../domain/drift/drift-state.ts';
 import type { RunningVersions } from '../../domain/drift/node-drift.ts';
-import type { PatchDestination } from '../written-values.ts';
+import type { PatchDestination } from '../cluster-values.ts';
 import type { PatchLayer, ToolSetting } from './layer.ts';
 
 /** The paths are relative to the folder and use forward slashes. */

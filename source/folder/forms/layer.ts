@@ -1,8 +1,8 @@
+import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigDifference, ConfigurationDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
-import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { getDesiredVersions, type RunningVersions } from '../../domain/drift/node-drift.ts';
-import { isValuePlaceholder } from '../../domain/drift/open-values.ts';
+import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
 import { parseImage } from '../../domain/image-reference.ts';
 import {
   createLazyLineFinder,
@@ -10,7 +10,7 @@ import {
   parseConfigDocuments,
 } from '../../talosctl/parse/configuration-documents.ts';
 import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
-import type { FilledTemplate } from './fill.ts';
+import type { FilledTemplate } from './fill-template.ts';
 
 /** Holds one of a folder's patches, as far as it can be read without the folder's tool. */
 export interface PatchLayer {

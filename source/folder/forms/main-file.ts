@@ -1,7 +1,7 @@
 import type { FolderFileError, FolderLocation } from '../../domain/drift/drift-state.ts';
-import { isValuePlaceholder } from '../../domain/drift/open-values.ts';
+import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
 import { createLineFinder, parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { fillTemplate, fillVariables, parseVariables } from './fill.ts';
+import { fillTemplate, fillVariables, parseVariables } from './fill-template.ts';
 import type { FileTextsByPath } from './form.ts';
 import { asPlainTemplate, type PatchLayer, parseLayer } from './layer.ts';
 

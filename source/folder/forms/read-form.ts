@@ -1,4 +1,6 @@
 import path from 'node:path';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type {
   FolderConfiguration,
@@ -7,12 +9,10 @@ import type {
   FolderReading,
   PartialReadReason,
 } from '../../domain/drift/drift-state.ts';
-import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
-import { listDeletions, withPlaceholderFields } from '../../domain/drift/layers.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { hasRunningNodeName, type RunningCluster, type RunningNode } from '../running.ts';
-import { allowProgramRemedy, createEmptyEntry, errorToMissingPart, findLineInPatch } from '../whole.ts';
-import type { FolderSourceLocator } from '../written-values.ts';
+import { listDeletions, withPlaceholderFields } from '../../domain/drift/merge-patches.ts';
+import type { FolderSourceLocator } from '../cluster-values.ts';
+import { allowProgramRemedy, createEmptyEntry, errorToMissingPart, findLineInPatch } from '../complete-configs.ts';
+import { hasRunningNodeName, type RunningCluster, type RunningNode } from '../running-cluster.ts';
 import type { FolderNodeEntry, ParsedToolFolder } from './form.ts';
 import { findToolSetting } from './layer.ts';
 import { parseToolFolder, readToolFolderFiles } from './registry.ts';

@@ -3,11 +3,12 @@ import pLimit from 'p-limit';
 import { readTextFile } from '../../config/read-file.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
-import type { LocalProgram, ProgramRunner } from '../../talosctl/child.ts';
+import type { LocalProgram, ProgramRunner } from '../../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile, withPrivateFolder } from '../../talosctl/private-file.ts';
 import type { CallResult } from '../../talosctl/runner.ts';
+import { refreshHint } from '../complete-configs.ts';
 import { listFiles } from '../list-files.ts';
 import {
   getPipelineError,
@@ -17,7 +18,6 @@ import {
   type Renderer,
 } from '../renderer.ts';
 import { isMissingKeyError, missingKeyFailure } from '../sops.ts';
-import { refreshHint } from '../whole.ts';
 import {
   type FileTextsByPath,
   type FolderNodeEntry,

@@ -1,9 +1,9 @@
 import { stringify } from 'yaml';
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import { isValuePlaceholder } from '../../domain/drift/open-values.ts';
+import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
 import { parseImage, parseInstallerName, vanillaSchematicId } from '../../domain/image-reference.ts';
 import { compareVersions } from '../../domain/versions.ts';
-import { fillTemplate } from './fill.ts';
+import { fillTemplate } from './fill-template.ts';
 import {
   type FileTextsByPath,
   type FolderFormatDefinition,

@@ -1,4 +1,4 @@
-import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
+import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
 import { type FolderFormatDefinition, type FolderNodeEntry, filePlaceholder, type ParsedToolFolder } from './form.ts';
 import { asPlainTemplate, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
 import { readMainFile, type ToolMainFile } from './main-file.ts';

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
-import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
-import { isValuePlaceholder } from '../../domain/drift/open-values.ts';
+import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
+import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
 import { parseRoleName, type TemplateValue } from './conditions.ts';
-import { fillTemplate, parseVariables, type TemplateVariables } from './fill.ts';
+import { fillTemplate, parseVariables, type TemplateVariables } from './fill-template.ts';
 import {
   type FileTextsByPath,
   type FolderFormatDefinition,

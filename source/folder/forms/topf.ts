@@ -2,7 +2,7 @@ import type { FolderNote } from '../../domain/drift/drift-state.ts';
 import { vanillaSchematicId } from '../../domain/image-reference.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import type { TemplateValue } from './conditions.ts';
-import { fillTemplate, type TemplateVariables } from './fill.ts';
+import { fillTemplate, type TemplateVariables } from './fill-template.ts';
 import {
   type FileTextsByPath,
   type FolderFormatDefinition,

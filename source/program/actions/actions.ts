@@ -4,9 +4,9 @@ import { createActionRunner } from '../../state/actions/actions.ts';
 import { type ActionDependencies, defaultActionTimings } from '../../state/actions/options.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
-import { withDialer } from '../way.ts';
+import { withDialer } from '../transport.ts';
 
 /**
  * Sets up the short commands that change something.

@@ -1,6 +1,6 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { nodeName } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { ApplyTask, PowerRequest } from '../../domain/power/types.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
 import type { KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
@@ -9,11 +9,11 @@ import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { createConfigValidator } from '../../state/apply/make-change.ts';
 import { type ConfigPreparer, createConfigPreparer } from '../../state/apply/new-configurations.ts';
 import { updateSurvey } from '../../state/preflight/survey-store.ts';
-import type { RunDriver } from '../../state/run/runner.ts';
-import { runLocalProgram } from '../../talosctl/child.ts';
+import type { RunDriver } from '../../state/run/run-driver.ts';
+import { runLocalProgram } from '../../talosctl/child-process.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import { createRunningCluster, type FolderOpener, getCertificatePublicKey } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import { getEditFilePath, readEditedConfiguration } from './edit-configuration.ts';
 import { deleteEditFile } from './edit-session.ts';
 

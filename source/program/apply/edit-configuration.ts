@@ -2,20 +2,20 @@ import path from 'node:path';
 import { getHostEnvironment } from '../../config/paths.ts';
 import type { NodeConfigurations } from '../../domain/drift/node-drift.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { findPendingConfig } from '../../state/apply/node-has.ts';
+import { findPendingConfig } from '../../state/apply/current-config.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker } from '../../state/drift/compare-nodes.ts';
-import type { ProgramRunner } from '../../talosctl/child.ts';
+import type { ProgramRunner } from '../../talosctl/child-process.ts';
 import type { ConfigurationParseError } from '../../talosctl/parse/configuration-documents.ts';
 import { toEditableConfiguration } from '../../talosctl/parse/editable-configuration.ts';
 import type { PlaceholderSecrets } from '../../talosctl/parse/secret-placeholders.ts';
 import { restoreSecrets } from '../../talosctl/parse/with-secrets.ts';
 import { validateConfiguration } from '../../talosctl/validate-configuration.ts';
-import { describeFileError, toFileNamePart } from '../../text/file-words.ts';
+import { describeFileError, toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ConfigurationEditor, EditorLauncher, EditResult } from '../../ui/core/data-sources.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import { hashEditBase, readEditFile, runEditSession } from './edit-session.ts';
 
 /** Holds the configuration that an edit starts from. */

@@ -5,7 +5,7 @@ import { makePrivateFolder, replaceFileAtomically } from '../../config/private-f
 import { readTextFile } from '../../config/read-file.ts';
 import type { ConfigurationParseError } from '../../talosctl/parse/configuration-documents.ts';
 import { normalizeLineEndings } from '../../talosctl/parse/editable-configuration.ts';
-import { formatDisplayPath, formatFileTimestamp } from '../../text/file-words.ts';
+import { formatDisplayPath, formatFileTimestamp } from '../../text/file-text.ts';
 import type { EditorLauncher, EditResult } from '../../ui/core/data-sources.ts';
 
 /** This matches the size limit for reading configurations. */

@@ -3,11 +3,11 @@ import { createFileAtomically, replaceFileAtomically } from '../../config/privat
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/talosconfig.ts';
 import { createCertificateRenewer } from '../../state/certificate/renewal.ts';
-import { describeFileError, formatDisplayPath, formatFileTimestamp } from '../../text/file-words.ts';
+import { describeFileError, formatDisplayPath, formatFileTimestamp } from '../../text/file-text.ts';
 import type { CertificateSource } from '../../ui/core/data-sources.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import { isTalosconfigOnJumpHost } from '../contexts/other-contexts.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 
 /** Returns why the talosconfig cannot be replaced from this computer, or null if it can. */
 function findRenewalBlocker({ settings }: Pick<ClusterSetup, 'settings'>): string | null {

@@ -6,10 +6,10 @@ import { createTalosClient } from '../../talosctl/client.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ContextsSource } from '../../ui/core/data-sources.ts';
+import type { ClusterSetup, OtherContexts } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup, OtherContexts } from '../find.ts';
 import { resolveNodeAddresses } from '../machine-names.ts';
-import { getInitialNodes } from '../way.ts';
+import { getInitialNodes } from '../transport.ts';
 import { isTalosconfigOnJumpHost } from './other-contexts.ts';
 
 type ContextAccess = Awaited<ReturnType<OtherContexts['look']>>;

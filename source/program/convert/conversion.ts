@@ -1,19 +1,19 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { listChangedFiles } from '../../domain/convert/conversion.ts';
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minors.ts';
+import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { pluralize } from '../../domain/words.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import type { ConversionSource } from '../../ui/core/data-sources.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import type { PreparedConversion } from './convert.ts';
 
 /** Verifies the new configuration of each machine whose files were converted here, once it has rebooted with it. */

@@ -4,19 +4,19 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
 import { type ConvertTools, convertFolder } from '../../folder/convert/convert-folder.ts';
-import { findOldTalosctlPins } from '../../folder/convert/other-users.ts';
 import { readSourceFolder, type SourceFolderOptions } from '../../folder/convert/read-folder.ts';
+import { findOldTalosctlPins } from '../../folder/convert/talosctl-pins.ts';
 import { openConfigFolder } from '../../folder/open-folder.ts';
 import { findUncommittedFiles, writeConvertedFiles } from '../../folder/write.ts';
 import { toMatchedNode } from '../../state/drift/compare-nodes.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { runLocalProgram } from '../../talosctl/child.ts';
+import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import { buildFolderOptions, createRunningCluster, getCertificatePublicKey } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
-import { saveDerivedState } from './derived.ts';
+import { saveDerivedState } from './derived-state.ts';
 
 const noClusterResponse = { problem: 'no machine was contacted' };
 

@@ -1,9 +1,9 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { diffDerivedValues } from '../../domain/convert/derived.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { pluralize } from '../../domain/words.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
-import { describeFileError } from '../../text/file-words.ts';
+import { describeFileError } from '../../text/file-text.ts';
 import type { Engine } from '../engine.ts';
 import {
   type ConversionBaseline,
@@ -11,7 +11,7 @@ import {
   readBaseline,
   readDerivedState,
   saveDerivedState,
-} from './derived.ts';
+} from './derived-state.ts';
 
 interface VerificationResult {
   readonly lines: readonly string[];

@@ -3,8 +3,8 @@ import { readTextFile } from '../../config/read-file.ts';
 import { getContextCa } from '../../config/talosconfig.ts';
 import { findSecrets, findSecretsUpwards } from '../../folder/find-secrets.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import { isTalosconfigOnJumpHost } from '../contexts/other-contexts.ts';
-import type { ClusterSetup } from '../find.ts';
 
 /** A restore needs these secrets in addition to a snapshot. */
 export interface ClusterSecretsInfo {

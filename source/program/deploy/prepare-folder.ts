@@ -17,8 +17,8 @@ import { generateSecrets, type RenderTools, renderTalosconfig } from '../../fold
 import { encryptIfSetUp } from '../../folder/sops.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
 import { readKubeconfigTarget, writeKubeconfigTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
-import { formatFileTimestamp } from '../../text/file-words.ts';
-import type { ClusterSetup } from '../find.ts';
+import { formatFileTimestamp } from '../../text/file-text.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 
 /** Adds the cluster's context to the talosconfig, and backs up the file if a context is replaced. */
 async function addTalosconfigContext({ talosconfig, name, machines }: DeployRecord, generated: string): Promise<void> {

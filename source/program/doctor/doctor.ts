@@ -2,22 +2,22 @@ import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kuberne
 import { getLastValue } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { describeDowngradeOption } from '../../domain/run/report.ts';
-import { getKubeUpgrade } from '../../domain/run/turn.ts';
+import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
+import { waitUntilFullyRead } from '../../state/fully-read.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';
 import { listEndedRuns } from '../../state/run/find-run.ts';
-import { waitUntilFullyRead } from '../../state/settled.ts';
 import { updateStore } from '../../state/store.ts';
-import { runLocalProgram } from '../../talosctl/child.ts';
+import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError } from '../../text/errors.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import { readChangeHistory } from '../history.ts';
-import { readAllMuted, readMutedIds, writeMutedIds } from '../muted.ts';
+import { readAllMuted, readMutedIds, writeMutedIds } from '../muted-findings.ts';
 import { loadClusterIdIntoSurvey } from '../run/unfinished-run.ts';
 import { openTimeline } from '../timeline/timeline.ts';
-import { withDialer } from '../way.ts';
+import { withDialer } from '../transport.ts';
 
 /** This timeout covers the kubeconfig and the events together. */
 const kubernetesTimeoutMs = 10_000;

@@ -1,7 +1,7 @@
 import { reassignPatch, toNodesByPatch } from '../../domain/drift/assignment.ts';
 import type { ConfigFolder } from '../../folder/open-folder.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 

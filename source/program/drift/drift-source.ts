@@ -12,12 +12,12 @@ import {
 import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
+import type { FolderSourceLocator } from '../../folder/cluster-values.ts';
 import type { ConfigFolder } from '../../folder/open-folder.ts';
 import { buildPatchForFolder, buildPatchForNode } from '../../folder/patches.ts';
-import type { FolderSourceLocator } from '../../folder/written-values.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { AppError } from '../../text/errors.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftSource, FolderPatch } from '../../ui/core/data-sources.ts';
 import { createPatchAssigner } from './assign-patches.ts';

@@ -8,15 +8,15 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import { watchFolder } from '../../folder/list-files.ts';
 import type { ConfigFolder, FolderOptions } from '../../folder/open-folder.ts';
-import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '../../folder/running.ts';
+import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '../../folder/running-cluster.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker, toMatchedNode } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { runLocalProgram } from '../../talosctl/child.ts';
+import { runLocalProgram } from '../../talosctl/child-process.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
+import { type ClusterSetup, getSearchedPathsIfMissing } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import { type ClusterSetup, getSearchedPathsIfMissing } from '../find.ts';
 import { createDriftSource } from './drift-source.ts';
 
 /** @param isInteractive - the user is waiting, so a program that generates configurations may ask for a password */

@@ -12,7 +12,7 @@ import {
 import type { Downloader, ImageFactoryClient } from '../../state/releases/read-lists.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ExtensionsSource } from '../../ui/core/data-sources.ts';
-import type { ClusterSetup } from '../find.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 
 const factoryTimeoutMs = 15_000;
 

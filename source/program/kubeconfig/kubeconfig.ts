@@ -5,10 +5,10 @@ import { expandPath, getHostEnvironment, type HostEnvironment } from '../../conf
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { createKubeconfigExporter, type KubeconfigExporter } from '../../state/kubeconfig/kubeconfig.ts';
-import { describeFileError, formatDisplayPath, toFileNamePart } from '../../text/file-words.ts';
+import { describeFileError, formatDisplayPath, toFileNamePart } from '../../text/file-text.ts';
 import type { KubeconfigFormValues, KubeconfigSource } from '../../ui/core/data-sources.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 
 export function openKubeconfigFiles({ store, survey, beforeStop }: Engine): KubeconfigExporter {
   const files = createKubeconfigExporter({

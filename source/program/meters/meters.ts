@@ -5,8 +5,8 @@ import { GaugeReader } from '../../state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../state/meters/meter-recorder.ts';
 import type { MetersSource } from '../../ui/core/data-sources.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import { createMeterStorage } from './meter-file.ts';
 
 /** The history is loaded only after the first screen has been drawn. */

@@ -2,7 +2,7 @@ import { getCompileCacheDir } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findSimilarName } from '../../config/names.ts';
-import { joinFirst } from '../../domain/words.ts';
+import { joinFirst } from '../../domain/count-text.ts';
 import { withOvernightIncidents } from '../../simulator/clusters.ts';
 import type { SimulatedKubernetesApi } from '../../simulator/kubernetes-api.ts';
 import {
@@ -23,9 +23,9 @@ import {
   type Scenario,
 } from '../../simulator/practice.ts';
 import { withHashedSchematics } from '../../simulator/schematics.ts';
+import { removeFolderOnExit } from '../../talosctl/cleanup-guard.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
-import { removeFolderOnExit } from '../../talosctl/guard.ts';
-import { openProgramServer } from '../../talosctl/serving-program.ts';
+import { openProgramServer } from '../../talosctl/program-server.ts';
 import { AppError } from '../../text/errors.ts';
 import type { PracticeFaults } from '../../ui/core/screen.ts';
 import type { DemoChoice } from '../program-options.ts';

@@ -2,11 +2,11 @@ import type { Settings } from '../../config/settings.ts';
 import { createSurveyReader, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../state/preflight/survey-store.ts';
 import type { ClusterStore } from '../../state/store.ts';
-import { createControlPlaneReader } from '../../state/upgrade-k8s/control-planes.ts';
+import { createControlPlaneReader } from '../../state/upgrade-k8s/control-plane-reader.ts';
 import type { TalosClientHandle } from '../client.ts';
 import { readChangeHistory } from '../history.ts';
 import { createReadyzChecker } from '../readyz.ts';
-import { type Transport, withDialer } from '../way.ts';
+import { type Transport, withDialer } from '../transport.ts';
 import { createNodeHistoryReader } from './read-past.ts';
 
 /** Lists the default talosctl and any that are configured for a specific minor version. */

@@ -1,18 +1,18 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import { describeCertificateExpiry } from '../../domain/age.ts';
 import { formatBytes } from '../../domain/bytes.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import { hasUpToDateMember, rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
 import { formatConfigNewCommand } from '../../domain/talosconfig.ts';
-import { pluralize } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import type { SnapshotFailure } from '../../state/etcd-snapshot-file.ts';
 import type { CompletedBackup } from '../../state/recovery/backup.ts';
 import { selectMembers } from '../../state/selectors.ts';
-import type { SnapshotFailure } from '../../state/snapshot-file.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import { describeRestoreSecrets, findClusterSecrets } from '../deploy/cluster-secrets.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import { type BackupOptions, describeSavedSnapshot, openSnapshotService, type SnapshotService } from './snapshots.ts';
 
 export interface BackupRequest extends BackupOptions {

@@ -17,11 +17,11 @@ import type { SecretsFile } from '../../domain/talosconfig.ts';
 import { findSecrets, findSecretsUpwards, readSecretsFile } from '../../folder/find-secrets.ts';
 import { readTalosAuthority } from '../../folder/talos-authority.ts';
 import { readKubeconfigTarget, writeKubeconfigTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
-import { runLocalProgram } from '../../talosctl/child.ts';
+import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { AppError } from '../../text/errors.ts';
-import { formatFileTimestamp } from '../../text/file-words.ts';
+import { formatFileTimestamp } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { checkTalosctlInstalled } from '../find.ts';
+import { checkTalosctlInstalled } from '../cluster-setup.ts';
 
 export interface RecreatedTalosconfig extends Omit<RenewedTalosconfig, 'text'> {
   readonly path: string;

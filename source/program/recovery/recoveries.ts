@@ -1,8 +1,8 @@
 import { guardedCommandByTask } from '../../domain/recovery/guide.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { createRecoveryManager, type RecoveryManager } from '../../state/recovery/recoveries.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 
 /**
  * Provides backups, restores and replacements for the screen.

@@ -11,10 +11,10 @@ import {
 import { rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { findNodeRemains, selectMembers } from '../../state/selectors.ts';
+import { confirmAndApplyChange } from './apply-change.ts';
 import { takeBackupFromAny } from './back-up.ts';
-import { confirmAndApplyChange } from './change.ts';
+import { createStoppedResult, type RecoveryContext } from './recovery-context.ts';
 import { describeSavedSnapshot, getSafetyBackupArgs, openSnapshotService } from './snapshots.ts';
-import { createStoppedResult, type RecoveryContext } from './work.ts';
 
 /** Saves an etcd snapshot before etcd is changed, and returns whether that succeeded. */
 async function saveSafetySnapshot({ engine, setup, guide }: RecoveryContext): Promise<boolean> {

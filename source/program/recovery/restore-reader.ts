@@ -11,8 +11,8 @@ import {
   hasEtcdImage,
   isEtcdEmptyInLog,
   isServiceCrashing,
-} from '../../domain/recovery/planes.ts';
-import { buildRestoreHistory, type RestoreCommandHistory } from '../../domain/recovery/restore-orders.ts';
+} from '../../domain/recovery/control-plane-state.ts';
+import { buildRestoreHistory, type RestoreCommandHistory } from '../../domain/recovery/restore-history.ts';
 import type {
   ControlPlaneDetails,
   PreWipeSnapshot,
@@ -24,10 +24,10 @@ import { listFoldersLostInWipe } from '../../domain/recovery/wipe-loss.ts';
 import { openRestoreAnswerStore, type RestoreAnswerStore } from '../../state/recovery/restore-answers.ts';
 import { selectEtcd, selectIncompleteReason, selectNodes } from '../../state/selectors.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
-import { toFileNamePart } from '../../text/file-words.ts';
+import { toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import { readChangeHistory } from '../history.ts';
 import { getSnapshotOwner, type OpenedSnapshot } from './snapshots.ts';
 

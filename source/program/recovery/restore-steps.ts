@@ -1,7 +1,7 @@
 import { getFreshEtcdStatus } from '../../domain/etcd.ts';
 import type { MessageLine } from '../../domain/lines.ts';
 import { joinNodeNames, nodeName } from '../../domain/node.ts';
-import { hasDedicatedEtcdVolume } from '../../domain/recovery/planes.ts';
+import { hasDedicatedEtcdVolume } from '../../domain/recovery/control-plane-state.ts';
 import {
   type RestoreObservation,
   type RestoreOutcome,
@@ -21,14 +21,14 @@ import {
   kubeletRestartLines,
   restoreQuestionLines,
   saveFailedLines,
-} from '../../domain/recovery/restore-words.ts';
+} from '../../domain/recovery/restore-text.ts';
 import { describeWipeLosses } from '../../domain/recovery/wipe-loss.ts';
 import { abortableDelay } from '../../state/pause.ts';
+import { confirmAndApplyChange } from './apply-change.ts';
 import { takeBackupFromAny } from './back-up.ts';
-import { confirmAndApplyChange } from './change.ts';
+import type { RecoveryContext } from './recovery-context.ts';
 import type { RestoreReader } from './restore-reader.ts';
 import { getSafetyBackupArgs, type OpenedSnapshot, openSnapshot, openSnapshotService } from './snapshots.ts';
-import type { RecoveryContext } from './work.ts';
 
 /* Runs the steps that `nextRestoreStep` chooses. Each returns the updated memory, or null to stop the restore. */
 

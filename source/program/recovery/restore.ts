@@ -1,3 +1,4 @@
+import { pluralize } from '../../domain/count-text.ts';
 import { groupControlPlanes, hasSingleControlPlane } from '../../domain/etcd-members.ts';
 import { joinNodeNames } from '../../domain/node.ts';
 import type { RecoveryPhase, RecoveryResult, RecoveryUi } from '../../domain/recovery/guide.ts';
@@ -11,11 +12,10 @@ import {
   type RestoreProgress,
   type RestoreStep,
 } from '../../domain/recovery/restore-state.ts';
-import { pluralize } from '../../domain/words.ts';
+import { createStoppedResult, type RecoveryContext } from './recovery-context.ts';
 import { openRestoreReader } from './restore-reader.ts';
 import { runRestoreStep } from './restore-steps.ts';
 import { type OpenedSnapshot, openSnapshot, removeSupersededBackups, type SnapshotInput } from './snapshots.ts';
-import { createStoppedResult, type RecoveryContext } from './work.ts';
 
 function toResultKind(end: RestoreOutcome): RecoveryResult['kind'] {
   if (end.kind === 'unreachable') return 'unreachable';

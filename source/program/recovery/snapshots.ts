@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { expandPath, getHostEnvironment } from '../../config/paths.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import type { SnapshotToRestore } from '../../domain/etcd.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { listClusterBackups, listSupersededSaves } from '../../domain/recovery/snapshots.ts';
@@ -13,10 +14,10 @@ import {
   type SnapshotOwner,
   withoutRolePrefix,
 } from '../../domain/snapshot-names.ts';
-import { pluralize } from '../../domain/words.ts';
 import { getProcessIdentity } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { listSnapshotNodeNames } from '../../state/etcd-database.ts';
+import { checkRestorable, type SnapshotFailure } from '../../state/etcd-snapshot-file.ts';
 import { detectAgeFormat } from '../../state/recovery/age-format.ts';
 import {
   type BackupJob,
@@ -27,11 +28,10 @@ import {
   takeBackup,
 } from '../../state/recovery/backup.ts';
 import { chooseSnapshotToRestore } from '../../state/recovery/choose-snapshot.ts';
-import { checkRestorable, type SnapshotFailure } from '../../state/snapshot-file.ts';
-import { explainError, toFileNamePart } from '../../text/file-words.ts';
+import { explainError, toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 
 /** These options are mainly for scheduled jobs. */
 export interface BackupOptions {

@@ -1,17 +1,17 @@
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { nodeName } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../domain/recovery/session.ts';
-import { pluralize } from '../../domain/words.ts';
-import { isClusterFullyRead, waitUntilFullyRead } from '../../state/settled.ts';
+import { isClusterFullyRead, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { openActions } from '../actions/actions.ts';
 import { describeRestoreSecrets } from '../deploy/cluster-secrets.ts';
 import { type Engine, startEngine } from '../engine.ts';
 import { clusterReadTimeoutMs, withAllNodes } from '../whole-cluster.ts';
 import { areSecretsUsable, type BackupRequest, backUpEtcd, buildBackupResult, canTakeBackup } from './back-up.ts';
+import { createStoppedResult, prepareRecovery, type RecoveryContext } from './recovery-context.ts';
 import { replaceMachine } from './replace.ts';
 import { prepareRestoreSnapshot, restoreFromSnapshot } from './restore.ts';
-import { createStoppedResult, prepareRecovery, type RecoveryContext } from './work.ts';
 
 interface RecoveryTaskContext extends Pick<RecoveryContext, 'engine' | 'setup' | 'guide'> {
   readonly getBusyReason: (address: string) => string | null;

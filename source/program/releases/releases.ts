@@ -3,7 +3,7 @@ import { publicFactoryHost } from '../../domain/image-reference.ts';
 import { builtInReleases, extendReleases, type ReleaseTable } from '../../domain/releases.ts';
 import { createReleaseSource, type ReleaseSource } from '../../state/releases/release-source.ts';
 import type { ReleaseListUpdater } from '../../ui/core/screen.ts';
-import type { ClusterSetup } from '../find.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 
 type ReleasesSetup = Pick<ClusterSetup, 'settings' | 'stateFolder' | 'faults'>;
 

@@ -8,9 +8,9 @@ import type { ReleaseTable } from '../../domain/releases.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
 import { makePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
-import { createEffectHandlers } from '../../state/run/hands/create-hands.ts';
-import type { HandlerOptions } from '../../state/run/hands.ts';
-import { createRunDriver, type RunDriver } from '../../state/run/runner.ts';
+import type { HandlerOptions } from '../../state/run/effect-handlers.ts';
+import { createEffectHandlers } from '../../state/run/handlers/create-handlers.ts';
+import { createRunDriver, type RunDriver } from '../../state/run/run-driver.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { RunSource } from '../../ui/core/screen.ts';
@@ -18,8 +18,8 @@ import { openPendingConfigurations } from '../apply/configurations.ts';
 import type { FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { createReadyzChecker } from '../readyz.ts';
+import { type Transport, withDialer } from '../transport.ts';
 import { watchCordons } from '../watch-cordons.ts';
-import { type Transport, withDialer } from '../way.ts';
 import { createRunOpener, createUnfinishedRunCheck } from './unfinished-run.ts';
 
 export interface OpenRunOptions {

@@ -1,6 +1,6 @@
 import { getLastValue } from '../../domain/loaded.ts';
 import { updateSurvey } from '../../state/preflight/survey-store.ts';
-import type { RunDriver } from '../../state/run/runner.ts';
+import type { RunDriver } from '../../state/run/run-driver.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Engine } from '../engine.ts';
 

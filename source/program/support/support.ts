@@ -9,10 +9,10 @@ import {
   createBundleCollector,
 } from '../../state/support/support-bundle.ts';
 import { buildSupportCommand } from '../../talosctl/run-client.ts';
-import { formatDisplayPath } from '../../text/file-words.ts';
+import { formatDisplayPath } from '../../text/file-text.ts';
 import type { SupportBundlePlan, SupportBundleRequest, SupportBundleSource } from '../../ui/core/data-sources.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 
 export function openSupportFiles({ client, feed, survey, beforeStop }: Engine): BundleCollector {
   const files = createBundleCollector({ client, channel: feed, survey });

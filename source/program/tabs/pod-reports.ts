@@ -5,9 +5,9 @@ import { abortableDelay } from '../../state/pause.ts';
 import { fetchAdminKubeconfig } from '../../state/preflight/survey.ts';
 import { updateStore } from '../../state/store.ts';
 import { AppError } from '../../text/errors.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
-import { withDialer } from '../way.ts';
+import { withDialer } from '../transport.ts';
 
 const requestTimeoutMs = 10_000;
 const pollIntervalMs = 20_000;

@@ -2,8 +2,8 @@ import type { Timeline } from '../../domain/timeline/types.ts';
 import { getTimelineFolder } from '../../state/timeline/note-files.ts';
 import { readBootHistory } from '../../state/timeline/read-boots.ts';
 import { createTimelineRecorder, type TimelineRecorder } from '../../state/timeline/recorder.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import { readChangeHistory } from '../history.ts';
 
 /** The recorder stops when the engine does. */

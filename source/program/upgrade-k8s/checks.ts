@@ -1,6 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
+import { formatNameList } from '../../domain/count-text.ts';
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
-import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
+import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
 import { getKubernetesVersion } from '../../domain/node-facts.ts';
 import { makeFinding } from '../../domain/preflight/finding.ts';
 import type { Finding, KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
@@ -12,17 +13,16 @@ import {
 } from '../../domain/upgrade-k8s/removals.ts';
 import { uncheckedApiServerText } from '../../domain/upgrade-k8s/serving.ts';
 import { findApiServersToRepair, findKubernetesStepBlockers } from '../../domain/upgrade-k8s/step-blockers.ts';
-import { formatNameList } from '../../domain/words.ts';
 import { fetchAdminKubeconfig } from '../../state/preflight/survey.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { createControlPlaneReader } from '../../state/upgrade-k8s/control-planes.ts';
+import { createControlPlaneReader } from '../../state/upgrade-k8s/control-plane-reader.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import { createFolderOpener, createRunningCluster } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import { createReadyzChecker } from '../readyz.ts';
-import { withDialer } from '../way.ts';
+import { withDialer } from '../transport.ts';
 
 type MinorVersionPair = readonly [from: string, to: string];
 

@@ -17,16 +17,16 @@ import {
   outdatedManifestsText,
   planManifestsCommand,
 } from '../../domain/upgrade-k8s/manifests.ts';
-import type { ManifestsOutcome, ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-guide.ts';
-import { findPendingConfig, readCurrentConfigs } from '../../state/apply/node-has.ts';
+import type { ManifestsOutcome, ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-prompter.ts';
+import { findPendingConfig, readCurrentConfigs } from '../../state/apply/current-config.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { resolveCommandTarget } from '../../state/find-machine.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { selectNodes, selectTalosVersions } from '../../state/selectors.ts';
 import { readDeployedImages } from '../../state/upgrade-k8s/deployed-images.ts';
 import type { UpgradeSource } from '../../ui/core/screen.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import { readChangeHistory } from '../history.ts';
 import { updateManifests } from './update-manifests.ts';
 

@@ -1,7 +1,7 @@
+import { pluralize } from '../../domain/count-text.ts';
 import { minuteMs } from '../../domain/duration.ts';
 import { withPruning } from '../../domain/upgrade-k8s/manifests.ts';
-import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-guide.ts';
-import { pluralize } from '../../domain/words.ts';
+import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-prompter.ts';
 import { type ManifestChanges, parseManifestChanges } from '../../talosctl/parse/manifest-changes.ts';
 
 type CommandArguments = readonly string[];

@@ -2,13 +2,13 @@ import { makePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { UpgradeSource } from '../../ui/core/screen.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
+import { formatPlannedCommand } from '../command-lines.ts';
 import { createFolderOpener, type FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import type { ClusterSetup } from '../find.ts';
 import type { UpgradeArguments } from '../program-options.ts';
 import { getReleaseCatalogue } from '../releases/releases.ts';
 import { openRun } from '../run/run.ts';
-import { formatPlannedCommand } from '../shown-command.ts';
 import { buildUpgradeChoices, readCommandLineChoices } from './choices.ts';
 import { resolveUpgradeTarget } from './target.ts';
 

@@ -1,12 +1,12 @@
+import { findBareMachine } from '../bare/machine-status.ts';
 import { selectInstallDisk, toSimulatedConfiguration } from '../bare/read-configuration.ts';
-import { findBareMachine } from '../bare/standing.ts';
 import { failCall, type TalosctlCall } from '../call.ts';
 import { getCertFingerprint } from '../checksums.ts';
 import type { FaultName } from '../fault-catalogue.ts';
 import { isFaultActive } from '../faults.ts';
 import { parseTalosDocuments, validateTalosDocuments, type YamlMapping } from '../generate/documents.ts';
 import { formatMultiError } from '../go-format.ts';
-import { findMaintenanceMachine } from '../insecure.ts';
+import { findMaintenanceMachine } from '../maintenance-mode.ts';
 import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
 import { formatDryRunSummary } from './text-diff.ts';
 

@@ -2,9 +2,9 @@ import type { RecordedAction } from '../actions.ts';
 import { createInstallation } from '../installation.ts';
 import { parseInstallerVersion } from '../releases.ts';
 import type { BareMachine, Scenario, SimulatedNode } from '../scenario.ts';
-import type { BootstrapAction, ConfigureAction } from './configure.ts';
+import type { BootstrapAction, ConfigureAction } from './life-cycle-actions.ts';
+import { getBareMachineStatus } from './machine-status.ts';
 import { getSchematicExtensions } from './machines.ts';
-import { getBareMachineStatus } from './standing.ts';
 
 interface ConfiguredMachine {
   readonly machine: BareMachine;

@@ -7,7 +7,7 @@ import {
   type YamlMapping,
 } from '../generate/documents.ts';
 import type { AttachedDisk, SimulatedHardware } from '../scenario.ts';
-import type { ControlPlaneComponents, SimulatedConfiguration } from './configure.ts';
+import type { ControlPlaneComponents, SimulatedConfiguration } from './life-cycle-actions.ts';
 
 /** Extracts the fields that the simulator uses from a valid machine configuration. */
 export function toSimulatedConfiguration(documents: readonly YamlMapping[], text: string): SimulatedConfiguration {

@@ -11,7 +11,7 @@ import {
 import { isFaultActive } from '../faults.ts';
 import type { SimulatedLogLine } from '../kernel-lines.ts';
 import { getSimulatedKernelLog, type ServiceLog } from '../logs.ts';
-import { seededRandom } from '../seeded.ts';
+import { seededRandom } from '../seeded-random.ts';
 import {
   brokenStreamMessage,
   followStream,

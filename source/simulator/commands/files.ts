@@ -12,7 +12,7 @@ import {
 import { buildRootFolder, findSimulatedFile, getTotalBytes, type SimulatedFile } from '../file-tree.ts';
 import { formatGoTable } from '../go-format.ts';
 import { formatProcCmdline, formatProcLoadavg, formatProcStat, getSimulatedBootId } from '../kernel.ts';
-import { formatProcNetDev } from '../links.ts';
+import { formatProcNetDev } from '../network-links.ts';
 import { subscribeToNodes } from '../stream.ts';
 import type { SimulatedNodeState, World } from '../world-state.ts';
 import { readProcStat } from './processes.ts';

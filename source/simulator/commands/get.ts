@@ -12,7 +12,7 @@ import {
   waitForDials,
 } from '../call.ts';
 import { formatGoTable, formatMultiError, formatResourceJson, formatResourceTimestamp } from '../go-format.ts';
-import { findMaintenanceMachine } from '../insecure.ts';
+import { findMaintenanceMachine } from '../maintenance-mode.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import type { SimulatedResource } from '../resource-specs.ts';
 import { findTypesByAlias, formatColumnValue, isSensitiveType } from '../resource-types.ts';

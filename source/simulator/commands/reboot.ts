@@ -9,11 +9,11 @@ import {
   type TalosctlCall,
   withCurrentWorld,
 } from '../call.ts';
-import { listShutdownTasks, rebootSequenceLines, sequenceTaskLines } from '../down-lines.ts';
 import { drainFromClient, recordSelfDrain, shutdownDurationsMs, uncordonFromClient } from '../drain.ts';
 import { isFaultActive } from '../faults.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
+import { listShutdownTasks, rebootSequenceLines, sequenceTaskLines } from '../shutdown-lines.ts';
 import type { SimulatedNodeState } from '../world-state.ts';
 
 /** Simulates `reboot` of one node. talosctl 1.13 drains first with `--drain`. It waits unless `--wait=false`. */

@@ -8,9 +8,9 @@ import {
   type TalosctlCall,
   withCurrentWorld,
 } from '../call.ts';
-import { listResetTasks, sequenceFailureLines, sequenceTaskLines } from '../down-lines.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import { findResetFlagError, findResetRejection, planReset, recordReset } from '../reset-plan.ts';
+import { listResetTasks, sequenceFailureLines, sequenceTaskLines } from '../shutdown-lines.ts';
 
 /** Simulates `reset` of one node. It waits unless `--wait=false`. */
 export async function simulateReset(originalCall: TalosctlCall): Promise<number> {

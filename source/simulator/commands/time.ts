@@ -2,7 +2,7 @@ import { requestAllNodes, type TalosctlCall } from '../call.ts';
 import { formatGoTable } from '../go-format.ts';
 import { getSimulatedMemoryUsage } from '../kernel.ts';
 import { getClockLagMs } from '../resource-specs.ts';
-import { seededRandom } from '../seeded.ts';
+import { seededRandom } from '../seeded-random.ts';
 
 /** Go omits trailing zeros from a time, so the last digit of `nanoseconds` must not be 0. */
 function formatGoTime(milliseconds: number, nanoseconds: number): string {

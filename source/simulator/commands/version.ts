@@ -1,5 +1,5 @@
 import { failCall, requestAllNodes, type TalosctlCall } from '../call.ts';
-import { findMaintenanceMachine } from '../insecure.ts';
+import { findMaintenanceMachine } from '../maintenance-mode.ts';
 import { isTalosctlAtLeast, type Scenario } from '../scenario.ts';
 import type { SimulatedNodeState } from '../world-state.ts';
 

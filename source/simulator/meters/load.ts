@@ -1,5 +1,5 @@
 import type { SimulatedNode } from '../scenario.ts';
-import { seededRandom } from '../seeded.ts';
+import { seededRandom } from '../seeded-random.ts';
 
 /* The simulated load depends only on these fields and the time, so past and present readings agree. */
 

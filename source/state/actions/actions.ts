@@ -1,5 +1,5 @@
-import { createInitialActionState, isActionInProgress, reduceActionEvent } from '../../domain/actions/machine.ts';
 import { planAction } from '../../domain/actions/plan-action.ts';
+import { createInitialActionState, isActionInProgress, reduceActionEvent } from '../../domain/actions/state-machine.ts';
 import type {
   ActionEvent,
   ActionPlan,

@@ -4,12 +4,12 @@ import {
   getMachineIdentifiers,
   stillReadyMessage,
 } from '../../domain/actions/dead-machine.ts';
+import type { StepObservation } from '../../domain/actions/observation.ts';
 import {
   findCordonBlockers,
   findNodeDeletionBlockers,
   findUncordonBlockers,
 } from '../../domain/actions/plan-node-object.ts';
-import type { StepObservation } from '../../domain/actions/sight.ts';
 import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
 import { toCanonicalHost } from '../../domain/address.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -19,8 +19,8 @@ import { resolveCommandTarget } from '../find-machine.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../preflight/read-live.ts';
 import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
 import { selectMembers, selectNodes } from '../selectors.ts';
-import { observeActionTarget } from './look.ts';
 import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
+import { observeActionTarget } from './observe-target.ts';
 import type { ActionDependencies } from './options.ts';
 
 /** A freshly planned step, with the state of its target before the step runs. */

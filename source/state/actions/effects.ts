@@ -1,4 +1,4 @@
-import type { StepObservation } from '../../domain/actions/sight.ts';
+import type { StepObservation } from '../../domain/actions/observation.ts';
 import type {
   ActionCommandOutcome,
   ActionEffect,
@@ -9,8 +9,8 @@ import type {
 } from '../../domain/actions/types.ts';
 import { verifyMachineIdentity } from '../find-machine.ts';
 import { checkActionStep } from './check-step.ts';
-import { awaitStepOutcome } from './look.ts';
 import { cordonAndDrainNode, deleteNodeObject, setNodeObjectCordon } from './node-objects.ts';
+import { awaitStepOutcome } from './observe-target.ts';
 import type { ActionDependencies } from './options.ts';
 
 /** Runs a step's command exactly as it was shown to the user, and waits for it to finish. */

@@ -1,10 +1,10 @@
 import type { ActionCommandOutcome, ActionRequest } from '../../domain/actions/types.ts';
+import { formatShortList, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import type { FailureKind } from '../../domain/failure.ts';
 import { buildCordonPatch } from '../../domain/kubernetes-nodes.ts';
 import type { OperatorHeldPod } from '../../domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import { formatShortList, pluralize } from '../../domain/words.ts';
 import { AppError } from '../../text/errors.ts';
 import { abortableDelay } from '../pause.ts';
 import { fetchAdminKubeconfig } from '../preflight/survey.ts';

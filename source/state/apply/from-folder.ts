@@ -1,26 +1,26 @@
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { findNeededUpgrade, selectDifferencesToApply, toValueChanges } from '../../domain/apply/differences.ts';
-import { withNodeSecrets, withNodeValues, withNodeValuesAt } from '../../domain/apply/own-values.ts';
+import { withNodeSecrets, withNodeValues, withNodeValuesAt } from '../../domain/apply/node-values.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { planToMatchFolder } from '../../domain/convert/result.ts';
+import { formatNameList } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
+import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
 import {
   type ConfigDifference,
   type ConfigurationDocument,
   formatConfigLocation,
 } from '../../domain/drift/difference.ts';
 import type { FolderConfiguration, FolderReading, PartialReadReason } from '../../domain/drift/drift-state.ts';
-import { getConfigurationFacts } from '../../domain/drift/facts-of.ts';
 import { matchConfigsToNodes, type NodeMatchResult } from '../../domain/drift/match-nodes.ts';
 import { getPersistedDocuments, type NodeConfigurations } from '../../domain/drift/node-drift.ts';
-import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
+import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
 import { listPreservedImagePaths } from '../../domain/upgrade-k8s/version-changes.ts';
-import { formatNameList } from '../../domain/words.ts';
 import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { findRewriteBlocker, rewriteToNewForm } from '../../talosctl/parse/converted-text.ts';

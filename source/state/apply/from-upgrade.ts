@@ -2,7 +2,7 @@ import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { parseImage } from '../../domain/image-reference.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
+import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../../domain/node.ts';
 import { findRelease, type ReleaseTable } from '../../domain/releases.ts';
 import { getConfiguredImage, type KubernetesUpgrade, planImageChanges } from '../../domain/upgrade-k8s/images.ts';

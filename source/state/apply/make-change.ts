@@ -3,22 +3,22 @@ import pLimit from 'p-limit';
 import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { listClusterNetworkWarnings } from '../../domain/apply/cluster-network.ts';
 import { chooseApplyMethod } from '../../domain/apply/differences.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
+import { getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import {
   type ConfigDifference,
   type ConfigurationDocument,
   formatConfigLocation,
 } from '../../domain/drift/difference.ts';
-import { getDocumentValue } from '../../domain/drift/facts-of.ts';
-import { isValuePlaceholder, type PublicKeyGetter } from '../../domain/drift/open-values.ts';
+import { isValuePlaceholder, type PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { getMinorDistance, getMinorVersion } from '../../domain/minors.ts';
+import { getMinorDistance, getMinorVersion } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { findUnsupportedKinds } from '../../domain/preflight/documents.ts';
 import type { ConfigReplacement } from '../../domain/run/types.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
-import { pluralize } from '../../domain/words.ts';
-import type { ProgramRunner } from '../../talosctl/child.ts';
+import type { ProgramRunner } from '../../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';

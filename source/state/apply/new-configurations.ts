@@ -1,6 +1,6 @@
 import type { FolderReading } from '../../domain/drift/drift-state.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
-import type { PublicKeyGetter } from '../../domain/drift/open-values.ts';
+import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { getKubernetesVersion, isControlPlane } from '../../domain/node-facts.ts';
@@ -15,9 +15,14 @@ import { findConfigReadBlocker } from '../drift/compare-nodes.ts';
 import { type SurveyStore, updateSurvey } from '../preflight/survey-store.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
+import {
+  type ConfigReadOptions,
+  findPendingConfigBlocker,
+  getConfigDigests,
+  readCurrentConfigs,
+} from './current-config.ts';
 import type { CurrentNodeConfig, MatchedFolder, ProposedConfig, UnreadyChangeStatus } from './from-folder.ts';
 import { type ConfigValidator, type PreparedChange, prepareConfigChange } from './make-change.ts';
-import { type ConfigReadOptions, findPendingConfigBlocker, getConfigDigests, readCurrentConfigs } from './node-has.ts';
 
 /** talosctl reads nodes one by one, two 10 kB configurations each, so larger calls take too long on a slow link. */
 const maxNodesPerConfigRead = 10;

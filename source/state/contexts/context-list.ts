@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { createStore } from 'zustand/vanilla';
-import { assessContext } from '../../domain/contexts/judge-context.ts';
+import { assessContext } from '../../domain/contexts/assess-context.ts';
 import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import * as z from 'zod';
-import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable-files.ts';
 
 const machineRecordSchema = z.object({
   address: z.string(),

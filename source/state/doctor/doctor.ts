@@ -2,7 +2,7 @@ import pLimit from 'p-limit';
 import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import { isKubernetesComponent, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
-import { maxStopAgeMs } from '../../domain/doctor/stops.ts';
+import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
 import { loadingState, withError, withValue } from '../../domain/loaded.ts';
@@ -10,14 +10,21 @@ import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { isUnresponsive } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { FailoverChannel } from '../channel.ts';
+import { isClusterFullyRead, waitUntilFullyRead } from '../fully-read.ts';
 import { abortableDelay } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
-import { isClusterFullyRead, waitUntilFullyRead } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
 import { emptyTabsState } from '../tabs/tab-store.ts';
+import {
+  type DoctorPartRequest,
+  maxSmallClusterSize,
+  planFirstPass,
+  planSecondPass,
+  toLogRequest,
+} from './part-requests.ts';
 import { publishDoctorProblems } from './publish.ts';
-import { readEvidenceLogs, withoutStaleContainerLogs } from './read-witnesses.ts';
+import { readEvidenceLogs, withoutStaleContainerLogs } from './read-evidence-logs.ts';
 import {
   type DoctorState,
   type DoctorStore,
@@ -25,13 +32,6 @@ import {
   selectDiagnosis,
   selectLogsToRead,
 } from './select-diagnosis.ts';
-import {
-  type DoctorPartRequest,
-  maxSmallClusterSize,
-  planFirstPass,
-  planSecondPass,
-  toLogRequest,
-} from './wanted-parts.ts';
 
 export interface DoctorController {
   readonly store: DoctorStore;

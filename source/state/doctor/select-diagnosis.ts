@@ -1,10 +1,10 @@
 import type { StoreApi } from 'zustand/vanilla';
 import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts';
+import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
+import { type LogToRead, planLogReads } from '../../domain/doctor/evidence-logs.ts';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { listStormLogsToRead } from '../../domain/doctor/log-storm.ts';
-import type { DiagnosedNode } from '../../domain/doctor/patient.ts';
-import { type LogToRead, planLogReads } from '../../domain/doctor/witness.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
 import type { Loaded } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';

@@ -1,5 +1,5 @@
 import type { StoreApi } from 'zustand/vanilla';
-import { withNodeHostname, withNodeSecrets } from '../../domain/apply/own-values.ts';
+import { withNodeHostname, withNodeSecrets } from '../../domain/apply/node-values.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type {
   DriftState,
@@ -9,9 +9,9 @@ import type {
   NodeComparison,
   PartialReadReason,
 } from '../../domain/drift/drift-state.ts';
-import { withPatchLayers } from '../../domain/drift/layers.ts';
 import { fillFromNode } from '../../domain/drift/left-to-node.ts';
 import { matchConfigsToNodes, type NodeToMatch } from '../../domain/drift/match-nodes.ts';
+import { withPatchLayers } from '../../domain/drift/merge-patches.ts';
 import {
   computeNodeDrift,
   detectPendingConfig,
@@ -19,7 +19,7 @@ import {
   type NodeConfigurations,
   type NodeDrift,
 } from '../../domain/drift/node-drift.ts';
-import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/open-values.ts';
+import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/placeholder-values.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';

@@ -2,7 +2,7 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { DriftState, FolderReading } from '../../domain/drift/drift-state.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { ClusterState } from '../cluster.ts';
-import { waitUntilFullyRead } from '../settled.ts';
+import { waitUntilFullyRead } from '../fully-read.ts';
 import { compareNodesWithFolder, type DriftCompareOptions } from './compare-nodes.ts';
 
 /** This is long enough to read hundreds of nodes. After it, whatever is known is compared. */

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
+import { formatNameList } from '../../domain/count-text.ts';
 import { formatSchematicYaml } from '../../domain/deploy/extensions.ts';
 import { editSchematic } from '../../domain/extensions/edit-schematic.ts';
 import {
@@ -10,12 +11,11 @@ import {
 } from '../../domain/extensions/proposal.ts';
 import { publicFactoryHost, vanillaSchematicId } from '../../domain/image-reference.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { isFullVersion } from '../../domain/minors.ts';
+import { isFullVersion } from '../../domain/minor-versions.ts';
 import { type NodeExtensions, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { getTalosVersion } from '../../domain/node-facts.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { compareVersions } from '../../domain/versions.ts';
-import { formatNameList } from '../../domain/words.ts';
 import { isMatchingSchematic } from '../../talosctl/parse/resources.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { fetchFactoryJson, fetchFactoryText, type ImageFactoryClient } from '../releases/read-lists.ts';

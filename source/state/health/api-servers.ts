@@ -1,18 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure, FailureKind } from '../../domain/failure.ts';
-import { detectApiServerProblem } from '../../domain/health/judge-api-server.ts';
+import { detectApiServerProblem } from '../../domain/health/assess-api-server.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { type ApiServerProblem, getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
+import { waitUntilFullyRead } from '../fully-read.ts';
 import { selectNodes } from '../selectors.ts';
-import { waitUntilFullyRead } from '../settled.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
 import { emptyTabsState, getPartReading, type TabsState } from '../tabs/tab-store.ts';
-import type { ApiServerProber } from './ask-servers.ts';
+import type { ApiServerProber } from './probe-api-servers.ts';
 
 /** The control planes' `pods` and `staticPods` readings, by address. */
 type PendingPodReadings = Promise<ReadonlyMap<string, TabsState>>;

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, lstat, open, realpath, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { makePrivateFolderSync, syncFolder } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, syncFolder } from '../../run-step/durable-files.ts';
 import { decodeText } from '../../text/decode.ts';
 import { AppError } from '../../text/errors.ts';
 

@@ -9,7 +9,7 @@ import type {
   OtherKubeconfigFile,
 } from '../../domain/kubeconfig/types.ts';
 import { AppError } from '../../text/errors.ts';
-import { formatFileTimestamp } from '../../text/file-words.ts';
+import { formatFileTimestamp } from '../../text/file-text.ts';
 import type { ClusterState } from '../cluster.ts';
 import { waitForState } from '../pause.ts';
 import { explainNoControlPlane, selectControlPlanesToTry } from '../preflight/cluster-sources.ts';

@@ -2,8 +2,8 @@ import type { LogSource } from '../../domain/logs/source.ts';
 import { findBootLogAt, splitBoots } from '../../domain/timeline/boot-log.ts';
 import type { FailoverChannel } from '../channel.ts';
 import { abortableDelay } from '../pause.ts';
-import { sanitizeLogLine } from './intake.ts';
-import { readSavedKernelLog, type SavedLogProblem } from './kept-log.ts';
+import { sanitizeLogLine } from './output-parser.ts';
+import { readSavedKernelLog, type SavedLogProblem } from './saved-kernel-log.ts';
 import type { LogTrack } from './track.ts';
 
 /** Returns the sanitised kernel messages of the boot that the source names. */

@@ -35,7 +35,7 @@ export interface LogTailerOptions {
   readonly archive: LogArchive;
   /** Each new stream goes through the endpoint that is in use at that time. */
   readonly follow: FailoverChannel['follow'];
-  /** Calls back when this node's streams should restart (see replaced.ts). Returns an unsubscribe function. */
+  /** Calls back when this node's streams should restart (see talosconfig-reload.ts). Returns an unsubscribe function. */
   readonly onRenewal: (address: string, callback: () => void) => () => void;
   /** Returns a value that changes with each boot of the node, or null if it is unknown. */
   readonly bootMarker: (address: string) => string | null;

@@ -1,10 +1,10 @@
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { FailoverChannel } from '../channel.ts';
-import { waitForStreamEnd } from './child.ts';
 import { buildLogCommand } from './commands.ts';
-import { createLogOutputParser } from './intake.ts';
-import { createOverlapFinder, type LogLineKey, type OverlapResult, toLogLineKey } from './join.ts';
-import { longTailLineCount } from './joining.ts';
+import { createOverlapFinder, type LogLineKey, type OverlapResult, toLogLineKey } from './log-overlap.ts';
+import { waitForStreamEnd } from './log-process.ts';
+import { longTailLineCount } from './log-resumer.ts';
+import { createLogOutputParser } from './output-parser.ts';
 import type { LogTrack } from './track.ts';
 
 /** The last lines of one log on some nodes, read once. */

@@ -1,8 +1,8 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
-import { type LogLineKey, toLogLineKey } from './join.ts';
-import { createLogResumer, longTailLineCount } from './joining.ts';
-import { createLogRecorder, type LogRecorder } from './ledger.ts';
+import { type LogLineKey, toLogLineKey } from './log-overlap.ts';
+import { createLogRecorder, type LogRecorder } from './log-recorder.ts';
+import { createLogResumer, longTailLineCount } from './log-resumer.ts';
 
 /** The state of a log on the screen. */
 export interface FollowedLog {

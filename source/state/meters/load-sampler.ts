@@ -5,7 +5,7 @@ import { withLoadSample } from '../../domain/meters/recent.ts';
 import { withGauges } from '../../domain/meters/record.ts';
 import type { CpuSample, NodeRecord } from '../../domain/node.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { getMemoryPercent } from '../../domain/steady.ts';
+import { getMemoryPercent } from '../../domain/smoothing.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';

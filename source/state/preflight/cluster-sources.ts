@@ -1,10 +1,10 @@
+import { joinFirst } from '../../domain/count-text.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { isClientSideFailure } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
+import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
 import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import { joinFirst } from '../../domain/words.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { KubeconfigOutput } from '../../talosctl/survey-client.ts';

@@ -7,7 +7,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRole } from '../../domain/node.ts';
 import { classifyFailure, stripErrorPrefixes } from '../../talosctl/failures.ts';
 import { createHealthProgressParser } from '../../talosctl/parse/health.ts';
-import { quoteOutput } from '../../talosctl/parse/not-understood.ts';
+import { quoteOutput } from '../../talosctl/parse/quote-output.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';

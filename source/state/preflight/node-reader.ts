@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { getLastValue } from '../../domain/loaded.ts';
-import { getMinorVersion } from '../../domain/minors.ts';
+import { getMinorVersion } from '../../domain/minor-versions.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
 import { emptyNodeSurvey, type NodeSurveyKey, type RecordedHistory } from '../../domain/preflight/survey.ts';

@@ -1,5 +1,5 @@
+import { formatShortList } from '../../domain/count-text.ts';
 import { nodeName } from '../../domain/node.ts';
-import { formatShortList } from '../../domain/words.ts';
 import type { ClusterFeed } from '../feed.ts';
 import { runWithTimeout } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';

@@ -12,8 +12,13 @@ import {
   type SnapshotOwner,
 } from '../../domain/snapshot-names.ts';
 import { type DatedSnapshot, findOutdatedSnapshots, isDatedInFuture } from '../../domain/snapshot-order.ts';
-import { makePrivateFolderSync, pathExistsSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
-import { explainError } from '../../text/file-words.ts';
+import {
+  makePrivateFolderSync,
+  pathExistsSync,
+  tryReadJsonFile,
+  writeTextAtomically,
+} from '../../run-step/durable-files.ts';
+import { explainError } from '../../text/file-text.ts';
 import { readSnapshotRevision } from '../etcd-database.ts';
 import {
   describeExistingFile,
@@ -23,7 +28,7 @@ import {
   type SnapshotJob,
   takeEtcdSnapshot,
   type VerifiedSnapshot,
-} from '../snapshot-file.ts';
+} from '../etcd-snapshot-file.ts';
 
 export interface BackupJob extends Omit<SnapshotJob, 'path'> {
   /** An absolute path to a folder, in which the snapshot is named by date and revision, or to the file itself. */

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
 import { Decrypter, Encrypter } from 'age-encryption';
 import type { RunSnapshot } from '../../domain/run/types.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { decodeArmoredFile, detectAgeFormat } from './age-format.ts';
 
 /** Returns a description of the problem, or null if the recipient is usable. */

@@ -1,14 +1,14 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import type { RestoreCommandHistory } from '../../domain/recovery/restore-orders.ts';
+import type { RestoreCommandHistory } from '../../domain/recovery/restore-history.ts';
 import {
   emptyRestoreAnswers,
   type RestoreAnswers,
   restoreRisks,
   restoreTimeoutsMs,
 } from '../../domain/recovery/restore-state.ts';
-import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable-files.ts';
 
 const answersFileSchema = z.object({
   version: z.literal(1),

@@ -1,11 +1,11 @@
 import type { KubernetesReleaseList } from '../../domain/kubernetes-releases.ts';
-import { getMinorVersion } from '../../domain/minors.ts';
+import { getMinorVersion } from '../../domain/minor-versions.ts';
 import {
   extractStableVersions,
   listLatestPatches,
   listMinorsToFetch,
   parseWithdrawnVersions,
-} from '../../domain/releases/listed.ts';
+} from '../../domain/releases/fetched.ts';
 
 interface RequestFailure {
   readonly problem: string;

@@ -5,10 +5,10 @@ import {
   extractStableVersions,
   withFetchedKubeReleases,
   withFetchedTalosReleases,
-} from '../../domain/releases/listed.ts';
+} from '../../domain/releases/fetched.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
-import { explainError } from '../../text/file-words.ts';
+import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable-files.ts';
+import { explainError } from '../../text/file-text.ts';
 import { type Downloader, fetchKubernetesReleases, fetchTalosReleases } from './read-lists.ts';
 
 const day = z.iso.date();

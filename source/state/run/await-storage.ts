@@ -1,12 +1,8 @@
 import { evaluateStorageWait, listReducedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep } from '../../domain/run/turn.ts';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
-import {
-  type FirstStatusTimes,
-  type StorageBlocker,
-  summarizeStorageBlockers,
-} from '../../domain/storage/obstacles.ts';
-import { explainError } from '../../text/file-words.ts';
+import { type FirstStatusTimes, type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/blockers.ts';
+import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
 

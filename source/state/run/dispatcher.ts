@@ -1,7 +1,7 @@
-import { advanceRun } from '../../domain/run/machine.ts';
+import { advanceRun } from '../../domain/run/state-machine.ts';
 import type { RunEvent, RunState, RunTransition } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import type { JournalEntry } from './journal.ts';
 
 /**

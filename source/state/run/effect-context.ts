@@ -1,8 +1,8 @@
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunEffect, RunEvent, RunNodeObservation, RunPlanNode, RunState } from '../../domain/run/types.ts';
-import type { StatusReporter } from './hands.ts';
+import type { StatusReporter } from './effect-handlers.ts';
 import type { RunDependencies } from './run-tools.ts';
-import type { StepHandler } from './step-hand.ts';
+import type { StepHandler } from './step-handler.ts';
 
 /** Manages the background tasks of a run. Each task has a unique name and an abort signal. */
 export interface BackgroundTasks {

@@ -1,15 +1,15 @@
-import { isRunDrainingNode } from '../../domain/run/left-running.ts';
-import { getCurrentStep } from '../../domain/run/turn.ts';
+import { isRunDrainingNode } from '../../domain/run/leftovers.ts';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { startStorageWait } from './await-storage.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
+import type { StatusReporter, StepCheckResult } from './effect-handlers.ts';
 import { runFinalCheck } from './final-check.ts';
 import { createOutageGuard, createQuestionExpiry, type OutageGuard } from './guards.ts';
-import type { StatusReporter, StepCheckResult } from './hands.ts';
+import { createRunNodeWatcher } from './node-watcher.ts';
 import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
-import { createRunNodeWatcher } from './watching.ts';
 
 /**
  * Watches a trial configuration while the user decides whether to keep it, because somebody else may change the node,

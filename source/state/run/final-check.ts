@@ -1,7 +1,7 @@
 import { type FinalCheckRound, nextFinalCheckRound } from '../../domain/run/final-check.ts';
 import type { RunState } from '../../domain/run/types.ts';
-import { summarizeProblems } from '../../domain/storage/obstacles.ts';
-import { explainError } from '../../text/file-words.ts';
+import { summarizeProblems } from '../../domain/storage/blockers.ts';
+import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { readRunStorage, storagePollIntervalMs } from './await-storage.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';

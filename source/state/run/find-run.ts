@@ -1,9 +1,9 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { describeRunTask, infoByAction } from '../../domain/run/kinds.ts';
-import { getKubeUpgrade } from '../../domain/run/turn.ts';
+import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import type { RunState, RunTask } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { listJournalFiles, type RunRecord, readJournal } from './journal.ts';
 import { isLockedByOtherProcess } from './lock.ts';

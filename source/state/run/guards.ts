@@ -4,15 +4,15 @@ import {
   findLastCopyBlockers,
   findNodeStorageBlockers,
 } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/turn.ts';
+import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
-import { type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
-import { explainError } from '../../text/file-words.ts';
+import { type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/blockers.ts';
+import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
-import type { StatusReporter } from './hands.ts';
-import type { StepTarget } from './step-hand.ts';
+import type { StatusReporter } from './effect-handlers.ts';
+import type { StepTarget } from './step-handler.ts';
 
 /** Tracks the age of the checks behind a question, because old checks must not confirm anything. */
 interface QuestionExpiry {

@@ -13,9 +13,9 @@ import {
 import path from 'node:path';
 import type { z } from 'zod';
 import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
-import { makePrivateFolderSync, syncFolder, writeAll } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, syncFolder, writeAll } from '../../run-step/durable-files.ts';
 import { AppError } from '../../text/errors.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import {
   journalEntrySchema,
   journalHeaderSchema,

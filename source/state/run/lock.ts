@@ -1,7 +1,12 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { linkSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { makePrivateFolderSync, syncFolder, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable.ts';
+import {
+  makePrivateFolderSync,
+  syncFolder,
+  tryReadJsonFile,
+  writeJsonAtomically,
+} from '../../run-step/durable-files.ts';
 import {
   getProcessIdentity,
   getProcessStatus,
@@ -9,7 +14,7 @@ import {
   parseProcessIdentity,
 } from '../../run-step/process-identity.ts';
 import { AppError } from '../../text/errors.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 
 /** This lock guards changes to a cluster, on this machine and wherever the state directory is shared. */

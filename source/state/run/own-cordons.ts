@@ -2,7 +2,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
-import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable-files.ts';
 
 /** The file lists the cordons that our own runs have left behind, for all clusters. */
 const cordonsFileSchema = z.object({ cordons: z.array(z.object({ clusterId: z.string(), address: z.string() })) });

@@ -1,10 +1,10 @@
 import { isDrainedByTalos, shouldLeaveCordonToTalos } from '../../domain/run/drain-first.ts';
-import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/turn.ts';
+import { getCurrentStep, shouldDrainForKubelet } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { OutageGuard } from './guards.ts';
-import type { StepTarget } from './step-hand.ts';
+import type { StepTarget } from './step-handler.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
 export const shouldDrainBeforeStep = (state: RunState): boolean =>

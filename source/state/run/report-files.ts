@@ -4,7 +4,7 @@ import {
   describeOtherCordons,
   getLeftoverCordons,
   isRunDrainingNode,
-} from '../../domain/run/left-running.ts';
+} from '../../domain/run/leftovers.ts';
 import {
   buildRunReport,
   describeDowngradeOption,
@@ -12,11 +12,11 @@ import {
   listUpgradedNodes,
   type RunReport,
 } from '../../domain/run/report.ts';
-import { formatReportMarkdown } from '../../domain/run/report-text.ts';
-import { isRunComplete } from '../../domain/run/turn.ts';
-import { writeTextAtomically } from '../../run-step/durable.ts';
-import { explainError } from '../../text/file-words.ts';
-import type { EffectHandlers } from './hands.ts';
+import { formatReportMarkdown } from '../../domain/run/report-markdown.ts';
+import { isRunComplete } from '../../domain/run/transitions.ts';
+import { writeTextAtomically } from '../../run-step/durable-files.ts';
+import { explainError } from '../../text/file-text.ts';
+import type { EffectHandlers } from './effect-handlers.ts';
 import { getJournalStateFolder } from './journal.ts';
 import { listOwnCordons, saveOwnCordons } from './own-cordons.ts';
 import type { LiveRun } from './run-progress.ts';

@@ -1,12 +1,12 @@
 import { hasRebooted } from '../../domain/run/health.ts';
-import { advanceRun, initRunState } from '../../domain/run/machine.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
+import { advanceRun, initRunState } from '../../domain/run/state-machine.ts';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
 import { getTrialDeadline } from '../../domain/run/trial.ts';
-import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunNodeObservation, RunNodeState, RunPlan, RunState } from '../../domain/run/types.ts';
 import { describeChangesWhileAway } from '../../domain/run/while-away.ts';
-import type { StatusReporter } from './hands.ts';
+import type { StatusReporter } from './effect-handlers.ts';
 import type { JournalEntry, RunRecord } from './journal.ts';
 import type { FollowedStep, NodeTurnTimes, RunActivity, RunProgress, StepMilestones } from './run-view.ts';
 

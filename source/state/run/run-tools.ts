@@ -5,7 +5,7 @@ import { followStep } from '../../run-step/follow-step.ts';
 import { startStep } from '../../run-step/start-step.ts';
 import { getStepEndTime, type StepCommand, withdrawPendingStep } from '../../run-step/step-state.ts';
 import type { AuditLog } from '../audit.ts';
-import type { EffectHandlers } from './hands.ts';
+import type { EffectHandlers } from './effect-handlers.ts';
 
 /** All values are in ms. */
 export interface RunTimings {

@@ -1,9 +1,9 @@
 import { getAutoConfirmation } from '../../domain/run/choices.ts';
-import { initRunState } from '../../domain/run/machine.ts';
+import { initRunState } from '../../domain/run/state-machine.ts';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
 import { getTrialDeadline } from '../../domain/run/trial.ts';
-import { getCurrentStep } from '../../domain/run/turn.ts';
 import type { RunEvent, RunPlan, RunState, RunTransition } from '../../domain/run/types.ts';
-import { explainError } from '../../text/file-words.ts';
+import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { createDispatcher, type Dispatcher } from './dispatcher.ts';
 import { createBackgroundTasks, type EffectContext } from './effect-context.ts';
@@ -22,7 +22,7 @@ import {
 } from './run-progress.ts';
 import type { RunDependencies } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
-import { createStepHandler, type StepHandler } from './step-hand.ts';
+import { createStepHandler, type StepHandler } from './step-handler.ts';
 
 /** The node may have started its trial timer slightly later than we know. */
 const trialEndMarginMs = 5000;

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure } from '../../domain/failure.ts';
-import { listUnavailableData } from '../../domain/health/data.ts';
+import { listUnavailableData } from '../../domain/health/storage-checks.ts';
 import { getLastValue, loadingState, withError, withValue } from '../../domain/loaded.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';

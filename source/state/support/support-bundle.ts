@@ -1,16 +1,16 @@
 import { chmod, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
-import { isAtLeastMinor } from '../../domain/minors.ts';
-import { makePrivateFolderSync, pathExistsSync, syncFolder } from '../../run-step/durable.ts';
+import { isAtLeastMinor } from '../../domain/minor-versions.ts';
+import { makePrivateFolderSync, pathExistsSync, syncFolder } from '../../run-step/durable-files.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { stripErrorPrefixes } from '../../talosctl/failures.ts';
 import type { SupportProblem } from '../../talosctl/run-client.ts';
-import { explainError, formatFileTimestamp, toFileNamePart } from '../../text/file-words.ts';
+import { explainError, formatFileTimestamp, toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
-import { readZipEntries, type ZipEntry } from './zip-names.ts';
+import { readZipEntries, type ZipEntry } from './zip-entries.ts';
 
 // An age file (https://age-encryption.org/v1) has header lines, a nonce, and 64 KiB chunks with a tag each.
 const ageHeaderPrefix = 'age-encryption.org/v1\n';

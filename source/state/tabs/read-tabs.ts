@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import type { Failure } from '../../domain/failure.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { getMinorVersion } from '../../domain/minors.ts';
+import { getMinorVersion } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isSingleNodeCommand } from '../../talosctl/commands.ts';

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../../domain/failure.ts';
 import { getLastValue, type Loaded, loadingState, withError, withValue } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minors.ts';
+import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { TalosVersionRange } from '../../talosctl/tabs/part.ts';
 import { getPart, type PartName, type PartRequest, type PartValue } from '../../talosctl/tabs/parts.ts';

@@ -3,7 +3,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { hashText } from '../../domain/hash.ts';
 import { getNoteEndTime, maxTimelineAgeMs, periodKinds, type TimelineNote } from '../../domain/timeline/notes.ts';
-import { makePrivateFolderSync, writeTextAtomically } from '../../run-step/durable.ts';
+import { makePrivateFolderSync, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import type { ClusterState } from '../cluster.ts';
 

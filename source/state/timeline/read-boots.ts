@@ -1,8 +1,8 @@
-import { isAtLeastMinor } from '../../domain/minors.ts';
+import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import { parseBoots } from '../../domain/timeline/boots.ts';
 import type { PastBoot } from '../../domain/timeline/types.ts';
 import type { FailoverChannel } from '../channel.ts';
-import { readSavedKernelLog, type SavedLogProblem } from '../logs/kept-log.ts';
+import { readSavedKernelLog, type SavedLogProblem } from '../logs/saved-kernel-log.ts';
 
 interface ReadBootsOptions {
   /** This is a version such as "v1.13.1", or null if it is unknown. */

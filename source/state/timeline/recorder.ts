@@ -15,14 +15,14 @@ import {
   type WatchState,
 } from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
-import { selectHealthByKey } from '../changes/tell-changes.ts';
+import { selectHealthByKey } from '../changes/report-changes.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectLiveProblems } from '../findings.ts';
+import { isClusterFullyRead } from '../fully-read.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
-import { isClusterFullyRead } from '../settled.ts';
 import type { ClusterStore } from '../store.ts';
-import { createHistoryReader, type HistoryReaderOptions } from './ask-machines.ts';
-import { openNoteStore } from './notebook.ts';
+import { createHistoryReader, type HistoryReaderOptions } from './history-reader.ts';
+import { openNoteStore } from './note-store.ts';
 
 export interface TimelineRecorderOptions extends HistoryReaderOptions {
   readonly cluster: ClusterStore;

@@ -3,7 +3,7 @@ import type {
   ManifestsOutcome,
   ManifestsProgress,
   ManifestsPrompter,
-} from '../../domain/upgrade-k8s/manifests-guide.ts';
+} from '../../domain/upgrade-k8s/manifests-prompter.ts';
 import { AppError } from '../../text/errors.ts';
 
 /** Drives the update of the manifests that Talos deploys. */

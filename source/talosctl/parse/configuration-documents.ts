@@ -1,6 +1,6 @@
 import * as YAML from 'yaml';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
-import { isPlainObject } from '../../domain/fields.ts';
+import { isPlainObject } from '../../domain/plain-object.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** This limit is in characters. Even configurations with long manifests are only a few hundred kB. */

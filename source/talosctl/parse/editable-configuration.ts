@@ -1,5 +1,5 @@
 import * as YAML from 'yaml';
-import { isPlainObject } from '../../domain/fields.ts';
+import { isPlainObject } from '../../domain/plain-object.ts';
 import { hiddenSecretText, withoutSecrets } from '../../domain/tabs/secrets.ts';
 import { type ConfigurationParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
 import {

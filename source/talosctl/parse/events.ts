@@ -1,6 +1,6 @@
 import { type MachineEvent, mergeEvents } from '../../domain/tabs/events.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
-import { quoteOutput } from './not-understood.ts';
+import { quoteOutput } from './quote-output.ts';
 import { getFirstCellLine } from './table.ts';
 
 /** An event says what changed, not the current state, so it is only a hint about what to read again. */

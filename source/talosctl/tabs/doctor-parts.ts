@@ -7,7 +7,7 @@ import type {
   OomAction,
   ServiceHistory,
   VirtualIpSpec,
-} from '../../domain/doctor/patient.ts';
+} from '../../domain/doctor/diagnosed-node.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { readBootedEntry } from '../parse/boot-entries.ts';
 import { messageSchema, type ResourceReader, textSchema } from '../parse/resources.ts';

@@ -1,7 +1,7 @@
 import type { WriteStream } from 'node:tty';
 import { type TerminalOutput, withOverrides } from '../output.ts';
-import type { PaintThrottle } from '../paint-pace.ts';
-import { diffFrames, type Frame } from './difference.ts';
+import type { PaintThrottle } from '../paint-throttle.ts';
+import { diffFrames, type Frame } from './frame-diff.ts';
 import { classifyInkWrite, leaveAltScreenSequence, showCursorSequence } from './ink-writes.ts';
 import { emptyLine, type PaintedLine, parsePaintedLine, type Theme } from './line.ts';
 

@@ -1,14 +1,14 @@
-import { isActionInProgress } from '../../domain/actions/machine.ts';
 import { describeStepPurpose } from '../../domain/actions/purpose.ts';
+import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, fitToWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { type ConfirmPrompt, defineConfirmField, formatConfirmHint } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import { keyHintLines } from '../text/key-lines.ts';
 import { blankLine, type Line, span, statusGlyphs, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 import { getSpinnerFrame } from '../text/progress.ts';

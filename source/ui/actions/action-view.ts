@@ -1,11 +1,11 @@
-import { isActionInProgress } from '../../domain/actions/machine.ts';
+import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState, ActionStep, ActionStepProgress } from '../../domain/actions/types.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
 import { initialPageViewState, type PageViewState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getFocus, type ViewStore } from '../core/view-state.ts';
 import { getPageViewState } from '../pages/commands.ts';
-import type { PromptPageAdapter } from '../pages/silence.ts';
+import type { PromptPageAdapter } from '../pages/key-hold.ts';
 import type { Tone } from '../text/lines.ts';
 
 export interface StepWithProgress {

@@ -1,5 +1,5 @@
 import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
-import { formatKey } from '../../domain/own-keys.ts';
+import { formatKey } from '../../domain/custom-keys.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';

@@ -1,8 +1,8 @@
-import { isActionInProgress } from '../../domain/actions/machine.ts';
+import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { serviceLogSource } from '../../domain/logs/source.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { explainUnsupportedVerb, type ServiceVerb } from '../../domain/service-verbs.ts';
 import { defineKeyAction, type Screen } from '../core/screen.ts';

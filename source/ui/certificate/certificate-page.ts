@@ -1,5 +1,5 @@
 import { describeCertificateExpiry, formatRemainingValidity } from '../../domain/age.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { talosconfigPlaceholder } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -9,7 +9,7 @@ import type { KeyboardFocus } from '../core/view-state.ts';
 import { openPage, openPageField } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import { blankLine, type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
 
 /** The renewal key only works in these panes, although the header shows the expiry date everywhere. */

@@ -1,6 +1,6 @@
 import { Box } from 'ink';
 import { type ReactElement, useRef } from 'react';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { ListPageContent } from '../format/layout.ts';
 import { getRowsAroundCursor, layoutListPage } from '../format/layout.ts';
 import { blankLine, type Line } from '../text/lines.ts';

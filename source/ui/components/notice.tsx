@@ -1,11 +1,11 @@
 import { Text } from 'ink';
 import type { ReactElement } from 'react';
+import { andMore } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { EtcdSummary } from '../../domain/etcd.ts';
 import { assessEtcd } from '../../domain/health/cluster.ts';
 import { isClientSideFailure } from '../../domain/health.ts';
 import { nodeName } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { andMore } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherHealthReasons, selectUnavailableData } from '../../state/findings.ts';
 import {

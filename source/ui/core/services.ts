@@ -3,7 +3,7 @@ import { getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
 import { fitToWidth } from '../../text/width.ts';
-import { formatClockTime } from '../../views/words.ts';
+import { formatClockTime } from '../../views/format.ts';
 import { type Line, span, toLine } from '../text/lines.ts';
 import type { Screen } from './screen.ts';
 

@@ -3,12 +3,12 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
-import { selectNodeAddresses, selectVisibleNodes } from '../format/rows.ts';
+import { selectNodeAddresses, selectVisibleNodes } from '../format/node-rows.ts';
 import type { LogReader } from './log-view.ts';
 import type { Screen } from './screen.ts';
 import { getCursorIndex, type ViewState, type ViewStore } from './view-state.ts';
 
-/** Gives read-only, rate-limited access to the engine's store (source/terminal/commit-gate.ts). */
+/** Gives read-only, rate-limited access to the engine's store (source/terminal/throttled-store.ts). */
 export interface ClusterSource {
   getState(): ClusterState;
   subscribe(listener: () => void): () => void;

@@ -1,7 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogSource } from '../../domain/logs/source.ts';
 import { defaultTableSharePercent, type Pane, panesInTabOrder } from '../format/layout.ts';
-import { inventoryOrderSort, type NodeSort } from '../format/rows.ts';
+import { inventoryOrderSort, type NodeSort } from '../format/node-rows.ts';
 import type { TextFieldState } from '../input/text-field.ts';
 import type { SupportBundleRequest } from './data-sources.ts';
 import { initialLogPicker, initialLogView, type LogPickerState, type LogView } from './log-view.ts';

@@ -1,3 +1,4 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { isSingleIpAddress, parseEndpointHost, withLeadingV } from '../../domain/deploy/addresses.ts';
 import {
   buildDefaultChoices,
@@ -9,7 +10,6 @@ import {
   listChosenControlPlanes,
 } from '../../domain/deploy/choices.ts';
 import { type ChoiceProblem, validateDeployChoices } from '../../domain/deploy/problems.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { Screen } from '../core/screen.ts';
 import { choiceDetailLines, choiceLines, submitChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState } from '../pages/commands.ts';

@@ -1,9 +1,9 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { buildDefaultChoices, buildPreparedChoices, type DeployChoices } from '../../domain/deploy/choices.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
 import type { DeployedMachine } from '../../domain/deploy/next-step.ts';
 import { isChangedDeployFile } from '../../domain/deploy/patches.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { type DeployState, listDeployedMachines } from '../../state/deploy/deploy-state.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -20,7 +20,7 @@ import {
   toggleFullDetails,
   updatePageView,
 } from '../pages/commands.ts';
-import type { PromptPageAdapter } from '../pages/silence.ts';
+import type { PromptPageAdapter } from '../pages/key-hold.ts';
 import { deployChoiceRows, getChoicesContext } from './choices-page.ts';
 import { getDeploySession } from './deploy-view.ts';
 

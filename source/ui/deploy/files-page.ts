@@ -1,6 +1,6 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
 import { type DeployFile, isChangedDeployFile, isNewDeployFile } from '../../domain/deploy/patches.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import type { DeploySource, Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';

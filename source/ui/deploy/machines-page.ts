@@ -1,3 +1,5 @@
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { listOtherCustomizations } from '../../domain/deploy/extensions.ts';
 import {
   type BareMachine,
@@ -10,9 +12,7 @@ import {
   listInstallDisks,
 } from '../../domain/deploy/machine.ts';
 import { deployStateTexts } from '../../domain/deploy/next-step.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { isLinkUp, isVirtualLink } from '../../domain/tabs/network.ts';
-import { pluralize } from '../../domain/words.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import { fitToWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';

@@ -6,7 +6,7 @@ import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import { blankLine, span, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 import { progressLines } from '../text/progress.ts';
 import { getDeployQuestion, getSelectedDeployMachine, openDeployConfirm } from './commands.ts';

@@ -1,10 +1,10 @@
+import { actionKeyLabel, formatKey } from '../../domain/custom-keys.ts';
 import { hasDisk, hasTalosPartitions } from '../../domain/deploy/machine.ts';
 import { type DeployStep, deployStateTexts } from '../../domain/deploy/next-step.ts';
-import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import { blankLine, type Line, wrapHanging } from '../text/lines.ts';
 import { resultSummaryLines } from '../text/summary.ts';
 import { alreadyInstalledText } from './deploy-view.ts';

@@ -1,6 +1,6 @@
+import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
+import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/evidence-line.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
-import type { DiagnosedNode } from '../../domain/doctor/patient.ts';
-import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/witness-line.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { formatLogTime } from '../../domain/logs/times.ts';

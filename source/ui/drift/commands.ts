@@ -1,8 +1,8 @@
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import { pluralize } from '../../domain/words.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import { defineKeyAction, type Screen } from '../core/screen.ts';

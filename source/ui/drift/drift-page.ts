@@ -1,9 +1,9 @@
 import { isTalosUpgradeDifference } from '../../domain/apply/differences.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { assignmentLines, reassignHint } from '../../domain/drift/assignment.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getShortHostname } from '../../domain/drift/match-nodes.ts';
 import { findOlderSide, getFolderVersionUpdate, isSchematicDifference } from '../../domain/drift/meaning.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import { memoize } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -22,7 +22,7 @@ import {
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import { type Line, labelledLines } from '../text/lines.ts';
 import { createViewPage } from '../views/view-page.ts';
 import { getSelectedRowPatch } from './commands.ts';

@@ -1,4 +1,5 @@
 import { formatTimeSince, formatUptime, parseBootTime } from '../../domain/age.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
 import { type EtcdMember, type EtcdSummary, findEtcdMemberId } from '../../domain/etcd.ts';
 import { countServices, type Health } from '../../domain/health.ts';
@@ -13,8 +14,7 @@ import {
   type NodeRecord,
   type NodeRole,
 } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { getMemoryPercent } from '../../domain/steady.ts';
+import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { memoize, selectNodeVerdict } from '../../state/selectors.ts';
 import { truncateMiddle } from '../../text/width.ts';
 

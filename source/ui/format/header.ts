@@ -1,9 +1,9 @@
 import { describeExpiry } from '../../domain/age.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { describeTooFewRead, type EtcdSummary } from '../../domain/etcd.ts';
 import type { Health } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { type ReleaseNotice, releaseBadgeVariants, shouldShowNotice } from '../../domain/releases/notices.ts';
-import { pluralize } from '../../domain/words.ts';
 import type { ClusterState, JumpHostConnection } from '../../state/cluster.ts';
 import { selectClusterVerdict } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';

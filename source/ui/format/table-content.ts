@@ -13,7 +13,7 @@ import {
   selectDriftTexts,
 } from './cells.ts';
 import { layoutNodeColumns, type NodeColumn, preferredNameWidth } from './columns.ts';
-import { type FilterAndSort, getSortArrow, type NodeSort, selectVisibleNodes } from './rows.ts';
+import { type FilterAndSort, getSortArrow, type NodeSort, selectVisibleNodes } from './node-rows.ts';
 
 /** The content of the whole table, independent of scrolling. `shown` and `cells` have one entry per row. */
 interface TableContent {

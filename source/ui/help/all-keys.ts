@@ -1,10 +1,10 @@
-import { formatKey } from '../../domain/own-keys.ts';
+import { formatKey } from '../../domain/custom-keys.ts';
 import { fitToWidth, splitGraphemes, wrapWords } from '../../text/width.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
 import { blankLine, type Line, span, toLine } from '../text/lines.ts';
+import { getKeyGroups, type KeyGroup, keyGroupByFocus, keyGroups } from './key-groups.ts';
 import { listBindingsByUsage } from './key-order.ts';
-import { getKeyGroups, type KeyGroup, keyGroupByFocus, keyGroups } from './key-words.ts';
 
 const keyColumnWidth = 16;
 

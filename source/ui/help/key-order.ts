@@ -1,6 +1,6 @@
 import type { KeyBinding } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
-import { getKeyGroups } from './key-words.ts';
+import { getKeyGroups } from './key-groups.ts';
 
 /** The ID does not change when the user rebinds keys, because a binding without a name has fixed keys. */
 export const getBindingId = ({ name, keys }: KeyBinding): string => name ?? keys[0] ?? '';

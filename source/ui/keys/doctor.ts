@@ -1,9 +1,9 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { type FindingFix, listRemedyCommands } from '../../domain/doctor/finding.ts';
 import { getMuteId } from '../../domain/doctor/mute.ts';
 import { findingNames } from '../../domain/finding-kinds.ts';
 import { kernelLogSource, serviceLogSource } from '../../domain/logs/source.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';

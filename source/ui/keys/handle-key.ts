@@ -1,4 +1,4 @@
-import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel, formatKey } from '../../domain/custom-keys.ts';
 import { runActionByKey } from '../actions/actions-page.ts';
 import type { FieldState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';

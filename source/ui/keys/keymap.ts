@@ -13,7 +13,7 @@ import { pageNames, tabPages } from '../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { findServicesBlocker } from '../core/services.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
-import { cycleSortColumn, reverseSort } from '../format/rows.ts';
+import { cycleSortColumn, reverseSort } from '../format/node-rows.ts';
 import { isTextKey, type KeyName } from '../input/keys.ts';
 import { createTextFieldState } from '../input/text-field.ts';
 import { kubeconfigBindings } from '../kubeconfig/kubeconfig-page.ts';

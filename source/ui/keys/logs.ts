@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { focusPane } from '../core/commands.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import type { KeyboardFocus, ViewState } from '../core/view-state.ts';

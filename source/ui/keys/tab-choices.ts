@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { ProcessSortKey } from '../../domain/tabs/processes.ts';
 import type { SheetRow } from '../../views/sheet.ts';
 import {

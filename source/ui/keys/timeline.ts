@@ -1,5 +1,5 @@
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
-import { isActiveSince } from '../../views/timeline/words.ts';
+import { isActiveSince } from '../../views/timeline/format.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { openLogAt } from '../logs/open-at.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
 import { type WizardPage, wizardPages, wizardStepPages } from '../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
@@ -36,7 +36,6 @@ import {
   updateReleases,
 } from '../upgrade/commands.ts';
 import { copyUpgradeCommands } from '../upgrade/commands-page.ts';
-import { discardKubernetesPlan, getKubernetesPlan } from '../upgrade/kubernetes/chosen.ts';
 import {
   chooseKubernetesTarget,
   findKubernetesBlocker,
@@ -46,6 +45,7 @@ import {
 } from '../upgrade/kubernetes/commands.ts';
 import { manifestsBindings } from '../upgrade/kubernetes/manifests-page.ts';
 import { getOptionAtCursor } from '../upgrade/kubernetes/plan-pages.ts';
+import { discardKubernetesPlan, getKubernetesPlan } from '../upgrade/kubernetes/planned-upgrade.ts';
 import { getCheckAtCursor } from '../upgrade/preflight-page.ts';
 
 const descriptionByPage: Readonly<Record<WizardPage, string>> = {

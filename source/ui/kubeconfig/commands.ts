@@ -1,6 +1,6 @@
+import { describeWrittenFile } from '../../domain/kubeconfig/messages.ts';
 import { validateContextName } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
-import { describeWrittenFile } from '../../domain/kubeconfig/words.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { KubeconfigFormValues } from '../core/data-sources.ts';

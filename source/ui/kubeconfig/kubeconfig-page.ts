@@ -1,12 +1,12 @@
-import { isKubeconfigUpToDate } from '../../domain/kubeconfig/plan-kubeconfig.ts';
-import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import {
   describeCertExpiry,
   describeKubeconfigPlan,
   getServerWarning,
   listSideEffects,
-} from '../../domain/kubeconfig/words.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+} from '../../domain/kubeconfig/messages.ts';
+import { isKubeconfigUpToDate } from '../../domain/kubeconfig/plan-kubeconfig.ts';
+import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

@@ -1,7 +1,7 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
 import type { LogLinePosition } from '../../domain/logs/order.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { sliceColumns } from '../../text/width.ts';
 import { initialLogView, isSameLinePosition, type LogView } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';

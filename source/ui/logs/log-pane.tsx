@@ -3,7 +3,7 @@ import { memo, type ReactElement, useMemo } from 'react';
 import type { LogLinePosition } from '../../domain/logs/order.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
-import { getUnresponsiveAdvice } from '../../views/words.ts';
+import { getUnresponsiveAdvice } from '../../views/format.ts';
 import { PaneLines, type PaneProps, TitleRule } from '../components/lines.tsx';
 import { getTextWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
 import { isSameLinePosition, type LogView, type VisibleLogPage } from '../core/log-view.ts';

@@ -6,7 +6,7 @@ import {
   type LogSource,
   serviceLogSource,
 } from '../../domain/logs/source.ts';
-import { getBootTime } from '../../domain/on-the-way.ts';
+import { getBootTime } from '../../domain/transitions.ts';
 import type { Screen } from '../core/screen.ts';
 import { closeAllPages } from '../pages/commands.ts';
 import { resumeFollowing, updateLogView } from './commands.ts';

@@ -11,7 +11,7 @@ import {
   type ScanProgress,
   type VisibleLogPage,
 } from '../core/log-view.ts';
-import { createLogScanner, hasLogFilter, type LogScannerOptions, parseSearchPattern } from './looker.ts';
+import { createLogScanner, hasLogFilter, type LogScannerOptions, parseSearchPattern } from './scanner.ts';
 import {
   createFollowWindow,
   fillWindowFromTop,

@@ -1,13 +1,13 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { NodeInventory } from '../../domain/inventory.ts';
 import { getLoadError } from '../../domain/loaded.ts';
 import { type LogLevel, levelNames } from '../../domain/logs/level.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { failureThreshold, isUnresponsive, type NodeRecord, nodeName } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
-import { formatClockTime } from '../../views/words.ts';
+import { formatClockTime } from '../../views/format.ts';
 import type { LogReader, LogView, ScanProgress, VisibleLogPage } from '../core/log-view.ts';
 import { iterateExportPositions, listRetainedMarks } from './range.ts';
 import { buildSourceLabels, describeSources } from './source-names.ts';

@@ -1,12 +1,12 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { hasServiceFailed } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
 import type { NodeRecord, TalosService } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { formatClockTime } from '../../views/words.ts';
+import { formatClockTime } from '../../views/format.ts';
 import type { LogReader } from '../core/log-view.ts';
 import type { ViewState } from '../core/view-state.ts';
-import { hasLogFilter } from './looker.ts';
+import { hasLogFilter } from './scanner.ts';
 
 export const warningLevel: LogLevel = 3;
 

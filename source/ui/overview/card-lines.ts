@@ -1,19 +1,19 @@
 import { formatBytes } from '../../domain/bytes.ts';
+import { andMore } from '../../domain/count-text.ts';
 import { assessNodeInDetail, type HealthReason } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { staticPodNames } from '../../domain/logs/source.ts';
 import { type ClusterMeters, getNodeMeters } from '../../domain/meters/meters.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import { andMore } from '../../domain/words.ts';
 import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
-import { contactProblemText } from '../../views/words.ts';
+import { contactProblemText } from '../../views/format.ts';
 import { getServiceStatus, getServicesNotice } from '../core/services.ts';
 import { healthTones } from '../core/theme.ts';
 import { formatPercentCell, healthGlyphs, type NodeCells, unknownCellText } from '../format/cells.ts';
 import { formatBitRate } from '../format/graph.ts';
 import { blankLine, type Line, lineToText, span, type Tone, toLine } from '../text/lines.ts';
 import { graphLines } from './graph-lines.ts';
-import { type PlannedOutage, plannedOutageGlyph } from './planned.ts';
+import { type PlannedOutage, plannedOutageGlyph } from './planned-outage.ts';
 import { gaugeTones } from './row-line.ts';
 
 export interface CardInput {

@@ -9,7 +9,7 @@ import { useMouseArea } from '../components/mouse-areas.tsx';
 import { useCluster, useSelectedNode } from '../core/stores.tsx';
 import { getNodeCells } from '../format/cells.ts';
 import { nodeCardLines } from './card-lines.ts';
-import type { PlannedOutage } from './planned.ts';
+import type { PlannedOutage } from './planned-outage.ts';
 
 interface NodeCardProps {
   readonly columns: number;

@@ -5,7 +5,7 @@ import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
 import { getCursorIndex, getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
-import { selectNodeAddresses, selectVisibleNodes } from '../format/rows.ts';
+import { selectNodeAddresses, selectVisibleNodes } from '../format/node-rows.ts';
 import { isBrokenService } from '../logs/warnings-view.ts';
 
 /** Returns 0 unless the node is known to have a problem. */

@@ -3,7 +3,7 @@ import { formatTimeSpan } from '../../domain/duration.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { buildLargeLoadGraph, type ClusterMeters, getDisplayedCpu } from '../../domain/meters/meters.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import { getMemoryPercent } from '../../domain/steady.ts';
+import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { formatPercentCell, unknownCellText } from '../format/cells.ts';
 import { chooseGraphMaximum, renderGraphRows, renderMeterBar } from '../format/graph.ts';

@@ -13,11 +13,11 @@ import { selectedRowColour, selectedTintColour, stylesByTone } from '../core/the
 import { getCursorIndex } from '../core/view-state.ts';
 import { columnHeadingsLine } from '../format/columns.ts';
 import { getRowsAroundCursor } from '../format/layout.ts';
-import { describeSort, type NodeSort, selectNodeAddresses } from '../format/rows.ts';
+import { describeSort, type NodeSort, selectNodeAddresses } from '../format/node-rows.ts';
 import { buildTableContent } from '../format/table-content.ts';
 import type { Line } from '../text/lines.ts';
 import { GraphStrip, pickStripNodes } from './graph-strip.tsx';
-import type { PlannedOutage } from './planned.ts';
+import type { PlannedOutage } from './planned-outage.ts';
 import { nodeRowLine } from './row-line.ts';
 
 interface NodeRowProps {

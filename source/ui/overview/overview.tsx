@@ -4,7 +4,7 @@ import type { ScreenLayout } from '../format/layout.ts';
 import { minCardRowsForPods } from './card-lines.ts';
 import { NodeTable } from './node-table.tsx';
 import { DetailPanes } from './panes.tsx';
-import { usePlannedOutage } from './planned.ts';
+import { usePlannedOutage } from './planned-outage.ts';
 
 interface OverviewProps {
   readonly screen: Screen;

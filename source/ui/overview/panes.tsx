@@ -6,9 +6,9 @@ import { useView } from '../core/stores.tsx';
 import type { ScreenLayout } from '../format/layout.ts';
 import { LogPane } from '../logs/log-pane.tsx';
 import { NodeCard } from './card.tsx';
-import type { PlannedOutage } from './planned.ts';
+import type { PlannedOutage } from './planned-outage.ts';
 import { ServicesPane } from './services-pane.tsx';
-import { TimelinePane } from './side-pane.tsx';
+import { TimelinePane } from './timeline-pane.tsx';
 
 interface ErrorBoundaryProps {
   /** The pane's name in the error message, e.g. "the node table". */

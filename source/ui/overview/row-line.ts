@@ -2,7 +2,7 @@ import { assessNodeInDetail } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { buildLoadGraph, type ClusterMeters, getDisplayedCpu, getNodeMeters } from '../../domain/meters/meters.ts';
 import { getCachedNodeInfo, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import { getMemoryPercent } from '../../domain/steady.ts';
+import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { healthTones } from '../core/theme.ts';
@@ -10,7 +10,7 @@ import { formatPercentCell, healthGlyphs, type NodeCells, unknownCellText } from
 import { columnSeparatorText, type NodeColumn, percentWidth } from '../format/columns.ts';
 import { chooseGraphMaximum, renderMeterBar, renderSparkline } from '../format/graph.ts';
 import { type Line, type Span, span, type Tone } from '../text/lines.ts';
-import { type PlannedOutage, plannedOutageGlyph } from './planned.ts';
+import { type PlannedOutage, plannedOutageGlyph } from './planned-outage.ts';
 
 export const gaugeTones = {
   filling: 'warning',

@@ -1,9 +1,9 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
 import type { CheckStatus, PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
-import { pluralize } from '../../domain/words.ts';
 import { type Line, labelledLines, statusGlyphs, type Tone, wrapHanging } from '../text/lines.ts';
 
 /** @param name - the name of the affected node, or null if the node is obvious */

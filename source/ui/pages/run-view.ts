@@ -1,4 +1,4 @@
-import { getCurrentStep } from '../../domain/run/turn.ts';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunPlanNode, RunState, RunUserChoice } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import type { RunLogName, RunPageState } from '../core/page-states.ts';

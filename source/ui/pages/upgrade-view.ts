@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';

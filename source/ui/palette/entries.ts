@@ -1,20 +1,20 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { actionKeyLabel, formatKey } from '../../domain/own-keys.ts';
+import { actionKeyLabel, formatKey } from '../../domain/custom-keys.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { actionCatalogue } from '../actions/actions-page.ts';
 import { focusPane } from '../core/commands.ts';
 import { getTabForPage, type PageName, tabPages } from '../core/page-names.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
+import { keyGroupByFocus } from '../help/key-groups.ts';
 import { listBindingsByUsage } from '../help/key-order.ts';
-import { keyGroupByFocus } from '../help/key-words.ts';
 import { closeAllPages, closePage, getPageViewState } from '../pages/commands.ts';
 import { closeFullScreenLog, openNodeScreen, showTab } from '../tabs/commands.ts';
 import { getTabKey } from '../tabs/tab-bar.ts';
 import { getBindingSearchNames, getTabSearchNames, type PaletteEntryNames } from './names.ts';
+import { routesByFocus } from './routes.ts';
 import { type SearchableEntry, searchEntries } from './search.ts';
 import { shellOnlyCommands } from './shell-commands.ts';
-import { routesByFocus } from './ways.ts';
 
 /** An entry runs a key binding of the current view, the node table, the services pane or another page. */
 export interface PaletteEntry extends SearchableEntry {

@@ -4,8 +4,8 @@ import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { closePage, openPage, openPageField, showFieldError, updatePageView } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { shortenDescription } from '../text/briefly.ts';
 import { indentedCommandLines, type Line, span, wrapHanging } from '../text/lines.ts';
+import { shortenDescription } from '../text/shorten-description.ts';
 import { getSelectedEntry, listVisibleEntries, type PaletteEntry } from './entries.ts';
 
 export function openPalette(screen: Screen): void {

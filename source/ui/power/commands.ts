@@ -1,5 +1,5 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { PowerTask } from '../../domain/power/types.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { getTargetAddresses } from '../actions/marks.ts';

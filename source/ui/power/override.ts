@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { PowerCheck, PowerOverride } from '../../domain/power/types.ts';
 import { pickNextBlockerPerNode } from '../../domain/preflight/finding.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';

@@ -1,5 +1,5 @@
 import { getLastValue } from '../../domain/loaded.ts';
-import { compareMinors, getMinorVersion } from '../../domain/minors.ts';
+import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import { cannotUncordonMessage, isOnlyControlPlane } from '../../domain/power/going-down.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';

@@ -1,7 +1,7 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
-import { pluralize } from '../../domain/words.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { choiceDetailLines } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
@@ -9,7 +9,7 @@ import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
 import { foldedRowText, formatChecks } from '../text/check-lines.ts';
-import { dimFlagsAndHashes, fullCommandLines } from '../text/commands.ts';
+import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
 import {

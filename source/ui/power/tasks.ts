@@ -8,7 +8,7 @@ import {
   type PowerTask,
   type ResetTask,
 } from '../../domain/power/types.ts';
-import { describeWipeTargets } from '../../domain/power/wiped.ts';
+import { describeWipeTargets } from '../../domain/power/wipe-text.ts';
 import type { PowerCapabilities } from './plan.ts';
 
 export type PowerKind = PowerTask['kind'];

@@ -20,7 +20,7 @@ import {
   openPageField,
   updatePageView,
 } from '../pages/commands.ts';
-import { createKeyHold } from '../pages/silence.ts';
+import { createKeyHold } from '../pages/key-hold.ts';
 
 export type RecoveryDraft = NonNullable<RecoveryManagerState['draft']>;
 

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { formatRecoveryCommand } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -7,7 +7,7 @@ import { clusterTitle, type Screen } from '../core/screen.ts';
 import { type ChoiceRow, choiceDetailLines, choiceLines, submitChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { plannedStepLines } from '../text/commands.ts';
+import { plannedStepLines } from '../text/command-lines.ts';
 import { blankLine, toLine, wrapHanging } from '../text/lines.ts';
 import type { RecoveryDraft } from './commands.ts';
 

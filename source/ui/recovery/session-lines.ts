@@ -1,10 +1,10 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { MessageLine } from '../../domain/lines.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { RecoveryChange, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
 import { type RecoveryNote, type RecoverySession, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { capitalize } from '../actions/action-view.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import {
   blankLine,
   joinParagraphs,

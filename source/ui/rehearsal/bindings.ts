@@ -7,7 +7,7 @@ import {
   getSelectedFault,
   toggleFaultMark,
   withFaultCursorMoved,
-} from './rehearsal-view.ts';
+} from './fault-picker-state.ts';
 
 const getPickerState = (screen: Screen): FaultPickerState => screen.view.getState().rehearsal;
 

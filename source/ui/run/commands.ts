@@ -1,10 +1,10 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
-import { isInFinalCheck } from '../../domain/run/turn.ts';
+import { getRunConfirmationText } from '../../domain/run/run-text.ts';
+import { isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
-import { getRunConfirmationText } from '../../domain/run/words.ts';
 import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
 import type { RunPageState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';

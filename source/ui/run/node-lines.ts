@@ -6,9 +6,9 @@ import {
 } from '../../domain/duration.ts';
 import { infoByAction, isDownAfterTask } from '../../domain/run/kinds.ts';
 import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../domain/run/node-steps.ts';
-import { getKubeUpgrade, getTaskAt } from '../../domain/run/turn.ts';
+import { describeRunNode } from '../../domain/run/run-text.ts';
+import { getKubeUpgrade, getTaskAt } from '../../domain/run/transitions.ts';
 import type { RunNodeState, RunPlanNode } from '../../domain/run/types.ts';
-import { describeRunNode } from '../../domain/run/words.ts';
 import type { NodeTurnTimes, RunProgress } from '../../state/run/run-view.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { fitNodeNames } from '../format/cells.ts';

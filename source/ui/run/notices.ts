@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, nodeName } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import {
   formatRunTitle,
   getActionNoun,
@@ -10,10 +10,10 @@ import {
   infoByAction,
   isDownAfterTask,
 } from '../../domain/run/kinds.ts';
-import { describeRunLeftovers } from '../../domain/run/left-running.ts';
-import { getCurrentStep, getTaskAt, isInFinalCheck, isRunComplete } from '../../domain/run/turn.ts';
+import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
+import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
+import { getCurrentStep, getTaskAt, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunState } from '../../domain/run/types.ts';
-import { describeRunNode, describeRunPhase } from '../../domain/run/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { selectNodes } from '../../state/selectors.ts';

@@ -1,11 +1,9 @@
 import { formatBytes } from '../../domain/bytes.ts';
+import { formatShortList } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
-import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep, isInFinalCheck } from '../../domain/run/turn.ts';
-import type { RunPhase } from '../../domain/run/types.ts';
 import {
   describeDrainDelay,
   describeRunChoice,
@@ -13,15 +11,17 @@ import {
   describeStepCondition,
   filterSlowEvictions,
   getRunConfirmationText,
-} from '../../domain/run/words.ts';
-import { summarizeStorageBlockers } from '../../domain/storage/obstacles.ts';
-import { formatShortList } from '../../domain/words.ts';
+} from '../../domain/run/run-text.ts';
+import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
+import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
+import type { RunPhase } from '../../domain/run/types.ts';
+import { summarizeStorageBlockers } from '../../domain/storage/blockers.ts';
 import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
-import { formatClockTime } from '../../views/words.ts';
+import { formatClockTime } from '../../views/format.ts';
 import type { Screen } from '../core/screen.ts';
 import { defaultKeysByChoice, getChoiceBindingName } from '../pages/run-view.ts';
 import { formatChecks, formatFoldedRow } from '../text/check-lines.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import {
   blankLine,
   joinParagraphs,

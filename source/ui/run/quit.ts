@@ -1,6 +1,6 @@
-import { isActionInProgress } from '../../domain/actions/machine.ts';
+import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { describeUnfinishedWork, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import type { RecoveryManager } from '../../state/recovery/recoveries.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';

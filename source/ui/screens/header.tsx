@@ -17,7 +17,7 @@ import {
   upgradeHeaderPart,
   withPlannedOutageText,
 } from '../format/header.ts';
-import { isExplainedByOutage, plannedOutageGlyph, usePlannedOutage } from '../overview/planned.ts';
+import { isExplainedByOutage, plannedOutageGlyph, usePlannedOutage } from '../overview/planned-outage.ts';
 import { isWizardOpen } from '../pages/upgrade-view.ts';
 import { describeRunForHeader } from '../run/notices.ts';
 import { useRunText } from '../run/use-run.ts';

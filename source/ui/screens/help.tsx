@@ -5,7 +5,7 @@ import type { Screen } from '../core/screen.ts';
 import { useView } from '../core/stores.tsx';
 import { getDialogTextHeight } from '../format/layout.ts';
 import { allKeysHelpLines } from '../help/all-keys.ts';
-import { pageKeysHelpLines } from '../help/place-keys.ts';
+import { pageKeysHelpLines } from '../help/page-keys.ts';
 import type { Line } from '../text/lines.ts';
 
 export function helpDialogLines(screen: Screen, columns: number): readonly Line[] {

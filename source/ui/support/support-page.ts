@@ -1,12 +1,12 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { bundleContentLines, encryptionHelpText, sharingWarningText } from '../../domain/support/about.ts';
-import { describeBundle } from '../../domain/support/words.ts';
-import { pluralize } from '../../domain/words.ts';
+import { describeBundle } from '../../domain/support/bundle-summary.ts';
+import { bundleContentLines, encryptionHelpText, sharingWarningText } from '../../domain/support/bundle-texts.ts';
 import type { BundleStatus } from '../../state/support/support-bundle.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
-import { withoutRpcWrapping } from '../../views/words.ts';
+import { withoutRpcWrapping } from '../../views/format.ts';
 import { getTargetAddresses } from '../actions/marks.ts';
 import type { SupportBundlePlan, SupportBundleRequest } from '../core/data-sources.ts';
 import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
@@ -20,7 +20,7 @@ import {
 } from '../pages/choice-rows.ts';
 import { getPageViewState, openPage } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import { blankLine, type Line, span, statusGlyphs, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 
 const maxNameWidth = 30;

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import {
   type DetailLine,
@@ -8,7 +8,7 @@ import {
   splitDetailLines,
 } from '../../views/sheet.ts';
 import { columnGap, formatCell, layoutColumns, type PlacedColumn } from '../text/columns.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import { defaultLabelWidth, type Line, labelledLines, span, type Tone, wrapHanging } from '../text/lines.ts';
 
 export const tonesBySheetTone: Readonly<Record<SheetTone, Tone>> = {

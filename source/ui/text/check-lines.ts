@@ -1,5 +1,5 @@
+import { pluralize } from '../../domain/count-text.ts';
 import type { CheckStatus } from '../../domain/preflight/plan.ts';
-import { pluralize } from '../../domain/words.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type Line, span, statusGlyphs, toLine, wrapHanging } from './lines.ts';
 

@@ -1,5 +1,5 @@
+import { pluralize } from '../../domain/count-text.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
-import { pluralize } from '../../domain/words.ts';
 import { displayWidth, fitToWidth, wrapWords } from '../../text/width.ts';
 import {
   entrySubjectText,
@@ -9,7 +9,7 @@ import {
   isActiveSince,
   timelineEntryGlyph,
   timelineEntryText,
-} from '../../views/timeline/words.ts';
+} from '../../views/timeline/format.ts';
 import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 
 const toneBySeverity = { bad: 'blocked', warning: 'warning', calm: 'passed' } as const;

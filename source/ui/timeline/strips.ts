@@ -3,7 +3,7 @@ import { nodeName } from '../../domain/node.ts';
 import type { TimelineEntry } from '../../domain/timeline/types.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
-import { formatDayAndTime } from '../../views/timeline/words.ts';
+import { formatDayAndTime } from '../../views/timeline/format.ts';
 import type { Screen } from '../core/screen.ts';
 import { blankLine, type Line, span } from '../text/lines.ts';
 

@@ -1,9 +1,9 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { Screen } from '../core/screen.ts';
 import { openPageField, updatePageView } from '../pages/commands.ts';
 import { findReadOnlyBlocker, getUpgradeView, updateUpgradeChoices } from '../pages/upgrade-view.ts';
 import { undoPowerOverride } from '../power/override.ts';
-import { getKubernetesPlan } from './kubernetes/chosen.ts';
+import { getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
 import { getSelectedNodePlan, hasBothRoles } from './nodes-page.ts';
 import { getCheckAtCursor, getSelectedKubernetesCheck, listCheckOverrideWords } from './preflight-page.ts';
 

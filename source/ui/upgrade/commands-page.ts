@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
@@ -7,10 +7,10 @@ import type { PageContent } from '../pages/page.ts';
 import { listOverriddenFindings, longVerdictLabel } from '../pages/plan-lines.ts';
 import { findRunStartBlocker } from '../pages/upgrade-view.ts';
 import { findPowerStartBlocker } from '../power/commands.ts';
-import { type PlannedStepText, plannedStepLines } from '../text/commands.ts';
+import { type PlannedStepText, plannedStepLines } from '../text/command-lines.ts';
 import { type Tone, wrapHanging } from '../text/lines.ts';
-import { getKubernetesPlan, getWizardPlan } from './kubernetes/chosen.ts';
 import { describeKubernetesSteps, kubernetesScriptLines } from './kubernetes/plan-pages.ts';
+import { getKubernetesPlan, getWizardPlan } from './kubernetes/planned-upgrade.ts';
 import { upgradeTargetText } from './target-page.ts';
 
 /** A node goes down in the step that contains its own upgrade command. */

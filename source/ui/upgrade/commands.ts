@@ -1,5 +1,5 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import { wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
@@ -16,7 +16,7 @@ import {
   updateUpgradeChoices,
   updateUpgradeView,
 } from '../pages/upgrade-view.ts';
-import { discardKubernetesPlan, getKubernetesPlan } from './kubernetes/chosen.ts';
+import { discardKubernetesPlan, getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
 import { findNextProblemCheck, listPlannedPulls, listRemainingPulls } from './preflight-page.ts';
 import {
   getTargetCursorIndex,

@@ -1,3 +1,4 @@
+import { formatAllCount, pluralize } from '../../domain/count-text.ts';
 import { parseImage, parseInstallerName } from '../../domain/image-reference.ts';
 import type { ImageChoice, NodeParticipation, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
 import { describeSchematicEdits } from '../../domain/schematic-change.ts';
@@ -5,8 +6,7 @@ import {
   describeExtensionOutcome,
   describeImageOrigin,
   formatSchematicChange,
-} from '../../domain/upgrade/image-words.ts';
-import { formatAllCount, pluralize } from '../../domain/words.ts';
+} from '../../domain/upgrade/image-text.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { getCursorIndex } from '../core/view-state.ts';
@@ -15,10 +15,10 @@ import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { findingLines, listNodeFindings, pathSummaryLines, summarizeNodeFindings } from '../pages/plan-lines.ts';
 import { type ColumnLayout, columnGap, formatCell, layoutColumns } from '../text/columns.ts';
-import { dimFlagsAndHashes } from '../text/commands.ts';
+import { dimFlagsAndHashes } from '../text/command-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
-import { getKubernetesPlan } from './kubernetes/chosen.ts';
 import { kubernetesNodesContent } from './kubernetes/plan-pages.ts';
+import { getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
 
 function schematicText(choice: ImageChoice): string {
   return formatSchematicChange(choice) ?? (choice.schematicBefore === null ? 'none' : 'unchanged');

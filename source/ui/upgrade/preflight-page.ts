@@ -1,9 +1,9 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { PowerCheck } from '../../domain/power/types.ts';
 import { pickNextBlockerPerNode } from '../../domain/preflight/finding.ts';
 import type { Check, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding, ImagePullState, PlanSurvey } from '../../domain/preflight/survey.ts';
-import { pluralize } from '../../domain/words.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
@@ -17,9 +17,9 @@ import {
   isFolded,
   listUnfolded,
 } from '../text/check-lines.ts';
-import { plannedStepLines } from '../text/commands.ts';
+import { plannedStepLines } from '../text/command-lines.ts';
 import { blankLine, type Line, statusGlyphs, type Tone, toLine, wrapHanging } from '../text/lines.ts';
-import { getKubernetesPlan, getWizardPlan } from './kubernetes/chosen.ts';
+import { getKubernetesPlan, getWizardPlan } from './kubernetes/planned-upgrade.ts';
 
 interface PlannedPull {
   readonly node: NodePlan;

@@ -1,7 +1,7 @@
 import type { Screen } from '../core/screen.ts';
 import type { ViewState } from '../core/view-state.ts';
 import { getPowerPageData } from '../power/plan.ts';
-import { getWizardPlan } from './kubernetes/chosen.ts';
+import { getWizardPlan } from './kubernetes/planned-upgrade.ts';
 
 /** A refresh starts a dozen talosctl, so the pause doubles while the plan stays blocked. In ms. */
 const pauseMs = { first: 15_000, max: 120_000 };

@@ -1,14 +1,14 @@
+import { formatAllCount, pluralize } from '../../domain/count-text.ts';
 import { parseImage, type UpgradeTarget } from '../../domain/image-reference.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { isFullVersion } from '../../domain/minors.ts';
+import { isFullVersion } from '../../domain/minor-versions.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { UpgradePath } from '../../domain/preflight/plan.ts';
 import { describeReleaseTableAge, findRelease, parseVersionInput } from '../../domain/releases.ts';
-import { getKubeUpgrade } from '../../domain/run/turn.ts';
+import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { computePathForNodes, suggestTargets, type TargetSuggestion } from '../../domain/upgrade/targets.ts';
 import { suggestKubernetesVersions } from '../../domain/upgrade-k8s/offers.ts';
-import { formatAllCount, pluralize } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
@@ -19,7 +19,7 @@ import type { PageContent } from '../pages/page.ts';
 import { findingLines, shortVerdictLabel, upgradePathLines } from '../pages/plan-lines.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 import { type Line, labelledLines, lineToText, type Span, span, toLine, wrapHanging } from '../text/lines.ts';
-import { getKubernetesPlan, getWizardPlan } from './kubernetes/chosen.ts';
+import { getKubernetesPlan, getWizardPlan } from './kubernetes/planned-upgrade.ts';
 import { getNodeVersions, kubernetesPathLines, kubernetesTargetCells } from './kubernetes/targets.ts';
 
 /** A row offers a target, or lets the user type another one. */

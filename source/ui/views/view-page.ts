@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { DetailLine } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';
@@ -9,7 +9,7 @@ import { defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { getFilteredViewTable, getViewInput, getViewReadings, getViewRowAtCursor } from '../pages/view-table.ts';
 import { cursorIndentSpan, getSectionLines, getSheetTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
-import { fullCommandLines } from '../text/commands.ts';
+import { fullCommandLines } from '../text/command-lines.ts';
 import { keyHintLines } from '../text/key-lines.ts';
 import { blankLine, type Line, span, type Tone, wrapHanging } from '../text/lines.ts';
 import { previewViewAction } from './commands.ts';

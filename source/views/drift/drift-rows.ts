@@ -1,3 +1,5 @@
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
@@ -11,8 +13,6 @@ import {
   type PartialReadReason,
 } from '../../domain/drift/drift-state.ts';
 import type { PendingConfigKind } from '../../domain/drift/node-drift.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
-import { pluralize } from '../../domain/words.ts';
 
 export type DriftFinding =
   | { readonly kind: 'difference'; readonly difference: ConfigDifference }

@@ -1,4 +1,6 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
+import { formatShortList, pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { assignmentLines, configSnippetLines, type PatchAssignments } from '../../domain/drift/assignment.ts';
 import { type ConfigDifference, formatConfigLocation, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import {
@@ -13,18 +15,16 @@ import {
 import { explainDifference, findOlderSide, getEffectTiming } from '../../domain/drift/meaning.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
-import { formatShortList, pluralize } from '../../domain/words.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth } from '../../text/width.ts';
+import { formatClockTime } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
 import { configValueLines, shortenValuePair } from '../value-lines.ts';
 import type { CommandReport, ViewDefinition, ViewInput } from '../view.ts';
-import { formatClockTime } from '../words.ts';
 import {
   type DriftRow,
   driftCountsText,

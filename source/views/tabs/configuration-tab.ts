@@ -1,16 +1,16 @@
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { type ConfigDifference, formatKeyPath, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { explainDifference } from '../../domain/drift/meaning.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import type { ConfigurationText } from '../../domain/tabs/secrets.ts';
-import { pluralize } from '../../domain/words.ts';
 import { memoize } from '../../state/selectors.ts';
 import { createLineFinder } from '../../talosctl/parse/configuration-documents.ts';
 import type { DetailLine, SheetRow } from '../sheet.ts';
 import { configValueText, shortenValuePair } from '../value-lines.ts';
+import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { getPartRequestKey, partRequest } from './wanted.ts';
 import { yamlRows } from './yaml-rows.ts';
 
 /** Line numbers start at 1. */

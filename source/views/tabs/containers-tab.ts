@@ -1,4 +1,5 @@
 import { formatBytes } from '../../domain/bytes.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
 import { getLastValue, getLoadError, loadingState } from '../../domain/loaded.ts';
 import { parseContainerId } from '../../domain/logs/source.ts';
@@ -20,12 +21,11 @@ import {
   type PodSortKey,
   sumContainerReports,
 } from '../../domain/tabs/pods.ts';
-import { pluralize } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
+import { cpuColumn, cpuUsageText, getLastTwoReadings, unknownText } from '../format.ts';
 import type { SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { cpuColumn, cpuUsageText, getLastTwoReadings, unknownText } from '../words.ts';
+import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition } from './tab.ts';
-import { getPartRequestKey, partRequest } from './wanted.ts';
 
 const buildContainerColumns = (first: string, more: readonly SheetColumn[] = []): readonly SheetColumn[] => [
   { title: first, grows: true, min: 44, max: 64, isName: true },

@@ -1,4 +1,5 @@
 import { formatTimeSince } from '../../domain/age.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { checkApiServer } from '../../domain/doctor/api-server.ts';
 import { runBasicNodeChecks } from '../../domain/doctor/diagnose.ts';
 import type { DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts';
@@ -11,13 +12,12 @@ import {
   listRemedyCommands,
 } from '../../domain/doctor/finding.ts';
 import { isUnresponsive } from '../../domain/node.ts';
-import { pluralize } from '../../domain/words.ts';
 import { selectProblems } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
-import { getFindingStyle, getMostSevereStyle } from '../finding-signs.ts';
+import { getFindingStyle, getMostSevereStyle } from '../finding-styles.ts';
 import type { DetailLine, LinkTarget, SheetRow } from '../sheet.ts';
+import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { getPartRequestKey, partRequest } from './wanted.ts';
 
 const diagnosticPartNames = ['diagnostics', 'mounts', 'volumes', 'links', 'timeStatus', 'timeCheck'] as const;
 

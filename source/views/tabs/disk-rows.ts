@@ -1,4 +1,5 @@
 import { formatBytes } from '../../domain/bytes.ts';
+import { joinFirst } from '../../domain/count-text.ts';
 import {
   type DiskHealth,
   type DiskView,
@@ -8,9 +9,8 @@ import {
   type VolumeStatus,
 } from '../../domain/disks.ts';
 import type { FileSystem, FullnessLevel } from '../../domain/file-systems.ts';
-import { joinFirst } from '../../domain/words.ts';
+import { shortenHashes, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
-import { shortenHashes, unknownText } from '../words.ts';
 
 export const diskSizeText = (bytes: number | null): string => (bytes === null ? unknownText : formatBytes(bytes));
 

@@ -1,3 +1,4 @@
+import { pluralize } from '../../domain/count-text.ts';
 import {
   buildDiskViews,
   type DiskView,
@@ -7,11 +8,10 @@ import {
 } from '../../domain/disks.ts';
 import { type FileSystem, getFullnessExemption, listFileSystems } from '../../domain/file-systems.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minors.ts';
+import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import { pluralize } from '../../domain/words.ts';
+import { explainMissingValue } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { explainMissingValue } from '../words.ts';
 import {
   diskColumns,
   diskRows,
@@ -27,8 +27,8 @@ import {
   volumeProblemTone,
   volumeRows,
 } from './disk-rows.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 
 const mountColumns: readonly SheetColumn[] = [
   { title: 'MOUNTED ON', grows: true, max: 44, isName: true },

@@ -1,9 +1,9 @@
 import { getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { formatEventKind, getEventSeverity, type MachineEvent } from '../../domain/tabs/events.ts';
+import { formatMoment } from '../format.ts';
 import type { SheetColumn, SheetRow } from '../sheet.ts';
-import { formatMoment } from '../words.ts';
+import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition } from './tab.ts';
-import { getPartRequestKey, partRequest } from './wanted.ts';
 
 const eventColumns: readonly SheetColumn[] = [
   { title: 'TIME' },

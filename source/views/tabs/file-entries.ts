@@ -11,8 +11,8 @@ import {
   type SizedEntry,
   sortFileEntries,
 } from '../../domain/tabs/files.ts';
+import { formatClockTime, formatLocalDate, unknownText } from '../format.ts';
 import type { DetailLine } from '../sheet.ts';
-import { formatClockTime, formatLocalDate, unknownText } from '../words.ts';
 import type { TabInput } from './tab.ts';
 
 /** Formats the time in the local time zone, e.g. "2026-12-18 01:33". */

@@ -9,8 +9,8 @@ import {
   joinFolderPath,
   type SizedEntry,
 } from '../../domain/tabs/files.ts';
+import { unknownText } from '../format.ts';
 import type { DetailLine, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
-import { unknownText } from '../words.ts';
 import { styleByFullness } from './disk-rows.ts';
 import {
   entryNameText,
@@ -21,8 +21,8 @@ import {
   listSizedEntries,
   modifiedTimeText,
 } from './file-entries.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 
 function entryToJson({ entry, bytes }: SizedEntry): unknown {
   const { isWhole: _, modifiedAt, ...rest } = entry;

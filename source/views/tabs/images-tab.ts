@@ -1,4 +1,5 @@
 import { formatBytes } from '../../domain/bytes.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import {
   type ContainerImage,
@@ -7,11 +8,10 @@ import {
   type ImageSortKey,
   sortImages,
 } from '../../domain/tabs/containers.ts';
-import { pluralize } from '../../domain/words.ts';
+import { formatLocalDate, shortenHashes, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
-import { formatLocalDate, shortenHashes, unknownText } from '../words.ts';
+import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { getPartRequestKey, partRequest } from './wanted.ts';
 
 const imageColumns: readonly SheetColumn[] = [
   { title: 'IMAGE', grows: true, min: 44 },

@@ -1,3 +1,4 @@
+import { formatNameList, joinFirst } from '../../domain/count-text.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import {
   type Connection,
@@ -15,12 +16,11 @@ import {
   type SocketEndpoint,
   sortConnections,
 } from '../../domain/tabs/connections.ts';
-import { formatNameList, joinFirst } from '../../domain/words.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
+import { unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { unknownText } from '../words.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
 import type { TabChoices, TabInput } from './tab.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 
 /** Returns e.g. "88 ESTABLISHED, 12 LISTEN". */
 export const connectionStatesText = (connections: readonly Connection[]): string =>

@@ -1,8 +1,9 @@
 import type { LinkAddress } from '../../domain/address.ts';
 import { formatBytes } from '../../domain/bytes.ts';
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minors.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
+import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type {
   DeviceCounters,
   DeviceRate,
@@ -21,18 +22,17 @@ import {
   sortAddresses,
   sortRoutes,
 } from '../../domain/tabs/network.ts';
-import { pluralize } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
+import { byteRateText, explainMissingValue, linkSpeedText, linkStateText, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { byteRateText, explainMissingValue, linkSpeedText, linkStateText, unknownText } from '../words.ts';
 import {
   connectionStatesText,
   connectionsSection,
   getConnections,
   listConnectionParts,
 } from './network-connections.ts';
+import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { getPartRequestKey, partRequest } from './wanted.ts';
 
 const linkColumns: readonly SheetColumn[] = [
   { title: 'LINK' },

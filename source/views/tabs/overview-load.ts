@@ -1,4 +1,5 @@
 import { formatGibibytes } from '../../domain/bytes.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { getLastValue, type Loaded } from '../../domain/loaded.ts';
 import { buildLoadGraph, getDisplayedCpu, type LoadGraph } from '../../domain/meters/meters.ts';
 import type { NodeRecord } from '../../domain/node.ts';
@@ -12,11 +13,9 @@ import {
   type TimeCheck,
   type TimeStatus,
 } from '../../domain/tabs/overview.ts';
-import { pluralize } from '../../domain/words.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { renderGraphColumn } from '../../text/blocks.ts';
-import type { SheetRow, SheetSection, SheetTone } from '../sheet.ts';
 import {
   describeLoadedValue,
   explainMissingValue,
@@ -24,9 +23,10 @@ import {
   labelValueColumns,
   labelValueRow,
   type TonedText,
-} from '../words.ts';
+} from '../format.ts';
+import type { SheetRow, SheetSection, SheetTone } from '../sheet.ts';
+import { getPartRequestKey } from './part-requests.ts';
 import type { TabInput } from './tab.ts';
-import { getPartRequestKey } from './wanted.ts';
 
 const percentText = (value: number): string => `${Math.round(value)} %`;
 

@@ -16,7 +16,6 @@ import type { DeviceRate, NetworkLink } from '../../domain/tabs/network.ts';
 import { computeDeviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
-import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
 import {
   byteRateText,
   contactProblemText,
@@ -30,10 +29,11 @@ import {
   linkStateText,
   type TonedText,
   unknownText,
-} from '../words.ts';
+} from '../format.ts';
+import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
 import { hardwareSection, loadSection } from './overview-load.ts';
+import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { getPartRequestKey, partRequest } from './wanted.ts';
 
 const nodeSourceLabels: Readonly<Record<NodeSource, string>> = {
   configuration: 'config.json or the command line',

@@ -1,4 +1,5 @@
 import { formatBytes } from '../../domain/bytes.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import {
@@ -9,12 +10,11 @@ import {
   type ProcessTreeRow,
   sortProcesses,
 } from '../../domain/tabs/processes.ts';
-import { pluralize } from '../../domain/words.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
+import { cpuColumn, cpuUsageText, getLastTwoReadings, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow } from '../sheet.ts';
-import { cpuColumn, cpuUsageText, getLastTwoReadings, unknownText } from '../words.ts';
+import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { getPartRequestKey, partRequest } from './wanted.ts';
 
 const buildColumns = (hasLabels: boolean): readonly SheetColumn[] => [
   { title: 'PID', align: 'right' },

@@ -1,5 +1,5 @@
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import {
   isSafeArgument,
   isSecretKey,
@@ -10,8 +10,8 @@ import {
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
 import type { DetailLine, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
+import { getPartRequestKey } from './part-requests.ts';
 import type { TabInput } from './tab.ts';
-import { getPartRequestKey } from './wanted.ts';
 
 /** Returns null if only the type's name is known, and not its definition. */
 export function findShownResourceType({ read, choices }: TabInput): ResourceType | null {

@@ -12,8 +12,9 @@ import {
   type WatchedResource,
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
+import { formatMoment } from '../format.ts';
 import type { DetailLine, Sheet, SheetColumn, SheetRow, SheetSection, SheetTone } from '../sheet.ts';
-import { formatMoment } from '../words.ts';
+import { getPartRequestKey } from './part-requests.ts';
 import {
   findShownResourceType,
   isShownTypeSensitive,
@@ -23,7 +24,6 @@ import {
   toUniqueRowKeys,
 } from './resource-table.ts';
 import type { TabInput } from './tab.ts';
-import { getPartRequestKey } from './wanted.ts';
 
 const changeColumns: readonly SheetColumn[] = [
   { title: 'TIME' },

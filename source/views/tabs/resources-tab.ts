@@ -1,7 +1,8 @@
 import { isPair, isScalar, isSeq, parseDocument, type Scalar, visit } from 'yaml';
+import { pluralize } from '../../domain/count-text.ts';
+import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { compareNames } from '../../domain/order.ts';
-import { actionKeyLabel } from '../../domain/own-keys.ts';
 import {
   isSafeArgument,
   isSecretFlag,
@@ -12,8 +13,8 @@ import {
   type ResourceYaml,
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
-import { pluralize } from '../../domain/words.ts';
 import type { Sheet, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
 import {
   isShownTypeSensitive,
   maskTableSecrets,
@@ -23,7 +24,6 @@ import {
 } from './resource-table.ts';
 import { resourceWatchSheet } from './resource-watch.ts';
 import type { TabChoices, TabDefinition, TabInput } from './tab.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 import { yamlRows } from './yaml-rows.ts';
 
 const typeColumns: readonly SheetColumn[] = [

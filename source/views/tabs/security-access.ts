@@ -11,8 +11,8 @@ import {
 import { expiredTalosconfigRemedy, formatConfigNewCommand } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
+import type { TonedText } from '../format.ts';
 import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
-import type { TonedText } from '../words.ts';
 import {
   badStatusText,
   goodStatusText,

@@ -1,6 +1,6 @@
 import { talosctlLine } from '../../domain/command-line.ts';
 import { getLastValue, type Loaded } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minors.ts';
+import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import {
   fillOmittedSecurityFields,
@@ -10,10 +10,10 @@ import {
   type SecurityState,
   type VolumeEncryption,
 } from '../../domain/tabs/security.ts';
+import { describeLoadedValue, explainMissingValue, type TonedText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { describeLoadedValue, explainMissingValue, type TonedText } from '../words.ts';
+import { getPartRequestKey, type PartRequest, partRequest } from './part-requests.ts';
 import type { TabInput } from './tab.ts';
-import { getPartRequestKey, type PartRequest, partRequest } from './wanted.ts';
 
 export const securityColumns: readonly SheetColumn[] = [
   { title: 'ITEM' },

@@ -1,11 +1,12 @@
+import { pluralize } from '../../domain/count-text.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minors.ts';
+import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
-import { pluralize } from '../../domain/words.ts';
 import { getNodeReleaseNotices } from '../../state/release-notices.ts';
 import { upgradeCommandText, upgradeKeyHint } from '../releases.ts';
 import type { DetailLine, SheetSection } from '../sheet.ts';
+import { type PartRequest, partRequest } from './part-requests.ts';
 import { accessSection, getPermissionsByCommand, rolesSection } from './security-access.ts';
 import {
   bootAndKernelSection,
@@ -22,7 +23,6 @@ import {
   volumeEncryptionPart,
 } from './security-machine.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { type PartRequest, partRequest } from './wanted.ts';
 
 /** Older Talos versions report the same data through different commands. */
 function selectPartsForVersion(node: NodeRecord | null): {

@@ -1,21 +1,21 @@
 import { formatTimeSince } from '../../domain/age.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { countServices, isServiceDown } from '../../domain/health.ts';
 import { getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
-import { pluralize } from '../../domain/words.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
-import type { CommandReport, ViewInput } from '../view.ts';
 import {
   contactProblemText,
   explainMissingValue,
   formatClockTime,
   formatMoment,
   getUnresponsiveAdvice,
-} from '../words.ts';
+} from '../format.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
+import type { CommandReport, ViewInput } from '../view.ts';
+import { partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
-import { partRequest } from './wanted.ts';
 
 const serviceColumns: readonly SheetColumn[] = [
   { title: 'SERVICE' },

@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
-import { pluralize } from '../../domain/words.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { DetailLine, SheetRow, SheetSection } from '../sheet.ts';
@@ -13,7 +13,7 @@ import {
   isActiveSince,
   timelineEntryGlyph,
   timelineEntryText,
-} from './words.ts';
+} from './format.ts';
 
 type TimelineInput = ViewInput<Timeline>;
 

@@ -6,7 +6,11 @@ import { createServer, type Socket } from 'node:net';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { executeTalosctl } from '../../../source/simulator/execute.ts';
-import { openPracticeEnvironment, practiceFolderEnvName, readScenario } from '../../../source/simulator/folder.ts';
+import {
+  openPracticeEnvironment,
+  practiceFolderEnvName,
+  readScenario,
+} from '../../../source/simulator/practice-folder.ts';
 
 const [socketPath = ''] = process.argv.slice(2);
 const directory = process.env[practiceFolderEnvName] ?? '';

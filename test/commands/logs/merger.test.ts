@@ -5,7 +5,7 @@ import { requestLevelCode, type StoredLineLevel } from '../../../source/domain/l
 import { compileLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
 import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
-import { seededRandom } from '../../../source/simulator/seeded.ts';
+import { seededRandom } from '../../../source/simulator/seeded-random.ts';
 
 const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
 const all = { test: everything, since: null, until: null, tail: null };

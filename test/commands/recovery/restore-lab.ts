@@ -7,8 +7,8 @@ import { restoreWithPlainOutput } from '../../../source/commands/recovery/guided
 import { runRestoreDryRun } from '../../../source/commands/recovery/restore.ts';
 import type { MessageLine } from '../../../source/domain/lines.ts';
 import { openActions } from '../../../source/program/actions/actions.ts';
+import type { ClusterSetup } from '../../../source/program/cluster-setup.ts';
 import type { Engine } from '../../../source/program/engine.ts';
-import type { ClusterSetup } from '../../../source/program/find.ts';
 import { openSnapshot } from '../../../source/program/recovery/snapshots.ts';
 import type { Scenario } from '../../../source/simulator/practice.ts';
 import { openAuditLog } from '../../../source/state/audit.ts';

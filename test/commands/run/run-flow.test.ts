@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { runExitNoticeLines } from '../../../source/commands/run/plain-session.ts';
 import { followRun } from '../../../source/commands/run/run-flow.ts';
-import { runExitNoticeLines } from '../../../source/commands/run/talk.ts';
 import { applyPlan } from '../../domain/run/apply-lab.ts';
 import { drive, exit, foundAt, rolledBack, upgraded } from '../../domain/run/run-lab.ts';
 import { aMoment, type FakeRun, fakeRun, ours, plainTerminal } from '../upgrade/plain/plain-lab.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { upgradePlanJsonOutput } from '../../../source/commands/upgrade/plan-json.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { formatPlannedCommand } from '../../../source/program/shown-command.ts';
+import { formatPlannedCommand } from '../../../source/program/command-lines.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { type InputOptions, makeInput } from '../../helpers/plans.ts';
 

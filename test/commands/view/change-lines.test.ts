@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { healthChangeLines, unhealthyLines } from '../../../source/commands/view/plain/change-lines.ts';
-import { type HealthObservation, observeNodeHealth } from '../../../source/domain/changes/looks.ts';
+import { type HealthObservation, observeNodeHealth } from '../../../source/domain/changes/health-observations.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { type FactOverrides, failingContact, makeNode } from '../../helpers/nodes.ts';
 

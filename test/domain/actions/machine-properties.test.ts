@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { planAction } from '../../../source/domain/actions/plan-action.ts';
 import {
   createInitialActionState,
   isActionInProgress,
   reduceActionEvent,
-} from '../../../source/domain/actions/machine.ts';
-import { planAction } from '../../../source/domain/actions/plan-action.ts';
+} from '../../../source/domain/actions/state-machine.ts';
 import type {
   ActionCommandOutcome,
   ActionEvent,

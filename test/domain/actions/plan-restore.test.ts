@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { evaluateActionStep } from '../../../source/domain/actions/judge.ts';
-import { createEmptyObservation } from '../../../source/domain/actions/sight.ts';
+import { evaluateActionStep } from '../../../source/domain/actions/evaluate-step.ts';
+import { createEmptyObservation } from '../../../source/domain/actions/observation.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';

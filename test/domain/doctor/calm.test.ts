@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { NodeDetails } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { getMuteId } from '../../../source/domain/doctor/mute.ts';
-import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
 import { parseBoots } from '../../../source/domain/timeline/boots.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Disk } from '../../../source/domain/disks.ts';
-import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

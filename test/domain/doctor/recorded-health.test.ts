@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { NodeDetailName } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetailName } from '../../../source/domain/doctor/diagnosed-node.ts';
 import type { FactName } from '../../../source/domain/node.ts';
 import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { DiagnosedNode, NodeDetails, ServiceHistory } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { checkMachineStage } from '../../../source/domain/doctor/machine.ts';
-import type { DiagnosedNode, NodeDetails, ServiceHistory } from '../../../source/domain/doctor/patient.ts';
 import { listHistoriesToRead } from '../../../source/domain/doctor/service-loop.ts';
 import { checkServices } from '../../../source/domain/doctor/services.ts';
 import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { findingNames } from '../../../source/domain/finding-kinds.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { formatKeyPath } from '../../../source/domain/drift/difference.ts';
 import { fillFromNode, type ValuesLeftToNode } from '../../../source/domain/drift/left-to-node.ts';
-import { resolvePlaceholders } from '../../../source/domain/drift/open-values.ts';
+import { resolvePlaceholders } from '../../../source/domain/drift/placeholder-values.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
 const nothing: ValuesLeftToNode = { installer: false, disk: false };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findInspectTarget } from '../../../source/domain/health/look-at.ts';
+import { findInspectTarget } from '../../../source/domain/health/inspect-target.ts';
 import { evaluateHealthSteps } from '../../../source/domain/health/talosctl-steps.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { recordedReport } from '../../helpers/health.ts';

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
+import {
+  describeCertExpiry,
+  describeKubeconfigPlan,
+  getServerWarning,
+  listSideEffects,
+} from '../../../source/domain/kubeconfig/messages.ts';
 import { planKubeconfig, validateContextName } from '../../../source/domain/kubeconfig/plan-kubeconfig.ts';
 import type {
   AdminKubeconfigInfo,
   KubeconfigSummary,
   KubeconfigWriteOptions,
 } from '../../../source/domain/kubeconfig/types.ts';
-import {
-  describeCertExpiry,
-  describeKubeconfigPlan,
-  getServerWarning,
-  listSideEffects,
-} from '../../../source/domain/kubeconfig/words.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
 const offered: AdminKubeconfigInfo = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
 import { type LogLine, parseLogLine, parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
-import { seededRandom } from '../../../source/simulator/seeded.ts';
+import { seededRandom } from '../../../source/simulator/seeded-random.ts';
 import { sanitizeLine } from '../../../source/text/sanitize.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeName } from '../../../source/domain/node.ts';
+import { hasEtcdImage, isEtcdEmptyInLog } from '../../../source/domain/recovery/control-plane-state.ts';
 import { nextRestoreStep, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
-import { hasEtcdImage, isEtcdEmptyInLog } from '../../../source/domain/recovery/planes.ts';
 import {
   getRestoreStepLabel,
   previewRestore,

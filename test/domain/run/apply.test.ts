@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
+import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
   NodeBeforeStep,
   RunAction,
@@ -10,7 +11,6 @@ import type {
   RunNodeObservation,
   RunState,
 } from '../../../source/domain/run/types.ts';
-import { describeRunPhase } from '../../../source/domain/run/words.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { applyPlan, beforeApply, bootedWith, has, replacement } from './apply-lab.ts';
 import { type Draw, draws, eventOf } from './random-events.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import type { NodeCondition, RunPlan, RunUserChoice } from '../../../source/domain/run/types.ts';
 import {
   type Drive,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
 import { withDrainFirst } from '../../../source/domain/run/drain-first.ts';
-import { initRunState } from '../../../source/domain/run/machine.ts';
+import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type { NodeBeforeStep, RunAction } from '../../../source/domain/run/types.ts';
 import { powerPlan, shutdown } from './power-lab.ts';
 import { foundAt, runPlan } from './run-lab.ts';

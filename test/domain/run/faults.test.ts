@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { NodeDetails } from '../../../source/domain/doctor/patient.ts';
+import type { NodeDetails } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { assessNewFaults, recordExistingFaults } from '../../../source/domain/run/faults.ts';
 import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
 import { doctorInput } from '../../helpers/doctor.ts';

@@ -6,11 +6,11 @@ import {
   type FinalCheckRound,
   nextFinalCheckRound,
 } from '../../../source/domain/run/final-check.ts';
-import { initRunState } from '../../../source/domain/run/machine.ts';
 import { getActiveOverrides } from '../../../source/domain/run/overrides.ts';
 import { flagObsoleteOverrides } from '../../../source/domain/run/recheck.ts';
+import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import { findBlockersAfterDrain } from '../../../source/domain/run/storage-wait.ts';
-import { hasRunSucceeded, isRunComplete } from '../../../source/domain/run/turn.ts';
+import { hasRunSucceeded, isRunComplete } from '../../../source/domain/run/transitions.ts';
 import type { DataDamage } from '../../../source/domain/storage/types.ts';
 import { failingContact, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { describeRunChanges } from '../../../source/commands/run/next-lines.ts';
+import { describeRunChanges } from '../../../source/commands/run/progress-lines.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { getAutoConfirmation, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../source/domain/run/report.ts';
-import { formatReportMarkdown } from '../../../source/domain/run/report-text.ts';
+import { formatReportMarkdown } from '../../../source/domain/run/report-markdown.ts';
+import { describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/run-text.ts';
 import type { RunTask } from '../../../source/domain/run/types.ts';
-import { describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/words.ts';
 import type { KubernetesPart } from '../../../source/domain/upgrade-k8s/pods.ts';
 import { ours, startedAt } from '../../commands/upgrade/plain/plain-lab.ts';
 import { applyPlan, beforeApply, has, replacement } from './apply-lab.ts';

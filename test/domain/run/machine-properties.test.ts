@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
   NodeBeforeStep,
   RunEvent,

@@ -1,7 +1,7 @@
-import { initRunState } from '../../../source/domain/run/machine.ts';
 import { buildUpgradeRunPlan } from '../../../source/domain/run/plan-run.ts';
 import { recheckStep } from '../../../source/domain/run/recheck.ts';
 import type { RecheckResult } from '../../../source/domain/run/recheck-power.ts';
+import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
   NodeBeforeStep,
   RunAction,

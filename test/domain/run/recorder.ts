@@ -1,6 +1,6 @@
 import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
-import { advanceRun, initRunState } from '../../../source/domain/run/machine.ts';
 import type { TimedEvent } from '../../../source/domain/run/report-history.ts';
+import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
   InstallStatus,
   PendingConfirmation,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { buildRunReport, type InstallImage, type RunReport } from '../../../source/domain/run/report.ts';
-import { formatReportMarkdown } from '../../../source/domain/run/report-text.ts';
+import { formatReportMarkdown } from '../../../source/domain/run/report-markdown.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
 import { beginning, type Recorder, record, upgradeNext } from './recorder.ts';
 import { exit, nodesOfLab, rolledBack, runNode, runPlan, silent, unchanged, upgraded } from './run-lab.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { describeRunChoice } from '../../../source/domain/run/choice-words.ts';
+import { describeRunChoice } from '../../../source/domain/run/choice-text.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { describeRunLeftovers } from '../../../source/domain/run/left-running.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import { buildRunReport } from '../../../source/domain/run/report.ts';
-import { formatReportMarkdown } from '../../../source/domain/run/report-text.ts';
+import { formatReportMarkdown } from '../../../source/domain/run/report-markdown.ts';
+import { describeRunNode, describeRunPhase } from '../../../source/domain/run/run-text.ts';
 import type { RunNodeObservation } from '../../../source/domain/run/types.ts';
-import { describeRunNode, describeRunPhase } from '../../../source/domain/run/words.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { alternating, reboot, rollback, shutdown, stepsPlan } from './power-lab.ts';
 import { type Recorder, record } from './recorder.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { initRunState } from '../../../source/domain/run/machine.ts';
+import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { describeChangesWhileAway, getPendingQuestion } from '../../../source/domain/run/while-away.ts';
 import { type Recorder, record, upgradeNext } from './recorder.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { PastChange } from '../../../source/domain/history.ts';
 import { buildTimelineEntries, findUnexpectedBoots } from '../../../source/domain/timeline/entries.ts';
+import { findPastServiceFailures, findPodNameByUid } from '../../../source/domain/timeline/machine-history.ts';
 import { type NoteOfKind, type TimelineNote, toMachineSnapshot } from '../../../source/domain/timeline/notes.ts';
-import { findPastServiceFailures, findPodNameByUid } from '../../../source/domain/timeline/remembered.ts';
 import type { PastBoot } from '../../../source/domain/timeline/types.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { getMinorDistance, getMinorVersion, getNextMinor } from '../../../source/domain/minors.ts';
+import { getMinorDistance, getMinorVersion, getNextMinor } from '../../../source/domain/minor-versions.ts';
 import { findRelease } from '../../../source/domain/releases.ts';
 import { computeUpgradePath } from '../../../source/domain/upgrade/path.ts';
 import { compareVersions } from '../../../source/domain/versions.ts';

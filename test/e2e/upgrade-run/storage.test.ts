@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import type { UpgradePlan } from '../../../source/domain/preflight/plan.ts';
-import { createActionReader, readScenario } from '../../../source/simulator/folder.ts';
+import { createActionReader, readScenario } from '../../../source/simulator/practice-folder.ts';
 import { replayOperators } from '../../../source/simulator/storage/replay.ts';
 import { getWorldAt } from '../../../source/simulator/world.ts';
 import { drive, driveRun, expectNoDoubleUpgrade, type RunDriver } from '../../helpers/run-driver.ts';

@@ -4,7 +4,7 @@ import { hasConversionProblems } from '../../../source/domain/convert/conversion
 import { conversionLines, conversionWarningLines } from '../../../source/domain/convert/lines.ts';
 import { convertFolder } from '../../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../../source/folder/convert/read-folder.ts';
-import type { ProgramRunner } from '../../../source/talosctl/child.ts';
+import type { ProgramRunner } from '../../../source/talosctl/child-process.ts';
 import { publicKeyOf, recorded } from '../../helpers/configurations.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { copyOf } from '../../helpers/folders.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { getGeneratorCommand } from '../../../source/folder/forms/read-form.ts';
-import type { LocalProgram } from '../../../source/talosctl/child.ts';
+import type { LocalProgram } from '../../../source/talosctl/child-process.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { copyOf, expectedOf, openCompared, recordedRun } from '../../helpers/folders.ts';

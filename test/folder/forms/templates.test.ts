@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { getDocumentValue } from '../../../source/domain/drift/facts-of.ts';
-import { withPatchLayers } from '../../../source/domain/drift/layers.ts';
+import { getDocumentValue } from '../../../source/domain/drift/configuration-facts.ts';
+import { withPatchLayers } from '../../../source/domain/drift/merge-patches.ts';
 import type { FolderNodeEntry } from '../../../source/folder/forms/form.ts';
 import { parseToolFolder } from '../../../source/folder/forms/registry.ts';
 

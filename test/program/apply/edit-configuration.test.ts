@@ -7,7 +7,7 @@ import {
   readEditedConfiguration,
 } from '../../../source/program/apply/edit-configuration.ts';
 import { deleteEditFile } from '../../../source/program/apply/edit-session.ts';
-import type { LocalProgram } from '../../../source/talosctl/child.ts';
+import type { LocalProgram } from '../../../source/talosctl/child-process.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
+import type { ClusterSetup } from '../../../source/program/cluster-setup.ts';
 import { describeRestoreSecrets, findClusterSecrets } from '../../../source/program/deploy/cluster-secrets.ts';
-import type { ClusterSetup } from '../../../source/program/find.ts';
 import { copyOf } from '../../helpers/folders.ts';
 
 const copy = copyOf('plain-patches');

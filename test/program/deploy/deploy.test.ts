@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
+import type { ClusterSetup } from '../../../source/program/cluster-setup.ts';
 import { isNewFolder, openDeployment, withFolderErrors } from '../../../source/program/deploy/deploy.ts';
-import type { ClusterSetup } from '../../../source/program/find.ts';
 import { openSandbox } from '../../helpers/sandbox.ts';
 
 it('says at once that talosctl is missing, not that no machine responds', async () => {

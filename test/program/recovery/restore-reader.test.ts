@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { ClusterSetup } from '../../../source/program/find.ts';
+import type { ClusterSetup } from '../../../source/program/cluster-setup.ts';
 import { openRestoreReader } from '../../../source/program/recovery/restore-reader.ts';
 import type { OpenedSnapshot } from '../../../source/program/recovery/snapshots.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';

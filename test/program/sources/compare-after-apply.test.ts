@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { watchAppliedConfigs } from '../../../source/program/sources.ts';
+import { watchAppliedConfigs } from '../../../source/program/page-sources.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { applyPlan, beforeApply, has } from '../../domain/run/apply-lab.ts';
 import { type Drive, drive, exit } from '../../domain/run/run-lab.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ConfigDifference } from '../../../source/domain/drift/difference.ts';
-import { createEmptyEntry } from '../../../source/folder/whole.ts';
+import { createEmptyEntry } from '../../../source/folder/complete-configs.ts';
 import { checkFolderForRemovals } from '../../../source/program/upgrade-k8s/checks.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 

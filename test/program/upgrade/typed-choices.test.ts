@@ -4,7 +4,7 @@ import { failureThreshold } from '../../../source/domain/node.ts';
 import { defaultUpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import type { Engine } from '../../../source/program/engine.ts';
 import { readCommandLineChoices } from '../../../source/program/upgrade/choices.ts';
-import { isClusterFullyRead } from '../../../source/state/settled.ts';
+import { isClusterFullyRead } from '../../../source/state/fully-read.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
 const target = { version: 'v1.13.9', image: null };

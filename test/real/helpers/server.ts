@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { killGroupOnExit, removeFolderOnExit } from '../../../source/talosctl/guard.ts';
+import { killGroupOnExit, removeFolderOnExit } from '../../../source/talosctl/cleanup-guard.ts';
 import { findProgram, type RealProgram } from './programs.ts';
 
 export function pathOf(program: RealProgram): string {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createConfigValidator } from '../../../source/state/apply/make-change.ts';
 import { suggestRejectionRemedy } from '../../../source/state/apply/new-configurations.ts';
-import type { ProgramRunner } from '../../../source/talosctl/child.ts';
+import type { ProgramRunner } from '../../../source/talosctl/child-process.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { getConfigurationFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import type { ConfigDeletion, ConfigDifference } from '../../../source/domain/drift/difference.ts';
 import type { FolderReading } from '../../../source/domain/drift/drift-state.ts';
-import { getConfigurationFacts } from '../../../source/domain/drift/facts-of.ts';
+import { findPendingConfigBlocker } from '../../../source/state/apply/current-config.ts';
 import {
   buildConfigFromFolder,
   type CurrentNodeConfig,
@@ -9,7 +10,6 @@ import {
   type ProposedConfig,
 } from '../../../source/state/apply/from-folder.ts';
 import { prepareConfigChange } from '../../../source/state/apply/make-change.ts';
-import { findPendingConfigBlocker } from '../../../source/state/apply/node-has.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 import { makeNode } from '../../helpers/nodes.ts';
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { reportTextOutput } from '../../../source/commands/views/run.ts';
+import { getConfigurationFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import { type DriftState, getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
-import { getConfigurationFacts } from '../../../source/domain/drift/facts-of.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import { compareNodesWithFolder } from '../../../source/state/drift/compare-nodes.ts';
 import { driftView } from '../../../source/views/drift/drift.ts';

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ReadyzResult } from '../../../source/domain/upgrade-k8s/serving.ts';
 import { selectClusterVerdict } from '../../../source/state/findings.ts';
+import { waitUntilFullyRead } from '../../../source/state/fully-read.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
-import { waitUntilFullyRead } from '../../../source/state/settled.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { startLab } from '../../helpers/feed-lab.ts';
 

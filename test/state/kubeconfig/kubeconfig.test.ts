@@ -22,7 +22,7 @@ import {
   type KubeconfigRequest,
 } from '../../../source/state/kubeconfig/kubeconfig.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
-import { describeFileError } from '../../../source/text/file-words.ts';
+import { describeFileError } from '../../../source/text/file-text.ts';
 import { kubeconfigOf } from '../../helpers/api-server.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { failingContact } from '../../helpers/nodes.ts';

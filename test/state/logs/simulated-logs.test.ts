@@ -7,8 +7,8 @@ import {
   serviceLogSource,
 } from '../../../source/domain/logs/source.ts';
 import type { Scenario } from '../../../source/simulator/scenario.ts';
-import { seededRandom } from '../../../source/simulator/seeded.ts';
-import { sanitizeLogLine } from '../../../source/state/logs/intake.ts';
+import { seededRandom } from '../../../source/simulator/seeded-random.ts';
+import { sanitizeLogLine } from '../../../source/state/logs/output-parser.ts';
 import type { StreamCall } from '../../../source/talosctl/runner.ts';
 import { followThrough, marksOf, openTail, shownOf } from '../../helpers/log-lab.ts';
 import { simulatedRunner } from '../../helpers/simulated-runner.ts';

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import type { RunNodeObservation } from '../../../source/domain/run/types.ts';
-import type { RunDriver } from '../../../source/state/run/runner.ts';
+import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { powerPlan, reboot, reset, rollback, shutdown, stepsPlan } from '../../domain/run/power-lab.ts';
 import { rolledBack, silent, upgraded } from '../../domain/run/run-lab.ts';
 import { clusterId, type Lab, openLab, runOf, stateOf, until } from './runner-lab.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StepCommand } from '../../../source/run-step/step-state.ts';
 import { openAuditLog } from '../../../source/state/audit.ts';
-import { createRunDriver, type RunDriver } from '../../../source/state/run/runner.ts';
+import { createRunDriver, type RunDriver } from '../../../source/state/run/run-driver.ts';
 import { openStepLab, type StepLab } from '../../helpers/step-lab.ts';
 import { clusterId, createHands, plan, runOf, stateOf } from './runner-lab.ts';
 import { createWorld } from './step-world.ts';

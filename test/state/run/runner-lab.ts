@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { vi } from 'vitest';
 import { getConfirmationWord, listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { getCurrentStep } from '../../../source/domain/run/turn.ts';
+import { getCurrentStep } from '../../../source/domain/run/transitions.ts';
 import type { RunPlanNode, RunState } from '../../../source/domain/run/types.ts';
 import { openAuditLog } from '../../../source/state/audit.ts';
-import type { EffectHandlers } from '../../../source/state/run/hands.ts';
+import type { EffectHandlers } from '../../../source/state/run/effect-handlers.ts';
 import { type JournalEntry, listJournalFiles, readJournal } from '../../../source/state/run/journal.ts';
+import { createRunDriver, type RunDriver } from '../../../source/state/run/run-driver.ts';
 import type { RunProgress } from '../../../source/state/run/run-view.ts';
-import { createRunDriver, type RunDriver } from '../../../source/state/run/runner.ts';
 import { foundAt, runPlan } from '../../domain/run/run-lab.ts';
 import { createWorld, type World } from './step-world.ts';
 

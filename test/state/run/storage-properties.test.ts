@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { isRunComplete } from '../../../source/domain/run/turn.ts';
-import type { RunDriver } from '../../../source/state/run/runner.ts';
+import { isRunComplete } from '../../../source/domain/run/transitions.ts';
+import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { attend, clusterId, type Lab, openLab, plan, stateOf } from './runner-lab.ts';
 import { acceptedWith, createStorageWorld, type StorageSetup } from './storage-world.ts';
 

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { writeAll } from '../../../source/run-step/durable.ts';
-import type { RunDriver } from '../../../source/state/run/runner.ts';
+import type { writeAll } from '../../../source/run-step/durable-files.ts';
+import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { attend, attendToEnd, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';
 
 /** A disk that can be full for the journal; what a supervisor needs it has reserved. */
 const disk = { isFull: false };
-vi.mock('../../../source/run-step/durable.ts', async (original) => {
-  const real = await original<typeof import('../../../source/run-step/durable.ts')>();
+vi.mock('../../../source/run-step/durable-files.ts', async (original) => {
+  const real = await original<typeof import('../../../source/run-step/durable-files.ts')>();
   const full: typeof writeAll = (...all) => {
     if (disk.isFull) throw new Error('ENOSPC: no space left on device');
     real.writeAll(...all);

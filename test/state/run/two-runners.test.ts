@@ -3,7 +3,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getProcessIdentity } from '../../../source/run-step/process-identity.ts';
 import { listJournalFiles } from '../../../source/state/run/journal.ts';
-import type { RunDriver } from '../../../source/state/run/runner.ts';
+import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { powerPlan, reboot } from '../../domain/run/power-lab.ts';
 import { runPlan } from '../../domain/run/run-lab.ts';
 import { attendToEnd, clusterId, type Lab, openLab, plan, runOf, stateOf, until } from './runner-lab.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { maxNodeFileBytes } from '../../../source/state/download-node-file.ts';
 import { createNodeFileReader } from '../../../source/state/tabs/node-file.ts';
-import { maxNodeFileBytes } from '../../../source/state/take-file.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
 
 const ended: StreamResult = { stderr: '', exitCode: 0, durationMs: 1, failure: null };

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { PlanInput, PlannedCommand } from '../../../source/domain/preflight/plan.ts';
 import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
-import { formatPlannedCommand, getPlannedCommandWords } from '../../../source/program/shown-command.ts';
+import { formatPlannedCommand, getPlannedCommandWords } from '../../../source/program/command-lines.ts';
 import { parseMachineConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
 import { isImageName } from '../../../source/talosctl/survey-client.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';

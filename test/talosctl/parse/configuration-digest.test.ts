@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { getConfigDigests } from '../../../source/state/apply/node-has.ts';
+import { getConfigDigests } from '../../../source/state/apply/current-config.ts';
 import { computeConfigDigest } from '../../../source/talosctl/parse/configuration-digest.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 

@@ -1,6 +1,6 @@
 import type { WriteStream } from 'node:tty';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createPaintThrottle } from '../../../source/terminal/paint-pace.ts';
+import { createPaintThrottle } from '../../../source/terminal/paint-throttle.ts';
 import { createPainter } from '../../../source/terminal/painter/painter.ts';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { CustomKeysByAction } from '../../../source/domain/own-keys.ts';
+import type { CustomKeysByAction } from '../../../source/domain/custom-keys.ts';
 import { builtInReleases } from '../../../source/domain/releases.ts';
 import { type DeployState, getNextDeployStep } from '../../../source/state/deploy/deploy-state.ts';
-import { deployExitMessage } from '../../../source/ui/ask-deploy.tsx';
 import type { DeploySource } from '../../../source/ui/core/screen.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
+import { deployExitMessage } from '../../../source/ui/deploy-screen.tsx';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { diskOf, imageOf, machineOf } from '../../helpers/machines.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createNodeRecord } from '../../../source/domain/node.ts';
-import { inventoryOrderSort } from '../../../source/ui/format/rows.ts';
+import { inventoryOrderSort } from '../../../source/ui/format/node-rows.ts';
 import { buildTableContent } from '../../../source/ui/format/table-content.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { compared, folderRead } from '../../helpers/drift.ts';

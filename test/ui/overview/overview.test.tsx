@@ -3,7 +3,7 @@ import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
-import { selectPlannedOutage } from '../../../source/ui/overview/planned.ts';
+import { selectPlannedOutage } from '../../../source/ui/overview/planned-outage.ts';
 import { defaultApplyTask } from '../../../source/ui/power/tasks.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';

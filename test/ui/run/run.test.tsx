@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { setCustomKeys } from '../../../source/domain/custom-keys.ts';
 import { kernelLogSource } from '../../../source/domain/logs/source.ts';
-import { setCustomKeys } from '../../../source/domain/own-keys.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import type { PracticeFaults } from '../../../source/ui/core/screen.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';

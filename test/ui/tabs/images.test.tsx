@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ImageListRow } from '../../../source/domain/tabs/containers.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { metersEnding } from '../../helpers/meters.ts';
 import { failingContact, homelabNode, readAt } from '../../helpers/nodes.ts';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { denied, failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';

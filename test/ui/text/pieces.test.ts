@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fullCommandLines, plannedStepLines } from '../../../source/ui/text/commands.ts';
+import { fullCommandLines, plannedStepLines } from '../../../source/ui/text/command-lines.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 import { type ProgressPhase, progressLines } from '../../../source/ui/text/progress.ts';
 

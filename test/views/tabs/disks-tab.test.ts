@@ -3,7 +3,7 @@ import type { VolumeStatus } from '../../../source/domain/disks.ts';
 import type { Mount } from '../../../source/domain/file-systems.ts';
 import { readDiskHealth } from '../../../source/talosctl/parse/disks.ts';
 import { disksTab } from '../../../source/views/tabs/disks-tab.ts';
-import { getPartRequestKey, partRequest } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey, partRequest } from '../../../source/views/tabs/part-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';

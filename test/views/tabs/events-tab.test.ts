@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import { notTold, partValue, reported, sheetOf, sheetText, stale } from '../../helpers/tabs.tsx';
 

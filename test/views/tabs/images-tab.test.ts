@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { imagesTab } from '../../../source/views/tabs/images-tab.ts';
-import { getPartRequestKey, partRequest } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey, partRequest } from '../../../source/views/tabs/part-requests.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import {
   partValue,

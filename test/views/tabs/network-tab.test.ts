@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Connection } from '../../../source/domain/tabs/connections.ts';
 import type { DeviceCounters, NetworkLink } from '../../../source/domain/tabs/network.ts';
 import { readNeighbors } from '../../../source/talosctl/parse/network.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { initialTabChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import {

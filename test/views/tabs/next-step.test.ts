@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FailureKind } from '../../../source/domain/failure.ts';
-import { getFailureAdvice } from '../../../source/views/words.ts';
+import { getFailureAdvice } from '../../../source/views/format.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 
 const answering = makeNode('m1mac');

@@ -3,7 +3,7 @@ import { outageMark } from '../../../source/domain/meters/series.ts';
 import { createNodeRecord, type NodeRecord } from '../../../source/domain/node.ts';
 import type { DeviceCounters, NetworkLink } from '../../../source/domain/tabs/network.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { metersEnding } from '../../helpers/meters.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, readAt } from '../../helpers/nodes.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { Process } from '../../../source/domain/tabs/processes.ts';
-import { getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
+import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';
 import { notTold, type Readings, recordedReadings, reported, sheetOf, sheetText } from '../../helpers/tabs.tsx';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { getPartCommand, getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { resourcesTab } from '../../../source/views/tabs/resources-tab.ts';
 import { initialTabChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
-import { getPartCommand, getPartRequestKey } from '../../../source/views/tabs/wanted.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import {
   partValue,

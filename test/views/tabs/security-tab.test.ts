@@ -1,9 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { tabTextOutput } from '../../../source/commands/tabs/output.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
+import {
+  getPartCommand,
+  getPartRequestKey,
+  type PartRequest,
+  partRequest,
+} from '../../../source/views/tabs/part-requests.ts';
 import { securityTab } from '../../../source/views/tabs/security-tab.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
-import { getPartCommand, getPartRequestKey, type PartRequest, partRequest } from '../../../source/views/tabs/wanted.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { recordedVersions } from '../../helpers/recordings.ts';

@@ -1,9 +1,9 @@
+import { pluralize } from '../../../domain/count-text.ts';
 import type { UpgradeTarget } from '../../../domain/image-reference.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import type { NodePlan, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../../domain/releases.ts';
 import { suggestTargets } from '../../../domain/upgrade/targets.ts';
-import { pluralize } from '../../../domain/words.ts';
 import { resolveUpgradeTarget } from '../../../program/upgrade/target.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { selectNodes } from '../../../state/selectors.ts';

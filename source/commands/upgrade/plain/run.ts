@@ -1,14 +1,14 @@
 import type { UpgradeChoices } from '../../../domain/preflight/plan.ts';
 import { describeNextUpgradeStep } from '../../../domain/run/report.ts';
-import type { ClusterSetup } from '../../../program/find.ts';
+import type { ClusterSetup } from '../../../program/cluster-setup.ts';
 import type { ProgramOptions, UpgradeArguments } from '../../../program/program-options.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
-import { openPlainSession, type PlainSession } from '../../run/talk.ts';
+import { openPlainSession, type PlainSession } from '../../run/plain-session.ts';
 import { hasUpgraded, updateFolderAfterUpgrade } from '../../run/update-folder.ts';
 import { loadSetupForCommand } from '../../shared/print.ts';
 import { offerManifestUpdate } from '../../upgrade-k8s/manifests.ts';
-import { runPlainWizard } from './upgrade-plainly.ts';
+import { runPlainWizard } from './wizard.ts';
 
 /** Lets another command change the choices before planning. If it returns a number, that is the exit code. */
 type PrepareChoicesHook = (

@@ -1,6 +1,6 @@
-import type { HealthObservation, NoticedChange } from '../../../domain/changes/looks.ts';
-import { formatShortList } from '../../../domain/words.ts';
-import { formatClockTime } from '../../../views/words.ts';
+import type { HealthObservation, NoticedChange } from '../../../domain/changes/health-observations.ts';
+import { formatShortList } from '../../../domain/count-text.ts';
+import { formatClockTime } from '../../../views/format.ts';
 
 /** A message about a node or about etcd. */
 interface SubjectMessage {

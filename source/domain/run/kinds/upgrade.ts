@@ -1,4 +1,4 @@
-import { compareMinors, getMinorVersion } from '../../minors.ts';
+import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
 import type { TalosUpgradeStep } from '../../preflight/plan.ts';
 import { normalizeExtensionName } from '../../schematic-change.ts';
 import {

@@ -1,6 +1,6 @@
 import { talosctlLine } from '../../command-line.ts';
 import { getLastValue, getLoadError } from '../../loaded.ts';
-import { isFullVersion } from '../../minors.ts';
+import { isFullVersion } from '../../minor-versions.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';

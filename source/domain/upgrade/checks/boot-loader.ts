@@ -1,5 +1,5 @@
 import { getLastValue } from '../../loaded.ts';
-import { isAtLeastMinor } from '../../minors.ts';
+import { isAtLeastMinor } from '../../minor-versions.ts';
 import { createUnreadWarnings, describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import { checkNextBoot } from '../../preflight/next-boot.ts';

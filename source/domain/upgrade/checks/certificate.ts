@@ -1,11 +1,11 @@
 import { talosctlLine } from '../../command-line.ts';
+import { pluralize } from '../../count-text.ts';
 import { checkClientCertificate } from '../../doctor/access.ts';
 import { formatRemedyClause } from '../../doctor/finding.ts';
 import { minuteMs } from '../../duration.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import { pluralize } from '../../words.ts';
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
 
 /** This covers the image pull, the reboot and the checks, but not the drain. */

@@ -1,4 +1,4 @@
-import { isAtLeastMinor } from '../../minors.ts';
+import { isAtLeastMinor } from '../../minor-versions.ts';
 import { findNodeMemberId } from '../../node-facts.ts';
 import { buildCheck, type CheckDraft } from '../../preflight/finding.ts';
 import type { Check, CheckId, NodePlan, PlanInput, TalosUpgradeStep, UpgradePath } from '../../preflight/plan.ts';

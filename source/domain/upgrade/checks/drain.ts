@@ -1,4 +1,5 @@
 import { kubectlLine } from '../../command-line.ts';
+import { pluralize } from '../../count-text.ts';
 import { getLastValue, getLoadError } from '../../loaded.ts';
 import {
   createGroupFinding,
@@ -17,7 +18,6 @@ import {
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../../preflight/virtual-machines.ts';
-import { pluralize } from '../../words.ts';
 import {
   buildUpgradeCheck,
   getDrainMode,

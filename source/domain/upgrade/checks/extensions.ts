@@ -1,3 +1,4 @@
+import { formatNameList } from '../../count-text.ts';
 import { getLastValue } from '../../loaded.ts';
 import { describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
 import { makeFinding, makeOverridableBlocker } from '../../preflight/finding.ts';
@@ -9,7 +10,6 @@ import {
   listEditedExtensions,
   normalizeExtensionName,
 } from '../../schematic-change.ts';
-import { formatNameList } from '../../words.ts';
 import { needsByExtension, storagePatternByExtension } from '../extension-needs.ts';
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 

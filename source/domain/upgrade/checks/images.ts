@@ -1,3 +1,4 @@
+import { formatAllCount, pluralize } from '../../count-text.ts';
 import { parseImage } from '../../image-reference.ts';
 import { getLastValue, type Loaded, loadingState } from '../../loaded.ts';
 import {
@@ -11,7 +12,6 @@ import {
 import { makeFinding } from '../../preflight/finding.ts';
 import type { ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type ImagePullState } from '../../preflight/survey.ts';
-import { formatAllCount, pluralize } from '../../words.ts';
 import { findPendingImageFact, listStaleImageFacts } from '../running-image.ts';
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 

@@ -1,8 +1,9 @@
 import { kubectlLine, talosctlLine, talosTuiLine } from '../../command-line.ts';
+import { formatNameList } from '../../count-text.ts';
 import { formatRemedyClause } from '../../doctor/finding.ts';
 import { findStaleNodeObjects } from '../../doctor/kubernetes.ts';
 import { getLastValue } from '../../loaded.ts';
-import { compareMinors, getMinorVersion } from '../../minors.ts';
+import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
 import { getKubernetesVersion } from '../../node-facts.ts';
 import {
   createFactsLookup,
@@ -22,7 +23,6 @@ import type { KubernetesUpgradeStep, NodePlan, PlanInput, TalosUpgradeStep } fro
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { findRelease, type MinorRange } from '../../releases.ts';
 import { findDefaultVersionChanges, pinImagesRemedy } from '../../upgrade-k8s/talos-default.ts';
-import { formatNameList } from '../../words.ts';
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
 
 const kubernetesSubjectText = 'the Kubernetes state';

@@ -1,3 +1,4 @@
+import { formatAllCount } from '../../count-text.ts';
 import { getLoadError } from '../../loaded.ts';
 import { type NodeRecord, nodeName } from '../../node.ts';
 import { checkNodes, type NodeOutcome } from '../../preflight/check-nodes.ts';
@@ -5,7 +6,6 @@ import { makeFinding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { getNodeSurvey } from '../../preflight/survey.ts';
-import { formatAllCount } from '../../words.ts';
 import { findPendingImageFact } from '../running-image.ts';
 import { buildUpgradeCheck, type UpgradeCheckRule } from './check.ts';
 

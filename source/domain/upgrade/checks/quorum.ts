@@ -1,11 +1,11 @@
 import { talosctlLine } from '../../command-line.ts';
+import { pluralize } from '../../count-text.ts';
 import { findLeaderAddress } from '../../node-facts.ts';
 import { checkQuorum } from '../../preflight/check-etcd.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import { pluralize } from '../../words.ts';
 import {
   buildUpgradeCheck,
   getDrainMode,

@@ -1,4 +1,4 @@
-import { compareMinors, getMinorDistance, getMinorVersion } from '../../minors.ts';
+import { compareMinors, getMinorDistance, getMinorVersion } from '../../minor-versions.ts';
 import { createFactsLookup, describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { Finding } from '../../preflight/survey.ts';

@@ -1,6 +1,7 @@
+import { formatNameList } from '../../count-text.ts';
 import { getFullness } from '../../file-systems.ts';
 import { getLastValue } from '../../loaded.ts';
-import { isAtLeastMinor } from '../../minors.ts';
+import { isAtLeastMinor } from '../../minor-versions.ts';
 import { createUnreadWarnings, describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
@@ -13,7 +14,6 @@ import {
   getNodeSurvey,
 } from '../../preflight/survey.ts';
 import { applyExtensionEdits } from '../../schematic-change.ts';
-import { formatNameList } from '../../words.ts';
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
 const megabyte = 1_000_000;

@@ -1,9 +1,8 @@
 import { formatTimeSince } from '../../age.ts';
 import { parseImage, parseInstallerName } from '../../image-reference.ts';
 import { getLastValue } from '../../loaded.ts';
-import { isFullVersion } from '../../minors.ts';
+import { isFullVersion } from '../../minor-versions.ts';
 import type { NodeRecord } from '../../node.ts';
-import { explainStuckBoot, getBootTime, isTransitionalStage, maxBootDurationMs } from '../../on-the-way.ts';
 import {
   createFactsLookup,
   createUnreadWarnings,
@@ -19,6 +18,7 @@ import { upgradePolicy } from '../../preflight/policy.ts';
 import { checkKnownProblems } from '../../preflight/problems.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { checkUpgradeControllers } from '../../preflight/upgraders.ts';
+import { explainStuckBoot, getBootTime, isTransitionalStage, maxBootDurationMs } from '../../transitions.ts';
 import { compareVersions } from '../../versions.ts';
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 

@@ -1,7 +1,7 @@
+import { actionKeyLabel } from '../../../domain/custom-keys.ts';
 import { formatDuration } from '../../../domain/duration.ts';
-import { actionKeyLabel } from '../../../domain/own-keys.ts';
 import { recoveryNounByTask } from '../../../domain/recovery/session.ts';
-import type { ManifestsOutcome, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-guide.ts';
+import type { ManifestsOutcome, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-prompter.ts';
 import { sanitizeLine } from '../../../text/sanitize.ts';
 import { wizardPages } from '../../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../../core/screen.ts';
@@ -9,7 +9,7 @@ import { getPageViewState, openPage, openPageField, updatePageView } from '../..
 import { defineConfirmField } from '../../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../../pages/page.ts';
 import { getActiveRecovery } from '../../recovery/commands.ts';
-import { fullCommandLines } from '../../text/commands.ts';
+import { fullCommandLines } from '../../text/command-lines.ts';
 import { blankLine, type Line, span, statusGlyphs, toLine, wrapHanging } from '../../text/lines.ts';
 import { resultSummaryLines } from '../../text/summary.ts';
 import { findKubernetesBlocker } from './commands.ts';

@@ -1,5 +1,6 @@
 import { imageTrialSeconds, makePermanentCommand } from '../../../domain/apply/change.ts';
 import { talosTuiLine } from '../../../domain/command-line.ts';
+import { pluralize } from '../../../domain/count-text.ts';
 import { formatTrialDuration } from '../../../domain/duration.ts';
 import type { PowerNodePlan } from '../../../domain/power/types.ts';
 import { orderKubernetesSteps } from '../../../domain/run/plan-run.ts';
@@ -9,7 +10,6 @@ import {
   withoutTagVariant,
 } from '../../../domain/upgrade-k8s/images.ts';
 import { type KubernetesPart, kubernetesParts } from '../../../domain/upgrade-k8s/pods.ts';
-import { pluralize } from '../../../domain/words.ts';
 import { sanitizeLine } from '../../../text/sanitize.ts';
 import { displayWidth } from '../../../text/width.ts';
 import type { Screen } from '../../core/screen.ts';
@@ -21,9 +21,9 @@ import { findingLines, summarizeNodeFindings } from '../../pages/plan-lines.ts';
 import { listPowerOptions, type PowerOption } from '../../power/options.ts';
 import { listFindingsForNode } from '../../power/plan.ts';
 import { type ColumnLayout, columnGap, formatCell, layoutColumns } from '../../text/columns.ts';
-import type { PlannedStepText } from '../../text/commands.ts';
+import type { PlannedStepText } from '../../text/command-lines.ts';
 import { type Line, labelledLines, lineToText, span, statusGlyphs } from '../../text/lines.ts';
-import { getKubernetesPlan, type KubernetesPlanState } from './chosen.ts';
+import { getKubernetesPlan, type KubernetesPlanState } from './planned-upgrade.ts';
 import { getNodeVersions } from './targets.ts';
 
 const getPlannedSteps = (screen: Screen, { plan }: KubernetesPlanState) =>

@@ -1,11 +1,11 @@
-import { getMinorVersion } from '../../../domain/minors.ts';
+import { pluralize } from '../../../domain/count-text.ts';
+import { actionKeyLabel } from '../../../domain/custom-keys.ts';
+import { getMinorVersion } from '../../../domain/minor-versions.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../../domain/node-facts.ts';
-import { actionKeyLabel } from '../../../domain/own-keys.ts';
 import { findRelease } from '../../../domain/releases.ts';
 import { withoutTagVariant } from '../../../domain/upgrade-k8s/images.ts';
 import type { NodeVersions } from '../../../domain/upgrade-k8s/offers.ts';
 import { planUpgradeStages, type UpgradeStage } from '../../../domain/upgrade-k8s/path.ts';
-import { pluralize } from '../../../domain/words.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import type { Screen } from '../../core/screen.ts';
 import { type Line, wrapHanging } from '../../text/lines.ts';

@@ -1,7 +1,7 @@
 import { setImmediate as soon } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { createNotifier, type NotifierOptions } from '../../../../source/commands/shared/notify.ts';
-import type { LocalProgram } from '../../../../source/talosctl/child.ts';
+import type { LocalProgram } from '../../../../source/talosctl/child-process.ts';
 
 function openLab(settings: Partial<NotifierOptions['settings']>, exitCode = 0) {
   const written: string[] = [];

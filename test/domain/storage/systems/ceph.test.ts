@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findOutdatedStatuses, getStorageReadProblem } from '../../../../source/domain/storage/obstacles.ts';
+import { findOutdatedStatuses, getStorageReadProblem } from '../../../../source/domain/storage/blockers.ts';
 import {
   apiObject,
   type CephParts,

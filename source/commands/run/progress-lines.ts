@@ -1,0 +1,266 @@
+import { formatShortList, pluralize } from '../../domain/count-text.ts';
+import { formatDuration } from '../../domain/duration.ts';
+import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
+import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
+import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
+import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
+import { describeRunNode, describeRunPhase, describeStepCondition } from '../../domain/run/run-text.ts';
+import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
+import { getCurrentStep, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
+import type { RunNodeState, RunPlanNode, RunState, TalosctlExit } from '../../domain/run/types.ts';
+import type { RunProgress, RunView } from '../../state/run/run-view.ts';
+import { getRunProgress } from '../../ui/pages/run-view.ts';
+
+/** Returns text such as "drain: done after 14 s", or null if the step's state is not worth printing. */
+function describeStepRow({ name, state, startedAt, endedAt, words }: StepRow): string | null {
+  const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
+  const said = words === null || words === '' ? '' : `: ${words}`;
+  switch (state) {
+    case 'waiting':
+      return null;
+    case 'running':
+      return `${name}${said === '' ? ': started' : said}`;
+    case 'done':
+      return `${name}: done${took}`;
+    case 'failed':
+      return `${name}: failed${took}${said}`;
+    case 'not seen':
+      return null;
+  }
+}
+
+/** Numbers are masked so that a growing count does not print a new line. */
+const maskNumbers = (words: string | null): string | null => words?.replaceAll(/\d+([.,]\d+)*/g, '#') ?? null;
+
+function hasStepChanged(old: StepRow | undefined, row: StepRow): boolean {
+  if (old === undefined) return row.state !== 'waiting';
+  if (old.state !== row.state) return true;
+  return row.state === 'running' && maskNumbers(old.words) !== maskNumbers(row.words);
+}
+
+/** Lists the current node's progress and the errors that talosctl printed. */
+function stepProgressLines(before: RunProgress | null, now: RunProgress): readonly string[] {
+  const turn = getCurrentStep(now.state);
+  if (!turn) return [];
+  const isSameStep = before !== null && before.state.step?.ticket === now.state.step?.ticket;
+  const old = isSameStep ? buildNodeStepRows(before) : [];
+  const changedRows = buildNodeStepRows(now).filter((row) =>
+    hasStepChanged(
+      old.find(({ name }) => name === row.name),
+      row,
+    ),
+  );
+  const unseen = changedRows.filter(({ state }) => state === 'not seen').map(({ name }) => name);
+  return [
+    ...changedRows.flatMap((row) => {
+      const words = describeStepRow(row);
+      return words === null ? [] : [`${turn.node.name}: ${words}`];
+    }),
+    ...(unseen.length === 0 ? [] : [`${turn.node.name}: not seen: ${unseen.join(', ')}`]),
+    ...talosctlErrorLines(before, now),
+  ];
+}
+
+function talosctlErrorLines(before: RunProgress | null, { step, state }: RunProgress): readonly string[] {
+  if (!step) return [];
+  const known = before?.step?.ticket === step.ticket ? before.step.told.problems.length : 0;
+  const name = state.plan.nodes.find(({ address }) => address === step.address)?.name ?? step.address;
+  return step.told.problems
+    .slice(known)
+    .flatMap(({ message, hint }) => [
+      `${name}: talosctl says: ${message}`,
+      ...(hint === null ? [] : [`what to do: ${hint}`]),
+    ]);
+}
+
+/** Prefixes the text with the node's name, unless the text already contains it. */
+export const prefixWithNodeName = (name: string, words: string): string =>
+  words.includes(name) ? words : `${name}: ${words}`;
+
+/** Pressing Enter shows the remaining reasons. */
+const maxReasonsPerLine = 3;
+
+const isChanged = (before: unknown, now: unknown): boolean => JSON.stringify(before) !== JSON.stringify(now);
+
+function viewKindChangeLines(before: RunView, now: RunView): readonly string[] {
+  if (now.kind === before.kind) return [];
+  switch (now.kind) {
+    case 'looking':
+      return ['looking for an unfinished upgrade'];
+    case 'theirs':
+    case 'broken':
+      return [now.words];
+    default:
+      return [];
+  }
+}
+
+function runHeaderLines({ state, journal, meanwhile }: RunProgress): readonly string[] {
+  const { nodes } = state.plan;
+  return [
+    `${formatRunTitle(state.plan)}, ${pluralize(nodes.length, getRunUnit(nodes))}`,
+    `journal: ${journal}`,
+    ...(meanwhile.length === 0 ? [] : ['while you were away:', ...meanwhile]),
+  ];
+}
+
+function describeProcessEnd(end: TalosctlExit): string {
+  return end.kind === 'code' ? `exited with code ${end.code}` : 'is gone; result unknown';
+}
+
+/** Reports that talosctl has exited. This is not a verdict, because its exit code is not trusted. */
+function talosctlExitLines(before: RunState | null, { step, plan, at }: RunState): readonly string[] {
+  const old = before?.step;
+  if (!step?.end || (old?.ticket === step.ticket && old.end !== null)) return [];
+  return [`${plan.nodes[at]?.name ?? 'the node'}: talosctl ${describeProcessEnd(step.end)}`];
+}
+
+/** The versions are shown only if they differ, which happens only in a Talos upgrade. */
+function nodeDoneLines({ state, turns }: RunProgress, index: number, node: RunPlanNode, own: RunNodeState) {
+  const { startedAt = null, endedAt = null } = turns[index] ?? {};
+  const took = startedAt === null || endedAt === null ? null : formatDuration(endedAt - startedAt);
+  const from = own.before?.version ?? node.fromVersion;
+  const words = `${node.name}: ${describeRunNode(state, index)}`;
+  if (from === node.toVersion) return [took === null ? words : `${words}; took ${took}`];
+  return [`${node.name}: from ${from} to ${node.toVersion}${took === null ? '' : ` after ${took}`}`, words];
+}
+
+/** Describes the result of a node whose turn is over. */
+function nodeVerdictLines(run: RunProgress, index: number, node: RunPlanNode, own: RunNodeState): readonly string[] {
+  if (own.state === 'done') return nodeDoneLines(run, index, node, own);
+  if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
+  if (own.state !== 'failed') return [];
+  const isReportedDone = run.step?.ticket === run.state.step?.ticket && run.step?.told.isPostCheckPassed === true;
+  const { heading, explanation } = describeStepCondition(run.state, index, isReportedDone);
+  return [
+    `${node.name}: ${heading}`,
+    ...(explanation === '' ? [] : [explanation]),
+    ...own.reasons.map((reason) => `${node.name}: ${reason}`),
+  ];
+}
+
+function nodeChangeLines(before: RunState | null, run: RunProgress): readonly string[] {
+  const { plan, nodes } = run.state;
+  return plan.nodes.flatMap((node, index) => {
+    const [old, own] = [before?.nodes[index], nodes[index]];
+    if (!own) return [];
+    const reportedFields = (one: RunNodeState | undefined) => [
+      one?.state,
+      one?.state === 'failed' && [one.condition, one.reasons],
+    ];
+    if (isChanged(reportedFields(old), reportedFields(own))) return nodeVerdictLines(run, index, node, own);
+    const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
+    return isWaiting ? [`${node.name}: waiting: ${formatShortList(own.reasons, maxReasonsPerLine)}`] : [];
+  });
+}
+
+/** Describes the overall status of the run, if it has changed. */
+function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattended: boolean): readonly string[] {
+  const { state } = run;
+  const statusFields = ({ phase, at, reasons, pauseWanted, action, isGatePassed }: RunState) => [
+    isGatePassed,
+    phase,
+    at,
+    reasons,
+    pauseWanted,
+    action,
+  ];
+  if (before && !isChanged(statusFields(before), statusFields(state))) return [];
+  const turn = getCurrentStep(state);
+  if (state.phase === 'ended' || !turn) return runEndedLines(run);
+  if (isUnattended && state.phase === 'confirming') return [];
+  const words = describeRunPhase(state);
+  if (isInFinalCheck(state)) return [words];
+  const { length } = state.plan.nodes;
+  const position = length === 1 ? '' : `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${length}: `;
+  // The node's verdict has already been printed on its own line.
+  if (state.phase === 'failed') return isUnattended ? state.reasons : [...state.reasons, words];
+  if (state.phase === 'paused') return ['paused', ...state.reasons.map((reason) => `paused: ${reason}`)];
+  return [`${position}${prefixWithNodeName(turn.node.name, words)}`];
+}
+
+/** A run's report is written next to its journal, as Markdown and as JSON. */
+const getReportPath = (journal: string): string => journal.replace(/\.jsonl$/, '.md');
+
+/** Describes how to go back and, if this run is complete, the next step of the upgrade path. */
+function nextStepLines(state: RunState): readonly string[] {
+  const next = isRunComplete(state) ? describeNextUpgradeStep(state) : null;
+  return [...describeDowngradeOption(state), ...(next === null ? [] : [next])];
+}
+
+/** These lines are printed once the report has been written. */
+const closingLines = ({ state, journal, alsoLeft }: RunProgress): readonly string[] => [
+  ...alsoLeft.map((sentence) => `left: ${sentence}`),
+  `report: ${getReportPath(journal)}`,
+  ...nextStepLines(state),
+];
+
+function runEndedLines(run: RunProgress): readonly string[] {
+  const { state, report } = run;
+  const left = describeRunLeftovers(state);
+  return [
+    `the run is ${describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) })}`,
+    ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
+    ...left.map((sentence) => `left: ${sentence}`),
+    ...(report === null ? [] : closingLines(run)),
+  ];
+}
+
+function newReportLines(before: RunProgress | null, run: RunProgress): readonly string[] {
+  const isNew = before?.state.phase === 'ended' && before.report === null && run.report !== null;
+  return run.state.phase === 'ended' && isNew ? closingLines(run) : [];
+}
+
+function newEtcdSnapshotLines(before: RunState | null, { snapshot }: RunState): readonly string[] {
+  if (!snapshot || !isChanged(before?.snapshot, snapshot)) return [];
+  const { path, bytes, sha256 } = snapshot;
+  return [`etcd snapshot: ${path}`, `etcd snapshot: ${bytes} bytes, SHA-256 ${sha256}`];
+}
+
+function newActivityLines(before: RunProgress | null, { activity }: RunProgress, at: number): readonly string[] {
+  if (!activity || before?.activity?.words === activity.words) return [];
+  const { words, until } = activity;
+  return [until === null || until <= at ? words : `${words}, for ${formatDuration(until - at)} at most`];
+}
+
+function newRemedyLines(before: RunState | null, now: RunState): readonly string[] {
+  const said = before ? listDistinctRemedies(getAwaitedBlockers(before)) : [];
+  return listDistinctRemedies(getAwaitedBlockers(now)).flatMap((remedy) =>
+    said.includes(remedy) ? [] : [`what to do: ${remedy}`],
+  );
+}
+
+function runChangeLines(
+  before: RunProgress | null,
+  now: RunProgress,
+  at: number,
+  isUnattended: boolean,
+): readonly string[] {
+  const old = before?.state ?? null;
+  return [
+    ...(before === null ? runHeaderLines(now) : []),
+    ...(before !== null && isChanged(before.meanwhile, now.meanwhile) ? now.meanwhile : []),
+    ...newEtcdSnapshotLines(old, now.state),
+    ...newActivityLines(before, now, at),
+    ...newRemedyLines(old, now.state),
+    ...stepProgressLines(before, now),
+    ...talosctlExitLines(old, now.state),
+    ...nodeChangeLines(old, now),
+    ...phaseChangeLines(old, now, isUnattended),
+    ...newReportLines(before, now),
+    ...(now.trouble === null || now.trouble === before?.trouble ? [] : [`the run cannot continue: ${now.trouble}`]),
+  ];
+}
+
+/**
+ * Returns one line for each change between two views of the run.
+ * @param at - the current time in ms since the epoch
+ * @param isUnattended - true if no user is asked, so no line says that the run is waiting for an answer
+ */
+export function describeRunChanges(before: RunView, now: RunView, at: number, isUnattended = false): readonly string[] {
+  const run = getRunProgress(now);
+  return [
+    ...viewKindChangeLines(before, now),
+    ...(run ? runChangeLines(getRunProgress(before), run, at, isUnattended && now.kind === 'ours') : []),
+  ];
+}

@@ -1,0 +1,114 @@
+import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../domain/duration.ts';
+import type { BlockedEviction } from '../../domain/preflight/survey.ts';
+import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choice-text.ts';
+import { isDownAfterTask } from '../../domain/run/kinds.ts';
+import { buildNodeStepRows, getStepDurationKind } from '../../domain/run/node-steps.ts';
+import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
+import { getCurrentStep, getTaskAt } from '../../domain/run/transitions.ts';
+import { describeTrialCountdown } from '../../domain/run/trial.ts';
+import type { RunProgress, RunView } from '../../state/run/run-view.ts';
+import { getRunProgress } from '../../ui/pages/run-view.ts';
+import { prefixWithNodeName } from './progress-lines.ts';
+
+const trialReminderIntervalMs = 30_000;
+
+/** Describes the time left in a trial. Returns null if no change is on trial. */
+function trialCountdownLine(view: RunView, now: number): string | null {
+  const run = getRunProgress(view);
+  if (run?.trialEndsAt == null) return null;
+  return describeTrialCountdown(run.state, run.trialEndsAt - now);
+}
+
+/** Prints the remaining trial time periodically, because a trial reverts by itself. Call the result often. */
+export function createTrialReminder(print: (line: string) => void): (view: RunView, now: number) => void {
+  let said = '';
+  return (view, now) => {
+    const run = getRunProgress(view);
+    const ends = run?.trialEndsAt ?? now;
+    const step = `${Math.ceil((ends - now) / trialReminderIntervalMs)} ${run?.state.step?.isRevertChosen}`;
+    const line = trialCountdownLine(view, now);
+    if (step !== said && line !== null) print(line);
+    said = step;
+  };
+}
+
+interface RunStatusContext {
+  /** The current time in ms since the epoch. */
+  readonly at: number;
+  /** The evictions that PodDisruptionBudgets block, according to the Kubernetes API. */
+  readonly blocked: readonly BlockedEviction[];
+}
+
+function drainStatusLines(
+  { step }: RunProgress,
+  { at, blocked }: RunStatusContext,
+  includeOptions: boolean,
+): readonly string[] {
+  if (!step || step.endedAt !== null) return [];
+  const { pods, options } = describeDrainDelay(filterSlowEvictions(step.told.evictions, at), blocked, at);
+  return [...pods.map((pod) => `drain: ${pod}`), ...(includeOptions ? options : [])];
+}
+
+/** Describes the running step, e.g. "intel: reboot since 1 min 12 s", and when a node that is down was last seen. */
+function currentStepLines(run: RunProgress, at: number): readonly string[] {
+  const name = getCurrentStep(run.state)?.node.name;
+  const row = buildNodeStepRows(run).find(({ state }) => state === 'running');
+  if (name === undefined || !row || run.state.phase !== 'working') return [];
+  const since = row.startedAt === null ? '' : ` since ${formatDuration(at - row.startedAt)}`;
+  const said = row.words === null || row.words === '' ? '' : `: ${row.words}`;
+  const isAway = row.name === 'down' || row.name === 'boot' || row.name === 'reboot';
+  return [
+    `${name}: ${row.name}${since}${said}`,
+    ...(isAway
+      ? [
+          `${name}: ${describeLastSeen(run.milestones?.answeredAt ?? null, at, !isDownAfterTask(getTaskAt(run.state.plan, run.state.at)))}`,
+        ]
+      : []),
+  ];
+}
+
+function currentActivityLines({ activity }: RunProgress, at: number): readonly string[] {
+  return activity ? [`${activity.words}, since ${formatDuration(at - activity.since)}`] : [];
+}
+
+/** Returns a short progress report, or no lines if nothing is in progress. */
+export function runHeartbeatLines(view: RunView, context: RunStatusContext): readonly string[] {
+  const run = getRunProgress(view);
+  if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
+  if (!run || ['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase)) return [];
+  const lines = [
+    ...currentStepLines(run, context.at),
+    ...currentActivityLines(run, context.at),
+    ...drainStatusLines(run, context, false),
+  ];
+  return lines.length > 0 ? lines : [describeRunPhase(run.state)];
+}
+
+const listDoneNodeDurations = ({ state, turns }: RunProgress): readonly number[] =>
+  turns.flatMap(({ startedAt, endedAt }, index) =>
+    state.nodes[index]?.state === 'done' && startedAt !== null && endedAt !== null ? [endedAt - startedAt] : [],
+  );
+
+/** These lines are printed when the user presses Enter on an empty line. */
+export function fullRunStatusLines(view: RunView, context: RunStatusContext): readonly string[] {
+  if (view.kind === 'looking') return ['looking for an unfinished upgrade'];
+  const run = getRunProgress(view);
+  if (!run) return 'words' in view ? [view.words] : [];
+  const { state, step, trouble } = run;
+  const isWorking = state.phase === 'working';
+  const trial = trialCountdownLine(view, context.at);
+  const said = isWorking && step?.endedAt === null ? step.output.at(-1) : undefined;
+  return [
+    ...(view.kind === 'theirs' ? [view.words] : []),
+    ...(trial === null ? [] : [trial]),
+    ...state.plan.nodes.map(({ name }, index) => prefixWithNodeName(name, describeRunNode(state, index))),
+    ...(isWorking
+      ? [`per node: ${describeTypicalDuration(listDoneNodeDurations(run), getStepDurationKind(state))}`]
+      : []),
+    ...currentStepLines(run, context.at),
+    ...currentActivityLines(run, context.at),
+    ...drainStatusLines(run, context, true),
+    ...(said === undefined ? [] : [`last output of talosctl: ${said}`]),
+    ...(trouble === null ? [] : [`the run cannot continue: ${trouble}`]),
+  ];
+}

@@ -1,0 +1,290 @@
+import { formatBytes } from '../bytes.ts';
+import { actionKeyLabel } from '../custom-keys.ts';
+import { formatDuration } from '../duration.ts';
+import { formatLastEvent, hasServiceFailed } from '../health.ts';
+import type { TalosService } from '../node.ts';
+import type { ServiceVerb } from '../service-verbs.ts';
+import {
+  goalFailed,
+  goalPending,
+  goalReached,
+  type StepEvaluation,
+  type StepEvaluationContext,
+} from './observation.ts';
+import type { ActionRequest, ActionStep, ServiceTarget } from './types.ts';
+
+const lostResponsePrefix = 'the response was lost; checked again: ';
+
+const withLostResponsePrefix = (words: string, { isLost }: StepEvaluationContext): string =>
+  isLost ? `${lostResponsePrefix}${words}` : words;
+
+/**
+ * Passes once the member is healthy. If the response was lost, only a smaller database proves that the defragmentation
+ * ran.
+ */
+function evaluateDefragment(observation: StepEvaluationContext): StepEvaluation {
+  const { now, before, isLost } = observation;
+  const { status, members } = now;
+  if (status === null) return goalPending('its etcd member is not responding');
+  const own = members?.find(({ id }) => id === status.memberId);
+  if (!own) return goalPending('the state of its etcd member is unknown');
+  if (!own.healthy) return goalPending(`its etcd member ${own.reason ?? 'is not healthy'}`);
+  const [previousSize, size] = [before?.status?.dbBytes ?? null, status.dbBytes];
+  const isSmaller = previousSize !== null && size !== null && size < previousSize;
+  if (isSmaller) {
+    return goalReached(
+      withLostResponsePrefix(
+        `from ${formatBytes(previousSize)} to ${formatBytes(size)}; the member is healthy`,
+        observation,
+      ),
+    );
+  }
+  if (isLost) return goalPending('the response was lost, and its database is not smaller than before');
+  if (previousSize !== null && size !== null && size > previousSize) {
+    return goalReached(`done; the database grew to ${formatBytes(size)} through new writes; the member is healthy`);
+  }
+  const stays = size === null ? '' : `; its database is still ${formatBytes(size)}`;
+  return goalReached(`done${stays}; the member is healthy`);
+}
+
+/** Passes if another member now leads. The previous leader runs on the node that got the command. */
+function evaluateLeaderChange(observation: StepEvaluationContext): StepEvaluation {
+  const { leaderId, members, status } = observation.now;
+  const old = observation.before?.leaderId ?? status?.memberId ?? null;
+  if (leaderId === null) return goalPending('etcd has no leader yet');
+  if (old === null) return goalPending('its etcd member is not responding');
+  const name = members?.find(({ id }) => id === leaderId)?.name ?? leaderId;
+  return leaderId === old
+    ? goalPending(`${name} is still the leader`)
+    : goalReached(withLostResponsePrefix(`${name} is the etcd leader now`, observation));
+}
+
+function evaluateAlarmDisarm(observation: StepEvaluationContext): StepEvaluation {
+  const { alarms } = observation.now;
+  if (alarms === null) return goalPending('etcd alarms unknown');
+  const names = [...new Set(alarms.map(({ alarm }) => alarm))];
+  return names.length > 0
+    ? goalPending(`still active: ${names.join(', ')}`)
+    : goalReached(withLostResponsePrefix('etcd has no more alarms', observation));
+}
+
+function evaluateMemberRemoval(memberId: string, observation: StepEvaluationContext): StepEvaluation {
+  const { listed } = observation.now;
+  if (listed === null) return goalPending('the etcd member list cannot be read');
+  return listed.includes(memberId)
+    ? goalPending('etcd still lists it')
+    : goalReached(
+        withLostResponsePrefix(`etcd has ${listed.length} member${listed.length === 1 ? '' : 's'} now`, observation),
+      );
+}
+
+/** Tells the user how to open the log of a failed service in the live view. */
+export const serviceLogKeyHint = (): string => `press ${actionKeyLabel('service-log', 'l')} for its log`;
+
+/** A service without a health check counts as healthy after it has run for this long. */
+const minUncheckedUptimeMs = 5000;
+
+/** For these services, an unknown health means that the first check has no result yet. */
+const servicesWithHealthCheck: readonly string[] = ['etcd', 'kubelet'];
+
+/** The tolerance is needed because Talos reports ages in whole seconds. */
+const timestampToleranceMs = 1500;
+
+/** Returns text such as "Preparing: Running pre state". */
+function describeServiceEvent({ state, message }: TalosService): string {
+  if (message === '') return state;
+  return message.startsWith(`${state}: `) ? message : `${state}: ${message}`;
+}
+
+/**
+ * Returns true if the state changed later than the observation before the command. The command's start time is compared
+ * only if there is no such observation or the response was lost, as it depends on the node's clock.
+ */
+function hasChangedSinceCommand(
+  { changedAt }: TalosService,
+  { before, startedAt, isLost }: StepEvaluationContext,
+): boolean {
+  if (changedAt === null) return false;
+  const old = before?.service?.changedAt ?? null;
+  if (old !== null && changedAt <= old + timestampToleranceMs) return false;
+  return (old !== null && !isLost) || changedAt >= startedAt - timestampToleranceMs;
+}
+
+/** Returns false if the time of the last change is unknown. */
+const hasChangedBeforeCommand = (service: TalosService, observation: StepEvaluationContext): boolean =>
+  service.changedAt !== null && !hasChangedSinceCommand(service, observation);
+
+function evaluateServiceStop(service: TalosService): StepEvaluation {
+  const { state, id } = service;
+  if (state === 'Finished' || state === 'Skipped') return goalReached(`${id} is stopped`);
+  return state === 'Failed'
+    ? goalReached(`${id} is stopped, but failed: ${service.message}`)
+    : goalPending(describeServiceEvent(service));
+}
+
+/** Returns text such as "kubelet is running and healthy". */
+function describeServiceSuccess(service: TalosService, verb: ServiceVerb, observation: StepEvaluationContext): string {
+  const { id, health, changedAt } = service;
+  const how = health === 'OK' ? 'is running and healthy' : 'is running (no health check)';
+  if (!observation.isLost) return `${id} ${how}`;
+  const sinceRequestMs = changedAt === null ? null : Math.max(0, changedAt - observation.startedAt);
+  const after = sinceRequestMs === null ? '' : ` ${formatDuration(sinceRequestMs)} after the request`;
+  const done = verb === 'restart' ? 'restarted' : 'started';
+  return `the response was lost; checked again: ${id} was ${done}${after} and ${how}`;
+}
+
+function evaluateServiceStart(
+  service: TalosService,
+  verb: ServiceVerb,
+  observation: StepEvaluationContext,
+): StepEvaluation {
+  const { id, state, health } = service;
+  const { logHint = serviceLogKeyHint() } = observation;
+  const isOld = hasChangedBeforeCommand(service, observation);
+  if (hasServiceFailed(service) && !isOld) return goalFailed(`${id} failed: ${formatLastEvent(service)}; ${logHint}`);
+  if (isOld && (verb === 'restart' || state !== 'Running')) {
+    return goalPending(`${id} has not changed yet: ${describeServiceEvent(service)}`);
+  }
+  if (state !== 'Running') return goalPending(describeServiceEvent(service));
+  // It is unknown both whether the command arrived and when the service last changed.
+  if (observation.isLost && verb === 'restart' && service.changedAt === null) {
+    return goalPending(`${id} is running; unknown whether it was restarted`);
+  }
+  if (health === 'OK') return goalReached(describeServiceSuccess(service, verb, observation));
+  if (health === '?' && !servicesWithHealthCheck.includes(id) && observation.heldMs >= minUncheckedUptimeMs)
+    return goalReached(describeServiceSuccess(service, verb, observation));
+  return goalPending(
+    health === '?' ? `${describeServiceEvent(service)}; its health is still unknown` : describeServiceEvent(service),
+  );
+}
+
+/** Checks whether the service has reached the requested state. */
+function evaluateServiceAction(name: string, verb: ServiceVerb, observation: StepEvaluationContext): StepEvaluation {
+  const { service, answers } = observation.now;
+  if (!answers) return goalPending('its node is not responding');
+  if (service === null) return goalPending(`${name} is not listed`);
+  if (verb !== 'stop') return evaluateServiceStart(service, verb, observation);
+  const result = evaluateServiceStop(service);
+  return result.is === 'so' && observation.isLost
+    ? goalReached(`the response was lost; checked again: ${result.words}`)
+    : result;
+}
+
+function evaluateNodeDeletion(name: string, { now, isLost }: StepEvaluationContext): StepEvaluation {
+  if (now.nodeNames === null) return goalPending('the Kubernetes API does not list its nodes');
+  if (now.nodeNames.includes(name)) return goalPending('the Node object still exists');
+  return goalReached(
+    isLost ? 'the response was lost; checked again: the Node object is deleted' : 'the Node object is deleted',
+  );
+}
+
+function evaluateCordon(
+  name: string,
+  shouldBeCordoned: boolean,
+  { now, isLost }: StepEvaluationContext,
+): StepEvaluation {
+  if (now.cordoned === null) return goalPending('the Kubernetes API does not list its nodes');
+  if (now.cordoned.includes(name) !== shouldBeCordoned)
+    return goalPending(`the node is ${shouldBeCordoned ? 'not cordoned yet' : 'still cordoned'}`);
+  const words = `the node is ${shouldBeCordoned ? 'cordoned' : 'uncordoned'}`;
+  return goalReached(isLost ? `the response was lost; checked again: ${words}` : words);
+}
+
+/** The pods were already gone when the command ended, so only the cordon is checked. */
+function evaluateDrain(name: string, { now }: StepEvaluationContext): StepEvaluation {
+  if (now.cordoned === null) return goalPending('the Kubernetes API does not list its nodes');
+  return now.cordoned.includes(name)
+    ? goalReached('the node is drained, and stays cordoned')
+    : goalFailed('the node was drained, but somebody has uncordoned it');
+}
+
+/** An etcd with data does not stay in Preparing for this long, and one that cannot run has exited by then. */
+const etcdSettleTimeMs = 10_000;
+/** No part of a reset takes this long while the machine still responds. */
+const resetHangTimeoutMs = 5 * 60_000;
+
+/** Passes if the node has restarted and etcd has no data. A restart is no proof, as a failed wipe also restarts. */
+function evaluateEtcdWipe(observation: StepEvaluationContext): StepEvaluation {
+  const { now, heldMs } = observation;
+  const { answers, service } = now;
+  if (!answers) return goalPending('the node is restarting');
+  if (service === null) return goalPending('the node is starting');
+  const { state } = service;
+  const isSettled = heldMs >= etcdSettleTimeMs;
+  if (state === 'Preparing' && isSettled && !hasChangedBeforeCommand(service, observation)) {
+    return goalReached('the etcd data is wiped, and etcd is waiting');
+  }
+  if (state === 'Running' && isSettled && hasChangedSinceCommand(service, observation)) {
+    return goalFailed('not wiped: it has restarted, and etcd runs with its old data');
+  }
+  if (state === 'Finished' && heldMs >= resetHangTimeoutMs) {
+    return goalFailed(`not wiped: etcd has stopped, but it has not restarted for ${formatDuration(heldMs)}`);
+  }
+  if (state === 'Finished') return goalPending('etcd has stopped; waiting for the restart');
+  return goalPending(
+    state === 'Preparing' && !isSettled ? 'checking that etcd has no data' : `etcd: ${describeServiceEvent(service)}`,
+  );
+}
+
+function evaluateEtcdStopped({ now: { answers, service } }: StepEvaluationContext): StepEvaluation {
+  return answers && service?.state === 'Running'
+    ? goalPending('etcd is still running')
+    : goalReached('etcd has stopped');
+}
+
+export function findServiceTarget(request: ActionRequest, step: ActionStep): ServiceTarget | null {
+  if (request.kind === 'wipe etcd' || request.kind === 'restore etcd') {
+    return { address: request.address, service: 'etcd' };
+  }
+  if (request.kind !== 'service') return null;
+  return (
+    request.targets.find(
+      ({ service, address }) => address === step.address && step.key === `${request.verb} ${service} ${address}`,
+    ) ?? null
+  );
+}
+
+/** Checks whether the step has reached its goal. */
+export function evaluateActionStep(
+  request: ActionRequest,
+  step: ActionStep,
+  observation: StepEvaluationContext,
+): StepEvaluation {
+  switch (request.kind) {
+    case 'service': {
+      const service = findServiceTarget(request, step)?.service ?? '';
+      return evaluateServiceAction(service, request.verb, observation);
+    }
+    case 'defragment':
+      return evaluateDefragment(observation);
+    case 'forfeit leadership':
+      return evaluateLeaderChange(observation);
+    case 'disarm':
+      return evaluateAlarmDisarm(observation);
+    case 'remove member':
+      return evaluateMemberRemoval(request.memberId, observation);
+    case 'delete node':
+      return evaluateNodeDeletion(request.name, observation);
+    case 'cordon':
+      return evaluateCordon(step.word, true, observation);
+    case 'drain':
+      return evaluateDrain(step.word, observation);
+    case 'uncordon':
+      return evaluateCordon(step.word, false, observation);
+    case 'wipe etcd':
+      return request.isCorrupt ? evaluateEtcdStopped(observation) : evaluateEtcdWipe(observation);
+    case 'restore etcd':
+      return evaluateServiceAction('etcd', 'start', observation);
+  }
+}
+
+/** `logHint` tells the user how to open the service's log. */
+export function describeStepTimeout(
+  request: ActionRequest,
+  last: StepEvaluation,
+  timeoutMs: number,
+  forLog = serviceLogKeyHint(),
+): string {
+  const words = `not done after ${formatDuration(timeoutMs)}: ${last.words}`;
+  return request.kind === 'service' ? `${words}; ${forLog}` : words;
+}

@@ -1,0 +1,134 @@
+import { talosctlLine } from '../command-line.ts';
+import type { EtcdMemberCondition } from '../etcd.ts';
+import { describeUnknownEtcd, noMemberListMessage } from '../etcd-text.ts';
+import { getLastValue } from '../loaded.ts';
+import { type EtcdStatus, failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../node.ts';
+import { findNodeMemberId } from '../node-facts.ts';
+import { chooseEndpointForNode } from '../preflight/endpoint.ts';
+import type { PlanInput, PlannedCommand } from '../preflight/plan.ts';
+import { chooseTalosctl } from '../preflight/planned-commands.ts';
+import { computeQuorum } from '../quorum.ts';
+import { findPermissionBlocker, type GuardedCommand } from '../roles.ts';
+import type { ActionStep } from './types.ts';
+
+export function createActionStep(step: Pick<ActionStep, 'key' | 'name' | 'word'> & Partial<ActionStep>): ActionStep {
+  const empty = { address: null, about: null, command: null, machine: null, instead: null } as const;
+  return { ...empty, does: [], blocked: [], warnings: [], ...step };
+}
+
+/**
+ * Builds the exact command with the configured talosctl, going through another control plane if possible. Returns null
+ * if no endpoint reaches the node.
+ */
+export function buildNodeCommand(
+  input: PlanInput,
+  node: NodeRecord,
+  command: readonly string[],
+): PlannedCommand | null {
+  const { endpoint } = chooseEndpointForNode(node.address, input);
+  if (endpoint === null) return null;
+  const { path } = chooseTalosctl(null, input.survey.cluster.programs);
+  return { program: path, command, endpoint, node: node.address };
+}
+
+/** Returns the reason that this session may not run the command, or an empty list if it may. */
+export function findPermissionBlockers(input: PlanInput, what: GuardedCommand): readonly string[] {
+  const reason = findPermissionBlocker(input, what);
+  return reason === null ? [] : [reason];
+}
+
+/**
+ * Machines in these stages are about to go down or are not in a cluster yet. `booting` is deliberately missing, because
+ * a boot may need the command in order to finish.
+ */
+const unavailableStages = ['installing', 'maintenance', 'rebooting', 'shutting down', 'resetting', 'upgrading'];
+
+/** Returns the reason that the node cannot take commands now, or an empty list if it can. */
+export function findReachabilityBlockers(input: PlanInput, node: NodeRecord): readonly string[] {
+  const name = nodeName(node);
+  const { contact } = node;
+  if (contact.state !== 'answering') {
+    const errorSuffix = contact.error ? `: ${contact.error.message}` : '';
+    const isLost = contact.failures >= failureThreshold;
+    return [
+      isLost
+        ? `${name} is not responding${errorSuffix}; bring it back first`
+        : `${name} has not responded yet; try again in a moment`,
+    ];
+  }
+  const stage = getLastValue(node.facts.machineStatus)?.stage ?? null;
+  if (stage !== null && unavailableStages.includes(stage)) return [`${name} is ${stage}; wait until it is running`];
+  if (chooseEndpointForNode(node.address, input).endpoint === null) {
+    return [
+      `no endpoint reaches ${name}; add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`,
+    ];
+  }
+  return [];
+}
+
+/** The word is "y" for a known worker outside production, and the node's name otherwise. */
+export function getStepConfirmationWord({ production }: PlanInput, node: NodeRecord): string {
+  return getNodeRole(node) === 'worker' && !production ? 'y' : nodeName(node);
+}
+
+export function findNodeByAddress({ nodes }: PlanInput, address: string): NodeRecord | null {
+  return nodes.find((node) => node.address === address) ?? null;
+}
+
+/** Creates a blocked step for a node that is unknown or has gone. */
+export function createUnknownNodeStep(key: string, what: string, address: string): ActionStep {
+  return createActionStep({
+    key,
+    address,
+    name: `${what} ${address}`,
+    word: address,
+    blocked: [`${address} is no longer a known node`],
+  });
+}
+
+/** The state of etcd once every member's status is known, which any change to a member requires. */
+export interface KnownEtcdMembers {
+  readonly members: readonly EtcdMemberCondition[];
+  readonly voters: readonly EtcdMemberCondition[];
+  readonly healthyVoters: number;
+}
+
+/** Returns a reason instead if the state of any member is unknown. */
+export function getKnownEtcdMembers({ etcd }: PlanInput): KnownEtcdMembers | { readonly reason: string } {
+  const { members, list } = etcd;
+  if (list !== 'read') return { reason: `${noMemberListMessage}; run: ${talosctlLine('etcd', 'members')}` };
+  if (members === null) return { reason: `${describeUnknownEtcd(etcd)}; the status of every member is needed first` };
+  const voters = members.filter(({ learner }) => !learner);
+  return { members, voters, healthyVoters: voters.filter(({ healthy }) => healthy).length };
+}
+
+/** Returns text such as "m1mac is not responding; intel lags behind". */
+export function describeMemberConditions(members: readonly EtcdMemberCondition[]): string {
+  return members.map(({ name, reason }) => `${name} ${reason ?? 'is not healthy'}`).join('; ');
+}
+
+/** Returns text such as "2 of 3 members, can lose 0". */
+export function describeQuorumMargin(healthy: number, voters: number): string {
+  const { held, tolerates } = computeQuorum(voters, healthy);
+  return `${healthy} of ${voters} member${voters === 1 ? '' : 's'}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
+}
+
+/** The etcd member on a node, with the status that it reports. */
+interface NodeEtcdMember {
+  readonly member: EtcdMemberCondition;
+  readonly status: EtcdStatus | null;
+}
+
+/** Returns the node's etcd member if it is known, and any blockers for a command to that member. */
+export function checkNodeEtcdMember(
+  input: PlanInput,
+  node: NodeRecord,
+): { readonly own: NodeEtcdMember | null; readonly blocked: readonly string[] } {
+  const unreachable = findReachabilityBlockers(input, node);
+  const membership = getKnownEtcdMembers(input);
+  if ('reason' in membership) return { own: null, blocked: [...unreachable, membership.reason] };
+  const id = findNodeMemberId(node, input.etcd);
+  const member = membership.members.find((one) => one.id === id);
+  if (!member) return { own: null, blocked: [...unreachable, `${nodeName(node)} has no etcd member`] };
+  return { own: { member, status: getLastValue(node.facts.etcdStatus) }, blocked: unreachable };
+}

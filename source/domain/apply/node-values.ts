@@ -1,0 +1,204 @@
+import { getDocumentValue } from '../drift/configuration-facts.ts';
+import type { ConfigDeletion, ConfigurationDocument } from '../drift/difference.ts';
+import { getListEntryName, isReplacedWhole, pairListEntries } from '../drift/merge-patches.ts';
+import { isSameTalosValue, type PublicKeyGetter } from '../drift/placeholder-values.ts';
+import { isPlainObject, type PlainObject } from '../plain-object.ts';
+
+type Documents = readonly ConfigurationDocument[];
+
+/** A document kind and the field names that lead to a value, without list indexes. */
+type DocumentFieldPath = readonly [kind: string, ...path: string[]];
+
+/** These lists have no order, and their entries are independent of each other. */
+const unorderedListFields: readonly unknown[] = ['certSANs', 'acceptedCAs', 'extraManifests', 'manifests'];
+
+/** Returns the name of an entry such as an interface or a mount. An address is a value, not an identity. */
+function getEntryIdentity(entry: unknown): string | null {
+  const name = getListEntryName(entry);
+  return name === null || /^(address|ip) /.test(name) ? null : name;
+}
+
+const isSameDocument = (one: Pick<ConfigDeletion, 'kind' | 'name'>, { kind, name }: ConfigurationDocument): boolean =>
+  one.kind === kind && one.name === name;
+
+function getSection(fields: PlainObject, key: string): PlainObject {
+  const inner = fields[key];
+  return isPlainObject(inner) ? inner : {};
+}
+
+const hasValue = (entry: unknown, text: string): boolean =>
+  isPlainObject(entry) && Object.values(entry).some((one) => typeof one !== 'object' && String(one) === text);
+
+function withoutPath(value: unknown, [key, ...path]: readonly string[]): unknown {
+  if (key === undefined) return value;
+  if (Array.isArray(value)) return value.filter((entry) => !hasValue(entry, key));
+  if (!isPlainObject(value) || !Object.hasOwn(value, key)) return value;
+  const { [key]: inner, ...others } = value;
+  return path.length > 0 ? { ...value, [key]: withoutPath(inner, path) } : others;
+}
+
+function withoutDeleted(
+  document: ConfigurationDocument,
+  deletions: readonly ConfigDeletion[],
+): readonly ConfigurationDocument[] {
+  const own = deletions.filter((one) => isSameDocument(one, document));
+  if (own.some(({ path }) => path.length === 0)) return [];
+  const value = own.reduce<unknown>((rest, { path }) => withoutPath(rest, path), document.value);
+  return [{ ...document, value: value as PlainObject }];
+}
+
+/** Looks for a static host name in both the new and the old configuration form. */
+const getStaticHostname = (documents: Documents): unknown =>
+  getDocumentValue(documents, 'HostnameConfig', 'hostname') ??
+  getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'hostname');
+
+/**
+ * Adds the node's host name if the folder sets none. In that case `gen config` writes `auto: stable`, which would
+ * rename the machine.
+ */
+export function withNodeHostname(folder: Documents, node: Documents): Documents {
+  const isAuto = getDocumentValue(folder, 'HostnameConfig', 'auto') === 'stable';
+  if (!isAuto || !getStaticHostname(node) || getStaticHostname(folder)) return folder;
+  const own = node.find(({ kind }) => kind === 'HostnameConfig');
+  const hostname = getDocumentValue(node, 'v1alpha1', 'machine', 'network', 'hostname');
+  return folder.flatMap((document) => {
+    if (document.kind === 'HostnameConfig') return own ? [own] : [];
+    if (document.kind !== 'v1alpha1' || own) return [document];
+    const machine = getSection(document.value, 'machine');
+    const network = { ...getSection(machine, 'network'), hostname };
+    return [{ ...document, value: { ...document.value, machine: { ...machine, network } } }];
+  });
+}
+
+/** A folder may omit these cluster secrets, but every machine needs them. */
+const secretPaths: readonly DocumentFieldPath[] = [
+  ...['token', 'ca'].map((field): DocumentFieldPath => ['v1alpha1', 'machine', field]),
+  ...[
+    ...['id', 'secret', 'token', 'ca', 'aggregatorCA', 'serviceAccount'],
+    ...['secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
+  ].map((field): DocumentFieldPath => ['v1alpha1', 'cluster', field]),
+  ['v1alpha1', 'cluster', 'etcd', 'ca'],
+  ...[
+    'DiscoveryIdentity',
+    'EtcdCA',
+    'KubeAPIServerCA',
+    'KubeAggregatorCA',
+    'KubeServiceAccount',
+    'KubeEtcdEncryption',
+  ].map((kind): DocumentFieldPath => [`${kind}Config`]),
+];
+
+function withValueAt(fields: PlainObject, [key = '', ...path]: readonly string[], value: unknown): PlainObject {
+  return { ...fields, [key]: path.length === 0 ? value : withValueAt(getSection(fields, key), path, value) };
+}
+
+/** Copies the node's values at these locations into the documents, and removes those that the node lacks. */
+export function withNodeValuesAt(
+  documents: Documents,
+  node: Documents,
+  locations: readonly Pick<ConfigDeletion, 'kind' | 'name' | 'path'>[],
+): Documents {
+  const all = [...documents];
+  for (const { kind, name, path } of locations) {
+    const own = node.find((one) => isSameDocument({ kind, name }, one));
+    const index = all.findIndex((one) => isSameDocument({ kind, name }, one));
+    const at = index === -1 ? all.length : index;
+    const there = all[at]?.value ?? {};
+    const value = own && getDocumentValue([own], kind, ...path);
+    const changed = value === undefined ? withoutPath(there, path) : withValueAt(there, path, value);
+    const whole = path.length === 0 ? own?.value : (changed as PlainObject);
+    all.splice(at, 1, ...(whole ? [{ kind, name, value: whole }] : []));
+  }
+  return all;
+}
+
+/** Fills in the node's secrets where the folder has none, or replaces all secrets if `isAll` is set. */
+export const withNodeSecrets = (folder: Documents, node: Documents, isAll = false): Documents =>
+  withNodeValuesAt(
+    folder,
+    node,
+    secretPaths
+      .filter((location) => {
+        const [here, there] = [folder, node].map((documents) => getDocumentValue(documents, ...location) !== undefined);
+        return here ? isAll : there;
+      })
+      .map(([kind, ...path]) => ({ kind, name: null, path })),
+  );
+
+/** Adds the values that only the node has to the folder's configuration, unless the folder deletes them. */
+export function withNodeValues(
+  folder: Documents,
+  node: Documents,
+  deletions: readonly ConfigDeletion[],
+  publicKeyOf: PublicKeyGetter,
+): Documents {
+  function isSame(one: unknown, other: unknown): boolean {
+    if (Array.isArray(one) && Array.isArray(other))
+      return one.length === other.length && one.every((entry, at) => isSame(entry, other[at]));
+    if (isPlainObject(one) && isPlainObject(other))
+      return [...new Set([...Object.keys(one), ...Object.keys(other)])].every((key) => isSame(one[key], other[key]));
+    return isSameTalosValue(one, other, publicKeyOf);
+  }
+
+  /** Checks whether two list entries describe the same object, even if some of their values differ. */
+  function isSameEntity(one: unknown, other: unknown): boolean {
+    const [name, otherName] = [getEntryIdentity(one), getEntryIdentity(other)];
+    if (name !== null || otherName !== null) return name === otherName;
+    if (!isPlainObject(one) || !isPlainObject(other)) return false;
+    return Object.entries(one).some(
+      ([key, value]) => typeof value !== 'boolean' && key in other && isSame(value, other[key]),
+    );
+  }
+
+  function mergeLists(
+    here: readonly unknown[],
+    there: readonly unknown[],
+    location: DocumentFieldPath,
+  ): readonly unknown[] {
+    const field = location.at(-1);
+    const { pairs } = pairListEntries(here, there, field, isSame);
+    const partners = new Map(
+      pairs.flatMap(({ folder: one, node: other }) =>
+        one && other && isSameEntity(one.value, other.value) ? [[one.index, other] as const] : [],
+      ),
+    );
+    const used = new Set(partners.values());
+    const own = pairs.flatMap(({ node: other }) => (other && !used.has(other) ? [other.value] : []));
+    // If the folder adds a plain value to the list, its list replaces the node's.
+    const isReplaced = pairs.some(({ folder: one }) => one && getEntryIdentity(one.value) === null);
+    const isKept = (entry: unknown): boolean => {
+      const name = getEntryIdentity(entry);
+      if (name !== null) return !here.some((one) => getEntryIdentity(one) === name);
+      return !isReplaced || unorderedListFields.includes(field);
+    };
+    return [
+      ...here.map((entry, at) => {
+        const partner = partners.get(at);
+        return partner ? mergeValues(entry, partner.value, location) : entry;
+      }),
+      ...own.filter(isKept),
+    ];
+  }
+
+  function mergeValues(value: unknown, own: unknown, location: DocumentFieldPath): unknown {
+    const isUnset = value === undefined || value === null || (Array.isArray(value) && value.length === 0);
+    if (isUnset) return own ?? value;
+    const [kind, ...path] = location;
+    // Some lists count as a single value, e.g. the sources that a firewall rule allows.
+    if (isReplacedWhole(kind, path)) return value;
+    if (Array.isArray(value) && Array.isArray(own)) return mergeLists(value, own, location);
+    if (!isPlainObject(value) || !isPlainObject(own)) return value;
+    const keys = [...new Set([...Object.keys(value), ...Object.keys(own)])];
+    return Object.fromEntries(keys.map((key) => [key, mergeValues(value[key], own[key], [...location, key])]));
+  }
+
+  const rest = node.flatMap((document) => withoutDeleted(document, deletions));
+  const added = rest.filter((one) => !folder.some((other) => isSameDocument(one, other)));
+  return [
+    ...folder.map((document) => {
+      const own = rest.find((one) => isSameDocument(one, document));
+      return { ...document, value: mergeValues(document.value, own?.value, [document.kind]) as PlainObject };
+    }),
+    ...added,
+  ];
+}

@@ -1,0 +1,116 @@
+import { isPlainObject, type PlainObject } from '../plain-object.ts';
+import type { OldFormReader } from './old-form.ts';
+import {
+  buildDocument,
+  type ConversionContext,
+  groupFields,
+  omitIfUnset,
+  refuseSplitSetting,
+  type Subsystem,
+} from './subsystem.ts';
+
+const installPath = 'machine.install';
+
+/** The old selector matches these disk fields against a glob (InstallConfig.DiskMatchExpression). */
+const diskGlobFields = {
+  uuid: 'uuid',
+  wwid: 'wwid',
+  model: 'model',
+  serial: 'serial',
+  modalias: 'modalias',
+  busPath: 'bus_path',
+} as const;
+
+const conditionsByDiskType: Readonly<Record<string, string>> = {
+  nvme: 'disk.transport == "nvme"',
+  sd: 'disk.transport == "mmc"',
+  hdd: 'disk.rotational',
+  ssd: '!disk.rotational',
+};
+
+/** Converts a size such as ">= 1TB" to a CEL condition. */
+function convertSizeCondition(old: OldFormReader, size: unknown): string {
+  if (size === undefined || size === null) return '';
+  const [, operator = '==', amount, unit = '', binary] =
+    /^([<>]=?|==)?\s*(\d+(?:\.\d+)?)\s*(?:([kmgt])(i)?)?b?$/i.exec(String(size).trim()) ?? [];
+  if (amount === undefined) old.refuse(`${installPath}.diskSelector.size is not a size such as ">= 100GB"`);
+  const bytes = Number(amount) * (binary ? 1024 : 1000) ** ' kmgt'.indexOf(unit.toLowerCase());
+  return `disk.size ${operator} ${Math.floor(bytes)}u`;
+}
+
+/** Builds a CEL expression that includes the conditions that Talos adds to the old selector. */
+function convertDiskSelector(old: OldFormReader, selector: PlainObject): string {
+  const globs = Object.entries(diskGlobFields).map(([name, field]) =>
+    selector[name] ? `glob(${JSON.stringify(String(selector[name]))}, disk.${field})` : '',
+  );
+  const defaults = ['disk.transport != ""', '!disk.readonly', '!disk.cdrom'];
+  return [convertSizeCondition(old, selector.size), ...globs, conditionsByDiskType[String(selector.type)], ...defaults]
+    .filter(Boolean)
+    .join(' && ');
+}
+
+/** A symlink such as /dev/disk/by-id/… is not the device path, and a template value may be either of them. */
+function convertDiskPath(disk: unknown): string | undefined {
+  if (typeof disk !== 'string') return undefined;
+  const text = JSON.stringify(disk);
+  const [device, link] = [`disk.dev_path == ${text}`, `${text} in disk.symlinks`];
+  if (!disk.startsWith('/dev/')) return `${device} || ${link}`;
+  return /^\/dev\/[^/]+$/.test(disk) ? device : link;
+}
+
+/** Every file repeats the selector, because merging a patch without one erases it. A selector overrides a disk. */
+function buildDiskMatch(old: OldFormReader, { earlier, isFirst }: ConversionContext): string | undefined {
+  const own = old.at(`${installPath}.diskSelector`);
+  for (const name of ['size', 'type', ...Object.keys(diskGlobFields)]) own.read(name);
+  const [selector, ...more] = [...earlier.values(`${installPath}.diskSelector`), own.value].filter(isPlainObject);
+  if (more.length > 0) refuseSplitSetting(old, `${installPath}.diskSelector`);
+  const disk = old.at(installPath).read('disk') || earlier.values(`${installPath}.disk`).findLast(Boolean);
+  if (!selector && !disk && !isFirst && earlier.has('UnattendedInstallConfig')) refuseSplitSetting(old, installPath);
+  return selector ? convertDiskSelector(old, selector) : convertDiskPath(disk);
+}
+
+/**
+ * With the new document, GRUB takes its kernel arguments, including the platform, from the image
+ * (installer/install.go). systemd-boot always does so (only bootloader/grub reads the flag), and Secure Boot always
+ * uses systemd-boot.
+ */
+function canKeepKernelArguments(old: OldFormReader, { others, bootsWithUki }: ConversionContext): boolean {
+  const all = (name: string): readonly unknown[] =>
+    [old.at(installPath).read(name), ...others.values(`${installPath}.${name}`)].filter((one) => one !== undefined);
+  const [switches, images] = [all('grubUseUKICmdline'), all('image')];
+  const isTrue = switches.length > 0 && switches.every((one) => one === true);
+  const isSecureBoot = images.length > 0 && images.every((one) => /installer-secureboot\//.test(String(one)));
+  return isTrue || isSecureBoot || bootsWithUki === true || others.has('UnattendedInstallConfig');
+}
+
+/** This rule follows types/runtime/unattended_install.go in the Talos source. */
+export const installSubsystem: Subsystem = {
+  name: 'install',
+  takes: [installPath],
+  makes(old, context) {
+    const section = old.at(installPath);
+    if (section.in('extraKernelArgs').entries().length > 0) {
+      old.refuse(
+        `the new form has no ${installPath}.extraKernelArgs: put them in the schematic of your installer image first`,
+      );
+    }
+    if (!canKeepKernelArguments(old, context)) {
+      const other =
+        context.bootsWithUki === null ? ', or run convert against the cluster, which detects systemd-boot' : '';
+      old.refuse(
+        `a machine that boots with GRUB would get the kernel arguments of the installer image at its next upgrade: to accept that, set ${installPath}.grubUseUKICmdline to true${other}`,
+      );
+    }
+    // Talos ignores this field, so it is dropped.
+    section.read('bootloader');
+    if (section.read('legacyBIOSSupport') === true)
+      old.refuse(`${installPath}.legacyBIOSSupport has no equivalent in the new form`);
+    const match = buildDiskMatch(old, context);
+    // The old form does not wipe the disk by default, but the new form does.
+    const wipe = section.take('wipe') ?? (context.isFirst ? false : undefined);
+    return buildDocument('UnattendedInstallConfig', {
+      installer: groupFields({ image: omitIfUnset(section.take('image')) }),
+      provisioning: groupFields({ diskSelector: groupFields({ match }), wipe }),
+    });
+  },
+};

@@ -1,0 +1,46 @@
+import { isPlainObject } from '../plain-object.ts';
+import type { ConversionAttempt } from './convert-file.ts';
+import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
+
+/** Settings that a file may change in a way that cannot be analysed. Nothing that depends on them is converted. */
+export interface Uncertainty {
+  /** These are old-form field paths or document kinds. An empty string matches everything. */
+  readonly places: readonly string[];
+  readonly reason: string;
+}
+
+export const isPathWithin = (place: string, other: string): boolean =>
+  other === '' || place === other || place.startsWith(`${other}.`);
+
+export function isAffectedBy({ subsystem, documents }: ConversionAttempt, { places }: Uncertainty): boolean {
+  const needed = [
+    ...subsystem.takes,
+    ...documents.flatMap(({ kind }) => [kind, ...(conflictingPathsByKind[kind] ?? [])]),
+  ];
+  return needed.some((one) => places.some((place) => isPathWithin(one, place) || isPathWithin(place, one)));
+}
+
+export const listAffectedSubsystems = ({ places }: Uncertainty): readonly string[] =>
+  convertibleSubsystems
+    .filter(({ takes }) => takes.some((own) => places.some((place) => isPathWithin(place, own))))
+    .map(({ name }) => name);
+
+/** If a whole section is uncertain, it is impossible to know which subsystems the file sets in it. */
+export function coversWholeSection({ places }: Uncertainty): boolean {
+  const all = convertibleSubsystems.flatMap(({ takes }) => takes);
+  return places.some((place) => !all.includes(place) && all.some((own) => isPathWithin(own, place)));
+}
+
+/** Lists the old-form paths that a text may set when only its field names are known. */
+export const findPathsByFieldNames = (names: ReadonlySet<string>): readonly string[] =>
+  convertibleSubsystems.flatMap(({ takes }) => takes).filter((place) => names.has(place.replace(/^.*\./, '')));
+
+/** Flattens a value into path and value pairs. A list or a deleted section counts as one value. */
+export function listLeafValues(
+  value: unknown,
+  path: readonly string[] = [],
+): readonly (readonly [place: string, value: unknown])[] {
+  if (isPlainObject(value) && !('$patch' in value) && Object.keys(value).length > 0)
+    return Object.entries(value).flatMap(([key, one]) => listLeafValues(one, [...path, key]));
+  return path.length === 0 ? [] : [[path.join('.'), value]];
+}

@@ -1,0 +1,185 @@
+import { kubectlLine } from '../command-line.ts';
+import { minuteMs } from '../duration.ts';
+import { hasServiceFailed, listSymptoms } from '../health.ts';
+import { getLastValue } from '../loaded.ts';
+import type { NodeRecord } from '../node.ts';
+import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
+import type { NodeFinding } from './finding.ts';
+import { getMessageSignature } from './recurring.ts';
+import { findCurrentStreak, formatTalosMessage, type MessageStreak, type TalosMessage } from './talos-log.ts';
+
+const minFailures = 4;
+const controllerLogLink = { log: 'controller-runtime' } as const;
+
+/** This detects errors in lines that have no log level. */
+export const errorKeywordPattern = /\b(?:error|fail(?:ed|ure)|cannot|unable|invalid|panicked|no suitable)\b/i;
+
+/** Diagnostics, memory kills and volumes are read as resources, and have their own findings. */
+const isReportedElsewhere = ({ controller, text }: TalosMessage): boolean =>
+  /Diagnostics|OOMController/.test(controller ?? '') || text === 'volume status';
+
+const isControllerError = (one: TalosMessage): boolean =>
+  one.controller !== null &&
+  !isReportedElsewhere(one) &&
+  (one.level ?? 3) >= 3 &&
+  (one.error !== '' || errorKeywordPattern.test(one.text));
+
+/** Go includes the URL in an error only if the request got no response. */
+const noResponseUrlPattern = /"https:\/\/([^/"]+)\/(?:apis?|version|healthz|readyz)\b/;
+/** Clients log these errors while the API server, the kubelet or etcd is down. */
+const dependencyDownPattern =
+  /:10250|:2379|etcdserver|Authorization error|Unauthorized|no sync for|occurred:\s+timeout$|nodes? "[^"]*" not found|the server (?:is currently|was) unable|an error on the server|^[^"]*deadline exceeded/;
+
+const isApiClientController = ({ controller }: TalosMessage): boolean =>
+  /^(?:k8s\.(?!ExtraManifest)|etcd\.|kubeaccess\.|cluster\.Kubernetes|network\.Operator)/.test(controller ?? '');
+
+const isApiAccessError = (one: TalosMessage): boolean =>
+  isApiClientController(one) && (noResponseUrlPattern.test(one.error) || dependencyDownPattern.test(one.error));
+
+/** Some requests fail forever on healthy machines, e.g. DHCP on a spare port or one of several time servers. */
+const isToleratedError = ({ controller, text }: TalosMessage): boolean =>
+  !/^(?:controller failed|campaign failure)$/.test(text) && /^(?:network|time)\./.test(controller ?? '');
+
+/** These controllers prepare etcd, the kubelet and the static pods. */
+const isEssentialController = ({ controller }: TalosMessage): boolean =>
+  /^(?:k8s\.(?!Node(?:Apply|Label|Taint|Annotation))|etcd\.|secrets\.|cri\.)/.test(controller ?? '');
+
+/** Checks whether the boot or a service is waiting for something that Talos must provide. */
+function isNodeWaiting({ facts }: NodeRecord): boolean {
+  const services = getLastValue(facts.services) ?? [];
+  if (services.some((one) => one.state === 'Waiting' && !hasServiceFailed(one))) return true;
+  const isBusy = services.some((one) => one.state === 'Preparing' || hasServiceFailed(one));
+  return getLastValue(facts.machineStatus)?.stage === 'booting' && !isBusy;
+}
+
+const isWaitingForNetwork = ({ facts }: NodeRecord): boolean =>
+  getLastValue(facts.machineStatus)?.unmetConditions.some(({ name }) => name === 'network') === true;
+
+const isRecentlyBooted = ({ node, now }: DiagnosedNode): boolean => now - (getBootTime(node) ?? 0) < maxBootDurationMs;
+
+/** A longer error is only quoted as evidence. */
+const maxHeadlineErrorLength = 100;
+
+function buildControllerFinding(last: TalosMessage, since: number, verb: string, node: NodeRecord): NodeFinding {
+  const quote = formatTalosMessage(last);
+  const isShort = quote.length <= maxHeadlineErrorLength;
+  // Without its link, address or route, a machine reaches neither its name servers nor its time servers.
+  const isLinkController = /^network\.(?:Link|Address|Route)Spec/.test(last.controller ?? '');
+  const isAwaited = isNodeWaiting(node) || (isLinkController && isWaitingForNetwork(node));
+  const explains = isEssentialController(last) || (isAwaited && !isToleratedError(last));
+  return {
+    name: isLinkController && explains ? 'link' : 'controller',
+    key: `controller:${last.controller}`,
+    subject: getMessageSignature(quote),
+    // If a controller that prepares Kubernetes crashes, the node is left with old settings and certificates.
+    gravity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
+    text: `${last.controller} ${verb}${isShort ? `: ${quote}` : verb === 'reports' ? ' an error' : ''}`,
+    evidence: [{ label: 'Talos log', text: quote }],
+    next: 'Fix what the error names, usually in the machine config. Talos then retries automatically.',
+    ...(!explains && { isAlone: true }),
+    opens: controllerLogLink,
+    evidenceLogs: [],
+    since,
+  };
+}
+
+function findFailingControllers(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
+  const { node, now } = diagnosed;
+  const isUnhealthy = listSymptoms(node).length > 0;
+  const minDurationMs = (isRecentlyBooted(diagnosed) ? 3 : isUnhealthy ? 1 : 2) * minuteMs;
+  return [...Map.groupBy(messages, ({ controller }) => controller).values()].flatMap((all) => {
+    const logErrors = all.filter((one) => isControllerError(one) && !isApiAccessError(one));
+    const streak = findCurrentStreak(logErrors, now);
+    if (streak && streak.count >= minFailures && streak.lastsMs >= minDurationMs) {
+      const shouldReport = !isToleratedError(streak.last) || (isNodeWaiting(node) && !isRecentlyBooted(diagnosed));
+      return shouldReport ? buildControllerFinding(streak.last, streak.since, 'keeps failing', node) : [];
+    }
+    // Some controllers log once what they are missing, and then wait silently.
+    const last = all.findLast(({ level }) => level !== 1);
+    const waits = last && logErrors.includes(last) && last.text !== 'controller failed' && isEssentialController(last);
+    return waits && isNodeWaiting(node) && now - last.at > 2 * minuteMs
+      ? buildControllerFinding(last, last.at, 'reports', node)
+      : [];
+  });
+}
+
+/** Talos sticks with a time server that responds. After the first response, it always reports the clock as synchronised. */
+function findTimeServerProblems(
+  messages: readonly TalosMessage[],
+  { getDetail, now }: DiagnosedNode,
+): readonly NodeFinding[] {
+  const errors = messages.filter(({ controller, error }) => controller === 'time.SyncController' && error !== '');
+  const streak = findCurrentStreak(errors, now);
+  if (!streak || streak.count < 5 || streak.lastsMs < 5 * minuteMs) return [];
+  if (getLastValue(getDetail('timeStatus'))?.synced === false) return [];
+  return [
+    {
+      name: 'clock',
+      key: 'clock:servers',
+      gravity: 'warning',
+      isAlone: true,
+      text: 'its time servers have stopped responding',
+      next: 'Check that it can reach them on UDP port 123, or set others. Do that before you reboot it: etcd and the kubelet wait for the time.',
+      opens: { tab: 'network' },
+      since: streak.since,
+    },
+  ];
+}
+
+/** An API server that only restarts is back within this time. */
+const minApiOutageMs = 4 * minuteMs;
+
+/** Returns one finding for all controllers that cannot reach Kubernetes. */
+function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
+  const failed = messages.filter((one) => isControllerError(one) && isApiAccessError(one));
+  const byHost = Map.groupBy(failed, ({ error }) => noResponseUrlPattern.exec(error)?.[1] ?? '');
+  const lasting = [...byHost].flatMap(([host, all]): readonly (MessageStreak & { host: string })[] => {
+    const streak = findCurrentStreak(all, diagnosed.now);
+    return streak && streak.count >= minFailures && streak.lastsMs >= minApiOutageMs ? [{ ...streak, host }] : [];
+  });
+  // An error about the cluster endpoint is more useful than one about KubePrism, which only forwards requests.
+  const best =
+    lasting.find(({ host }) => !/^(?:$|127\.|localhost)/.test(host)) ??
+    lasting.find(({ host }) => host !== '') ??
+    (listSymptoms(diagnosed.node).length === 0 ? lasting[0] : undefined);
+  if (!best || isRecentlyBooted(diagnosed)) return [];
+  const { host, last, since } = best;
+  const quote = formatTalosMessage(last);
+  const reason = /x509: .*/.exec(quote)?.[0] ?? quote.split(': ').at(-1);
+  return [
+    {
+      name: 'api-access',
+      key: 'api-access',
+      gravity: host === '' ? 'notice' : 'warning',
+      ...(host === ''
+        ? {
+            text: `Talos' requests to Kubernetes keep failing: ${reason}`,
+            next: /:10250.*tls: internal error/.test(quote)
+              ? `The kubelet has no serving certificate. Check that its request is approved: ${kubectlLine('get', 'csr')}`
+              : 'Check the logs of the kubelet and the API server.',
+            isAlone: true,
+          }
+        : {
+            text: `cannot reach the Kubernetes API at ${host}: ${reason}`,
+            next: 'Check cluster.controlPlane.endpoint in its machine config, and the DNS name, load balancer or firewall in front of the API servers.',
+          }),
+      opens: controllerLogLink,
+      evidenceLogs: [],
+      since,
+      evidence: [{ label: 'Talos log', text: `${quote} (${last.controller})` }],
+    },
+  ];
+}
+
+/** Reports any Talos controller that fails repeatedly. */
+export function findControllerProblems(
+  messages: readonly TalosMessage[],
+  diagnosed: DiagnosedNode,
+): readonly NodeFinding[] {
+  return [
+    ...findFailingControllers(messages, diagnosed),
+    ...findTimeServerProblems(messages, diagnosed),
+    ...findApiAccessProblems(messages, diagnosed),
+  ];
+}

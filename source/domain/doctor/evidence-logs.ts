@@ -1,0 +1,110 @@
+import { getLastValue } from '../loaded.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
+import type { DoctorCheck, DoctorFinding, EvidenceLog } from './finding.ts';
+import { findKeyErrorLines } from './log-errors.ts';
+
+type NodeContext = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'>;
+
+const logPartByKind = { service: 'serviceLog', container: 'containerLog' } as const;
+
+/** Returns the logs that may explain a finding, the most promising first. */
+function listEvidenceLogs({ evidenceLogs, opens, key }: DoctorFinding, { node }: NodeContext): readonly EvidenceLog[] {
+  if (evidenceLogs) return evidenceLogs;
+  const services = getLastValue(node.facts.services) ?? [];
+  // A service that never ran has no log, but machined logs why. A failed one has the reason in its event.
+  const starter = services
+    .filter(({ id, state }) => key === `service:${id}` && state !== 'Failed')
+    .map(({ id }): EvidenceLog => ({ kind: 'service', name: 'machined', about: id }));
+  if (!('log' in opens)) return starter;
+  const hasExited = services.some(({ id, state }) => id === opens.log && state !== 'Running');
+  return [{ kind: 'service', name: opens.log, hasExited }];
+}
+
+function readErrorLines(
+  witness: EvidenceLog,
+  { since }: DoctorFinding,
+  { node, now, getDetail }: NodeContext,
+): readonly string[] {
+  const lines = getLastValue(getDetail(logPartByKind[witness.kind], witness.name));
+  const clockOffsetMs = node.clockDifferenceMs;
+  return lines
+    ? findKeyErrorLines(lines, { ...witness, now: now + clockOffsetMs, since: since && since + clockOffsetMs })
+    : [];
+}
+
+const getLogLabel = ({ kind, name }: EvidenceLog): string => (kind === 'service' ? `${name} log` : 'log');
+
+function withLogQuotes(finding: DoctorFinding, diagnosed: NodeContext): DoctorFinding {
+  const { evidence = [] } = finding;
+  const logs = listEvidenceLogs(finding, diagnosed);
+  for (const witness of logs) {
+    const errorLines = readErrorLines(witness, finding, diagnosed);
+    if (errorLines.length === 0) continue;
+    const quotes = errorLines
+      .filter((text) => !evidence.some((one) => one.text.includes(text)))
+      .map((text) => ({ label: getLogLabel(witness), text }));
+    return { ...finding, evidence: [...quotes, ...evidence] };
+  }
+  const read = logs.find(
+    ({ kind, name, about }) => !about && diagnosed.getDetail(logPartByKind[kind], name).status === 'ok',
+  );
+  return read ? { ...finding, cleanLog: getLogLabel(read) } : finding;
+}
+
+/** Adds the key error lines of a log as the first evidence of each finding. */
+export function withLogEvidence(
+  checks: readonly DoctorCheck[],
+  diagnosedNodes: readonly NodeContext[],
+): readonly DoctorCheck[] {
+  const byAddress = new Map<string | null, NodeContext>(diagnosedNodes.map((one) => [one.node.address, one]));
+  return checks.map((check) => {
+    if (check.findings.length === 0) return check;
+    const findings = check.findings.map((finding) => {
+      const diagnosed = byAddress.get(finding.node);
+      return diagnosed ? withLogQuotes(finding, diagnosed) : finding;
+    });
+    return { ...check, findings };
+  });
+}
+
+/** A log that is read from all of these nodes in one call. */
+export interface LogToRead {
+  readonly part: (typeof logPartByKind)[EvidenceLog['kind']];
+  readonly name: string;
+  readonly addresses: readonly string[];
+}
+
+/** A finding refers to at most this many logs. */
+export const maxEvidenceLogs = 3;
+/** The same problem on further nodes is assumed to have the same cause. */
+const maxNodesPerProblem = 3;
+/** Each log is read by a separate process. */
+const maxLogsPerRound = 12;
+
+/**
+ * Returns each finding's first evidence log or, in later rounds, its next one if the earlier ones had no errors.
+ * `findings` must be sorted with the most important first.
+ */
+export function planLogReads(
+  findings: readonly DoctorFinding[],
+  diagnosedNodes: readonly NodeContext[],
+  round: number,
+): readonly LogToRead[] {
+  const byAddress = new Map<string | null, NodeContext>(diagnosedNodes.map((one) => [one.node.address, one]));
+  const requests = [...Map.groupBy(findings, ({ key, text }) => `${key} ${text}`).values()]
+    .flatMap((group) => group.slice(0, maxNodesPerProblem))
+    .flatMap((finding) => {
+      const diagnosed = byAddress.get(finding.node);
+      if (diagnosed?.node.contact.state !== 'answering') return [];
+      const logs = listEvidenceLogs(finding, diagnosed);
+      const next = logs[round];
+      const isExplained = logs.slice(0, round).some((one) => readErrorLines(one, finding, diagnosed).length > 0);
+      return next && !isExplained ? [{ ...next, address: diagnosed.node.address }] : [];
+    });
+  return [...Map.groupBy(requests, ({ kind, name }) => `${kind} ${name}`).values()]
+    .flatMap((group) => {
+      const addresses = [...new Set(group.map(({ address }) => address))];
+      return group.slice(0, 1).map(({ kind, name }) => ({ part: logPartByKind[kind], name, addresses }));
+    })
+    .slice(0, maxLogsPerRound);
+}

@@ -1,0 +1,173 @@
+import { isPlainObject, type PlainObject } from '../plain-object.ts';
+import type { ConfigurationDocument, KeyPathSegment } from './difference.ts';
+
+/** Returns an identity that survives reissuing, e.g. a public key hash, or null if `pem` is no certificate. */
+export type PublicKeyGetter = (pem: string) => string | null;
+
+const nanosecondsByUnit: Readonly<Record<string, number>> = {
+  ns: 1,
+  us: 1e3,
+  µs: 1e3,
+  ms: 1e6,
+  s: 1e9,
+  m: 60e9,
+  h: 3600e9,
+};
+const durationPartPattern = /(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/g;
+
+/** Returns null if the text is not a Go duration such as "168h0m0s". */
+function parseGoDurationNs(text: string): number | null {
+  if (!/^(?:\d+(?:\.\d+)?(?:ns|us|µs|ms|s|m|h))+$/.test(text)) return null;
+  return [...text.matchAll(durationPartPattern)].reduce(
+    (sum, [, count, unit = '']) => sum + Number(count) * (nanosecondsByUnit[unit] ?? Number.NaN),
+    0,
+  );
+}
+
+const sizePattern = /^(\d+(?:\.\d+)?) ?(?:([kmgtpe])(i?)b|([kmgtpe])(i)|b)$/i;
+
+/** Parses "10 GiB", "10GiB" or "10Gi", and returns null otherwise. A lone unit letter is too ambiguous. */
+function parseByteSize(text: string): number | null {
+  const match = sizePattern.exec(text);
+  if (!match) return /^\d{1,15}$/.test(text) ? Number(text) : null;
+  const [, count, letter = match[4] ?? '', binary = match[5] ?? ''] = match;
+  const power = letter === '' ? 0 : 'kmgtpe'.indexOf(letter.toLowerCase()) + 1;
+  return Number(count) * (binary === '' ? 1000 : 1024) ** power;
+}
+
+/** Parses "0x1f" or "31". It returns null for other text and for long digit strings, which may be keys. */
+function parseInteger(text: string): number | null {
+  return /^(?:0x[\da-f]{1,12}|0o[0-7]{1,16}|\d{1,15})$/i.test(text) ? Number(text) : null;
+}
+
+/** Text that is not base64-encoded PEM is returned unchanged. */
+function decodeBase64Pem(text: string): string {
+  if (!text.startsWith('LS0tLS1CRUdJTi')) return text;
+  try {
+    return atob(text.replace(/\s/g, ''));
+  } catch {
+    return text;
+  }
+}
+
+const normalizeText = (text: string): string => text.replace(/\r\n?/g, '\n').trim();
+
+const numberParsers: readonly ((text: string) => number | null)[] = [parseInteger, parseGoDurationNs, parseByteSize];
+
+/**
+ * Returns true if Talos treats both values alike. This covers quoted numbers, other spellings of a duration or size, a
+ * key in base64 or PEM, and a certificate that was reissued for the same key.
+ */
+export function isSameTalosValue(one: unknown, other: unknown, getPublicKey: PublicKeyGetter): boolean {
+  const [first, second] = [String(one), String(other)];
+  if (first === second) return true;
+  if (numberParsers.some((read) => read(first) !== null && read(first) === read(second))) return true;
+  const [a, b] = [first, second].map((text) => normalizeText(decodeBase64Pem(text))) as [string, string];
+  if (a === b) return true;
+  if (!a.includes('BEGIN CERTIFICATE') || !b.includes('BEGIN CERTIFICATE')) return false;
+  const key = getPublicKey(a);
+  return key !== null && key === getPublicKey(b);
+}
+
+/** Marks a value that the folder does not have in clear text, e.g. in a template. The node then keeps its own. */
+export const placeholderMarker = 'TALOS-TUI-OPEN';
+
+/** Matches stand-ins for a value that only the folder's tools, a vault or Talos itself know. */
+const placeholderPattern = new RegExp(
+  [
+    // These values were redacted by talm, by topf, or by a node for a client that is not an administrator.
+    /^\*{3,}$|^\*{3} ?redacted.*\*{3}$|^[<[(]?redacted[>\])]?$/,
+    /^ENC\[[a-z0-9_]+,|^\$ANSIBLE_VAULT;/,
+    /^(?:ref\+\w+:|<path:.+>$)/,
+    // Secret managers also replace these in the middle of a text, e.g. "TS_AUTHKEY=op://…".
+    /(?<![\w+.-])(?:(?:secret)?ref\+\w+|op|bws?|bitwarden|infisical|azkv|ak|akeyless|doppler|vault|bao|sops|(?:go)?pass|(?:aws|gcp)(?:s?sm|secrets)):\/\/\S/,
+    // Go templates print these for a missing value.
+    /<no value>|<nil>/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'i',
+);
+
+/** Talos base64-encodes keys, and also the redaction marker that replaces one, e.g. in a support bundle. */
+function isRedactedKey(value: string): boolean {
+  if (value.length > 24 || !/^(?:[A-Za-z0-9+/]{4})+(?:[A-Za-z0-9+/]{2}(?:==|[A-Za-z0-9+/]=))?$/.test(value))
+    return false;
+  return /^(?:\*{3,}|REDACTED)$/.test(atob(value));
+}
+
+const templateVariablePattern = /\$\{\w+[^}]*\}|(?<=^|=)\$[A-Z][A-Z\d_]+$|\{\{.*?\}\}/g;
+
+/** Text with other whitespace does not count, since scripts and templates for the node also have variables. */
+const isUnfilledTemplate = (text: string): boolean => {
+  const rest = text.replace(templateVariablePattern, '');
+  return rest.length < text.length && !/\s/.test(rest);
+};
+
+/** Returns true if the real value is encrypted, redacted, not filled in or stored in a vault. */
+export const isValuePlaceholder = (value: unknown): boolean =>
+  typeof value === 'string' &&
+  (value.includes(placeholderMarker) ||
+    placeholderPattern.test(value) ||
+    isUnfilledTemplate(value) ||
+    isRedactedKey(value));
+
+export const hasPlaceholder = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null ? Object.values(value).some(hasPlaceholder) : isValuePlaceholder(value);
+
+const isDeepEmpty = (value: unknown): boolean =>
+  !value || (typeof value === 'object' && Object.values(value).every(isDeepEmpty));
+
+/** Compares two values, ignoring the folder's placeholders, spelling variants and empty fields. */
+export function isLooselyEqual(folder: unknown, node: unknown): boolean {
+  if (isValuePlaceholder(folder)) return node !== undefined;
+  if (isDeepEmpty(folder) && isDeepEmpty(node)) return true;
+  if (Array.isArray(folder) && Array.isArray(node)) {
+    return folder.length === node.length && folder.every((one, index) => isLooselyEqual(one, node[index]));
+  }
+  if (isPlainObject(folder) && isPlainObject(node)) {
+    return Object.keys({ ...folder, ...node }).every((key) => isLooselyEqual(folder[key], node[key]));
+  }
+  if (typeof folder === 'object' || typeof node === 'object') return false;
+  return isSameTalosValue(folder, node, () => null);
+}
+
+type KeyPath = readonly KeyPathSegment[];
+
+/** `report` is called with each path that stays unresolved because the node has no value for it. */
+function resolveValue(folder: unknown, node: unknown, path: KeyPath, report: (path: KeyPath) => void): unknown {
+  if (isPlainObject(folder)) {
+    const onNode = isPlainObject(node) ? node : {};
+    return Object.fromEntries(
+      Object.entries(folder).map(([key, one]) => [key, resolveValue(one, onNode[key], [...path, key], report)]),
+    );
+  }
+  if (!hasPlaceholder(folder)) return folder;
+  // If a list has changed, it is unknown which of the node's entries a placeholder stands for.
+  if (isLooselyEqual(folder, node)) return node;
+  report(path);
+  return folder;
+}
+
+interface ResolvedDocuments {
+  readonly documents: readonly ConfigurationDocument[];
+  /** The first value that neither the folder nor the node has, or null if there is none. */
+  readonly open: (Pick<ConfigurationDocument, 'kind' | 'name'> & { readonly path: KeyPath }) | null;
+}
+
+/** Replaces the placeholders in the folder's configuration with the node's own values. */
+export function resolvePlaceholders(
+  folder: readonly ConfigurationDocument[],
+  node: readonly ConfigurationDocument[],
+): ResolvedDocuments {
+  if (!folder.some(({ value }) => hasPlaceholder(value))) return { documents: folder, open: null };
+  let open: ResolvedDocuments['open'] = null;
+  const documents = folder.map(({ kind, name, value }) => {
+    const onNode = node.find((one) => one.kind === kind && one.name === name)?.value;
+    const report = (path: KeyPath): void => {
+      open ??= { kind, name, path };
+    };
+    return { kind, name, value: resolveValue(value, onNode, [], report) as PlainObject };
+  });
+  return { documents, open };
+}

@@ -1,0 +1,43 @@
+import { formatNameList } from '../count-text.ts';
+import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { getStorageReadProblem, makeUnreadableBlocker } from '../storage/blockers.ts';
+import type { DataDamage, StorageReading } from '../storage/types.ts';
+import { createHealthCheck, createHealthFinding, type HealthCheck } from './types.ts';
+
+type LoadedStorage = Loaded<readonly StorageReading[]>;
+
+const listDamages = (storage: LoadedStorage): readonly DataDamage[] =>
+  (getLastValue(storage) ?? []).flatMap((system) => ('state' in system ? system.state.damages : []));
+
+export const listUnavailableData = (storage: LoadedStorage): readonly DataDamage[] =>
+  listDamages(storage).filter(({ gravity }) => gravity === 'unavailable');
+
+/** Returns a sentence for each system whose state is unknown, or a single one if the last reading failed. */
+export function describeUnknownStorage(storage: LoadedStorage): readonly string[] {
+  const error = getLoadError(storage);
+  if (error) return [makeUnreadableBlocker('storage', 'the storage', error.message).message];
+  return (getLastValue(storage) ?? []).flatMap((system) => {
+    const problem = getStorageReadProblem(system);
+    return problem === null ? [] : [makeUnreadableBlocker(system.id, system.title, problem).message];
+  });
+}
+
+/**
+ * Only unavailable data fails the check, because missing replicas are normal after every reboot. If the user has muted
+ * that finding (`isMuted`), it is only a warning.
+ */
+export function storageHealthChecks(storage: LoadedStorage, isMuted: boolean): readonly HealthCheck[] {
+  const titles = (getLastValue(storage) ?? []).map(({ title }) => title);
+  const degraded = listDamages(storage).filter((one) => one.gravity === 'degraded' && one.problem === undefined);
+  const findings = [
+    ...listUnavailableData(storage).map(({ message, remedy }) =>
+      createHealthFinding(isMuted ? 'warning' : 'failed', message, null, remedy),
+    ),
+    ...describeUnknownStorage(storage).map((reason) => createHealthFinding('warning', reason)),
+    ...degraded.map(({ message, remedy }) => createHealthFinding('warning', message, null, remedy)),
+  ];
+  if (titles.length + findings.length === 0) return [];
+  return [
+    createHealthCheck({ id: 'storage', title: 'storage', passed: formatNameList(titles), findings, reading: null }),
+  ];
+}

@@ -1,0 +1,139 @@
+import { getOtherBootVersion } from './health.ts';
+import type { ConditionHistory, HeadingWithDetails } from './kinds/kind.ts';
+import { infoByAction, stepDefinitionByKind } from './kinds.ts';
+import { getTaskAt } from './transitions.ts';
+import type { NodeCondition, RunPlanNode, RunState, RunTask } from './types.ts';
+
+export interface ConditionText {
+  readonly heading: string;
+  /** This explains the condition in a sentence or two. It is empty if the heading says everything. */
+  readonly explanation: string;
+}
+
+/** This records how the node got into its condition. */
+interface ConditionContext extends Partial<ConditionHistory> {
+  /** This is the kind of the node's step. The default is an upgrade. */
+  readonly task?: RunTask['kind'];
+  /** This is true if talosctl reported success. */
+  readonly isPostCheckPassed?: boolean;
+}
+
+const conditionLabels: Partial<Readonly<Record<NodeCondition, string>>> = {
+  'on its way': 'in progress',
+  'does not answer': 'not responding',
+  'not well': 'degraded',
+};
+
+/** Run journals store the condition values, so they cannot be renamed. Some get a different display label. */
+export const getConditionLabel = (condition: NodeCondition): string => conditionLabels[condition] ?? condition;
+
+/** `noun` names the task, e.g. "reboot". */
+type ConditionDescriber = (node: RunPlanNode, history: ConditionHistory, noun: string) => HeadingWithDetails;
+
+/** Only the boot loader's default shows whether Talos rolled back or somebody chose the old entry for one boot. */
+function describeRolledBack(
+  { fromVersion, toVersion }: RunPlanNode,
+  { action, installed, seen }: ConditionHistory,
+): HeadingWithDetails {
+  if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
+  if (getOtherBootVersion(seen) !== null) {
+    return [
+      `Back on ${fromVersion} for this boot only: ${toVersion} did not boot, but is still the default.`,
+      `The next reboot or power cut starts ${toVersion} again. Roll back to make ${fromVersion} the default.`,
+    ];
+  }
+  if (installed === 'no') {
+    return [`Installer failed: nothing new was installed, and Talos booted ${fromVersion} again.`];
+  }
+  const heading = `Rolled back to ${fromVersion}: the new system did not boot`;
+  if (seen?.defaultVersion === fromVersion && fromVersion !== toVersion) {
+    return [`${heading}, so Talos returned to the old one.`];
+  }
+  return [
+    `${heading}.`,
+    'It is unknown which version the next boot starts. If somebody chose the old one in the boot menu, a rollback makes it the default.',
+  ];
+}
+
+/** These are the default texts. A kind of step can override them. */
+const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> = {
+  untouched: ({ fromVersion }, _course, noun) => [
+    `Untouched: runs ${fromVersion} as before.`,
+    `It has not rebooted: the ${noun} did not take place.`,
+  ],
+  'installed, not rebooted': ({ fromVersion, toVersion }) => [
+    `Installed, not rebooted: ${toVersion} is on the disk, ${fromVersion} still runs.`,
+    `Any reboot will start ${toVersion}.`,
+  ],
+  'perhaps installed': ({ fromVersion, toVersion }) => [
+    `Perhaps installed: still ran ${fromVersion} when last seen.`,
+    `talosctl stopped without reporting how far it got. The next boot may start ${toVersion}.`,
+  ],
+  'left cordoned': () => [
+    'Left cordoned: Kubernetes schedules no new pods on it.',
+    'It was not cordoned before; everything else is as planned.',
+  ],
+  'on its way': (_node, { action }) => [`In progress: the ${infoByAction[action].noun} is not finished yet.`],
+  'does not answer': () => [
+    'Not responding.',
+    'What runs on it is unknown. It may still be booting; if not, check its console.',
+  ],
+  'rolled back': describeRolledBack,
+  'not as planned': (_node, _course, noun) => [`Not as planned: the ${noun} did not have the planned result.`],
+  'not well': () => ['Degraded: it responds, but something on it is wrong.'],
+  upgraded: ({ toVersion }) => [`Upgraded to ${toVersion}, and verified.`],
+  rebooted: () => ['Rebooted, and verified.'],
+  'shut down': () => ['Shut down: it no longer responds, as talosctl announced.'],
+  reset: () => ['Reset.'],
+  'on trial': () => [
+    'On trial: it has the new configuration.',
+    'Unless you keep it, it reverts to its previous configuration.',
+  ],
+  'on trial, without an end': () => [
+    'On trial, no timeout: something else was applied, and that stopped the timer.',
+    'The new configuration stays active until the next reboot, which brings back the previous one. Keep it, or reboot.',
+  ],
+  reverted: () => ['Reverted: it has its previous configuration again.'],
+  staged: () => ['Staged: the new configuration takes effect at the next reboot.'],
+  configured: () => ['It has the new configuration, verified.'],
+};
+
+/** In these conditions, talosctl's "post check passed" is wrong. */
+const conditionsRefutingSuccess: readonly NodeCondition[] = [
+  'rolled back',
+  'not as planned',
+  'not well',
+  'left cordoned',
+];
+
+export function describeCondition(
+  condition: NodeCondition,
+  node: RunPlanNode,
+  {
+    action = 'upgrade',
+    task = 'upgrade',
+    isPostCheckPassed = false,
+    installed = 'not known',
+    seen = null,
+  }: ConditionContext = {},
+): ConditionText {
+  const describe: ConditionDescriber =
+    stepDefinitionByKind[task].wording?.[condition] ?? describerByCondition[condition];
+  const [heading, ...sentences] = describe(node, { action, installed, seen }, infoByAction[task].noun);
+  const isFalseSuccess =
+    isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && conditionsRefutingSuccess.includes(condition);
+  const correction = isFalseSuccess ? ['talosctl reported success, which is wrong.'] : [];
+  return { heading, explanation: [...sentences, ...correction].join(' ') };
+}
+
+/** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
+export function describeStepCondition(
+  { plan, nodes, step }: RunState,
+  at: number,
+  isPostCheckPassed = false,
+): ConditionText {
+  const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], getTaskAt(plan, at)];
+  if (!node || !own) return { heading: '', explanation: '' };
+  const { action = task, installed = 'not known' } = step ?? {};
+  return describeCondition(own.condition, node, { action, task, installed, isPostCheckPassed, seen: own.seen });
+}

@@ -1,0 +1,123 @@
+import { kubectlLine, talosctlLine } from '../command-line.ts';
+import { getOtherBootVersion, hasRebooted, isLeftCordoned } from './health.ts';
+import { getCurrentStep } from './transitions.ts';
+import type { RunNodeState, RunPlanNode, RunState } from './types.ts';
+
+/** Whether the run cordoned the node and has not observed it uncordoned since. */
+function isOwnCordonLeft({ starts, state, before, seen }: RunNodeState): boolean {
+  return starts > 0 && state !== 'done' && before?.cordoned === false && seen?.cordoned !== false;
+}
+
+/** Maps the address of each node that the run touched to whether the run left it cordoned. */
+export function getLeftoverCordons({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): ReadonlyMap<string, boolean> {
+  const left = new Map<string, boolean>();
+  for (const [index, { address }] of plan.nodes.entries()) {
+    const own = nodes[index];
+    if (!own || own.starts === 0) continue;
+    const isStill = left.get(address) === true && own.seen?.cordoned !== false;
+    left.set(address, isStill || isOwnCordonLeft(own));
+  }
+  return left;
+}
+
+/** If the run is aborted during its own drain, it removes its cordon before writing the report. */
+export const isRunDrainingNode = (state: RunState): boolean =>
+  state.step?.isStarted === false && getCurrentStep(state)?.own.before?.isDrainedFirst === true;
+
+/** Describes what would keep running or stay in a bad state if the program quit or the run were aborted now. */
+export function describeRunLeftovers(state: RunState): readonly string[] {
+  return [
+    ...describeRunningStep(state),
+    ...state.plan.nodes.flatMap((_, index) => describeStepLeftovers(state, index)),
+  ];
+}
+
+function describeRunningStep(state: RunState): readonly string[] {
+  const [turn, { step }] = [getCurrentStep(state), state];
+  if (!step || !turn) return [];
+  const { name } = turn.node;
+  const talosctl = `talosctl ${step.action} of ${name}`;
+  if (isRunDrainingNode(state)) {
+    const uncordonCommand = kubectlLine('uncordon', name);
+    return [`the drain stops, unless ${talosctl} has just started; if the node stays cordoned: ${uncordonCommand}`];
+  }
+  if (step.end === null && !step.isStarted) return [`${talosctl} may be running and continues on its own`];
+  if (step.end === null) return [`${talosctl} is running and continues on its own`];
+  return turn.own.state === 'working' ? [`${name} is still in progress, but no longer watched`] : [];
+}
+
+/** Whether the node was cordoned when last observed, no matter by whom. */
+function isCordonedNow({ condition, before, seen }: RunNodeState): boolean {
+  return condition === 'left cordoned' || seen?.cordoned === true || isLeftCordoned(before, seen);
+}
+
+/** Describes what will change on the node at its next boot or on its own. */
+function describePendingChanges({ name, address }: RunPlanNode, { condition, seen }: RunNodeState): readonly string[] {
+  const broken = getOtherBootVersion(seen);
+  if (broken !== null) {
+    const rollback = talosctlLine('-n', address, 'rollback');
+    return [`${name} starts ${broken} again at its next boot; to prevent that, run: ${rollback}`];
+  }
+  switch (condition) {
+    case 'installed, not rebooted':
+      return [`${name} boots the new system at its next boot`];
+    case 'perhaps installed':
+      return [`${name} may boot the new system at its next boot`];
+    case 'on trial':
+      return [`${name} has its new configuration on trial, which reverts automatically`];
+    case 'on trial, without an end':
+      return [`${name} has its new configuration on trial until its next reboot`];
+    case 'staged':
+      return [`${name} uses its new configuration after its next reboot`];
+    default:
+      return [];
+  }
+}
+
+/** Describes what the step at index `at` left behind, apart from a running talosctl and what later steps undid. */
+export function describeStepLeftovers(state: RunState, at: number): readonly string[] {
+  const { plan, nodes } = state;
+  const [node, own] = [plan.nodes[at], nodes[at]];
+  if (!node || !own) return [];
+  const { name, address } = node;
+  const later = nodes.filter((_, index) => index > at && plan.nodes[index]?.address === address);
+  const isBooted = later.some(({ before, seen }) => before && seen && hasRebooted(before, seen) === true);
+  const isCordonKnown = later.some(({ seen }) => typeof seen?.cordoned === 'boolean');
+  // The node was cordoned before its own step, though perhaps after the run started.
+  const who = own.before?.cordoned === true ? ', not by this run' : '';
+  return [
+    ...(own.isTalosctlLeft ? [`talosctl of ${name} was left running and may still run`] : []),
+    ...(isBooted ? [] : describePendingChanges(node, own)),
+    ...(isCordonedNow(own) && !isCordonKnown && !(at === state.at && isRunDrainingNode(state))
+      ? [`${name} stays cordoned${who}: ${kubectlLine('uncordon', name)}`]
+      : []),
+  ];
+}
+
+/** This is a node that is cordoned at the end of a run. */
+export interface CordonedNode {
+  readonly address: string;
+  /** This is the node's Kubernetes name. */
+  readonly name: string;
+}
+
+/**
+ * For each cordon that the run does not already report, says who set it and how to remove it.
+ * @param ownCordons - the addresses of nodes that talos-tui runs left cordoned
+ */
+export function describeOtherCordons(
+  state: RunState,
+  cordoned: readonly CordonedNode[],
+  ownCordons: readonly string[],
+): readonly string[] {
+  const { plan, nodes } = state;
+  const left = getLeftoverCordons(state);
+  return cordoned.flatMap(({ address, name }) => {
+    const last = nodes.findLast((own, index) => plan.nodes[index]?.address === address && own.starts > 0);
+    const isDraining = last === nodes[state.at] && isRunDrainingNode(state);
+    if (last && isCordonedNow(last) && !isDraining) return [];
+    const earlier = ownCordons.includes(address) ? 'by an earlier run' : 'not by this run';
+    const who = left.get(address) ? 'by this run' : earlier;
+    return [`${name} is cordoned, ${who}: ${kubectlLine('uncordon', name)}`];
+  });
+}

@@ -1,0 +1,231 @@
+import { formatCountOfTotal, formatNameList, pluralize } from '../count-text.ts';
+import { formatDuration } from '../duration.ts';
+import { quoteForShell } from '../shell-quote.ts';
+import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
+import { getConditionLabel } from './condition-text.ts';
+import { getRunUnit, infoByAction } from './kinds.ts';
+import type { ReportCommand, ReportNode, RunReport } from './report.ts';
+
+/** The report includes untrusted content, which must never become markup, a link or a line of its own. */
+
+/** This matches control, bidirectional and invisible characters, and all line breaks. */
+const unprintablePattern = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu;
+
+const toSingleLine = (value: string): string => value.replace(unprintablePattern, ' ').trim();
+
+/** "://" and "@" are included because they turn addresses into links. */
+const inlineMarkupPattern = /[\\`*_[\]<>|~&!#$@]|:(?=\/\/)/g;
+
+/** At the start of a line, these characters begin a heading or a list. */
+const blockMarkupPattern = /^(?=[-+=])|^\d+(?=[.)](?: |$))/;
+
+function escapeText(value: string): string {
+  return toSingleLine(value)
+    .replace(inlineMarkupPattern, '\\$&')
+    .replace(/www\./gi, (match) => match.replace('.', '\\.'))
+    .replace(blockMarkupPattern, '$&\\');
+}
+
+/** The fence must be longer than any run of backticks inside the value. */
+function makeBacktickFence(value: string, minLength: number): string {
+  const longest = Math.max(0, ...(value.match(/`+/g) ?? []).map((run) => run.length));
+  return '`'.repeat(Math.max(minLength, longest + 1));
+}
+
+/** The result must not be used in a table if it may contain a `|`. */
+function inlineCode(value: string): string {
+  const content = toSingleLine(value);
+  const fence = makeBacktickFence(content, 1);
+  if (content === '') return '–';
+  const needsSpace = content.startsWith('`') || content.endsWith('`');
+  return needsSpace ? `${fence} ${content} ${fence}` : `${fence}${content}${fence}`;
+}
+
+function codeBlockLines(value: string, language: string): readonly string[] {
+  const content = value.split('\n').map((line) => line.replace(unprintablePattern, ' '));
+  const fence = makeBacktickFence(value, 3);
+  return [`${fence}${language}`, ...content, fence];
+}
+
+const outcomeLabels: Readonly<Record<RunReport['outcome'], string>> = {
+  complete: 'complete',
+  'ended with problems': 'ended with problems',
+  aborted: 'ended early',
+  'not ended': 'unfinished',
+};
+
+/** Formats an ISO 8601 time as e.g. "2026-11-23 04:20:11 UTC". */
+const formatUtcTime = (iso: string): string => `${iso.slice(0, 10)} ${iso.slice(11, 19)} UTC`;
+
+const bulletLines = (items: readonly string[]): readonly string[] => items.map((item) => `- ${item}`);
+
+/** An empty section is left out, including its title. */
+function sectionLines(title: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : ['', `## ${title}`, '', ...lines];
+}
+
+function summaryLines(report: RunReport): readonly string[] {
+  const { outcome, cluster, task, title, nodes, snapshot } = report;
+  const done = nodes.filter(({ state }) => state === 'done').length;
+  const unit = getRunUnit(nodes);
+  const hasSkipped = outcome === 'complete' && done < nodes.length;
+  const ending = hasSkipped ? `ended, ${nodes.length - done} skipped` : outcomeLabels[outcome];
+  const taken =
+    snapshot && `${inlineCode(snapshot.path)}, ${snapshot.bytes} bytes, SHA-256 ${inlineCode(snapshot.sha256)}`;
+  return [
+    `# ${escapeText(title)}, ${ending}`,
+    '',
+    ...bulletLines([
+      `Outcome: ${ending}, ${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : infoByAction[task].participle} and verified`,
+      `Cluster: ${escapeText(cluster.name)}, id ${inlineCode(cluster.id)}`,
+      `Started: ${formatUtcTime(report.startedAt)}`,
+      `Ended: ${formatUtcTime(report.endedAt)}, after ${formatDuration(report.seconds * 1000)}`,
+      `etcd snapshot: ${taken ?? 'none'}`,
+      `Journal: ${inlineCode(report.journal)}`,
+    ]),
+  ];
+}
+
+/** The step is named as well if a node has several steps or the steps differ. */
+const formatStepName = ({ name, task, part }: ReportNode, nodes: readonly ReportNode[]): string =>
+  escapeText(
+    part || getRunUnit(nodes) === 'step'
+      ? `${name}, ${part ? kubernetesPartLabels[part] : infoByAction[task].noun}`
+      : name,
+  );
+
+const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+
+const isUnreached = ({ state, commands, reasons }: ReportNode): boolean =>
+  state === 'waiting' && commands.length === 0 && reasons.length === 0;
+
+/** More rows of unreached steps would bury the others, so one sentence replaces them. */
+const maxUnreachedRows = 5;
+
+function nodeTableLines(nodes: readonly ReportNode[]): readonly string[] {
+  // The version columns show Talos versions, which a Kubernetes upgrade does not change.
+  const hasVersions = nodes.some(({ part }) => !part);
+  const row = (node: ReportNode): string => {
+    const took = node.seconds === null ? '–' : formatDuration(node.seconds * 1000);
+    const condition = getConditionLabel(node.condition);
+    return tableRow([
+      formatStepName(node, nodes),
+      escapeText(node.address),
+      ...(hasVersions ? [escapeText(node.versionBefore), escapeText(node.versionAfter ?? 'unknown')] : []),
+      took,
+      node.state === 'skipped' ? `skipped, ${condition}` : condition,
+    ]);
+  };
+  const titles = ['Node', 'Address', ...(hasVersions ? ['Before', 'After'] : []), 'Time', 'Condition'];
+  const heading = [tableRow(titles), tableRow(titles.map(() => '---'))];
+  const unreached = nodes.filter(isUnreached);
+  if (unreached.length <= maxUnreachedRows) return [...heading, ...nodes.map(row)];
+  const rows = nodes.filter((node) => !isUnreached(node)).map(row);
+  const unit = getRunUnit(nodes);
+  const names = formatNameList([...new Set(unreached.map(({ name }) => escapeText(name)))]);
+  return [
+    ...(rows.length > 0 ? [...heading, ...rows, ''] : []),
+    `The run did not reach ${pluralize(unreached.length, unit)}${unit === 'step' ? ' on' : ':'} ${names}.`,
+  ];
+}
+
+function describeCommandEnd({ end, exitCode, endedAt }: ReportCommand): string {
+  const when = endedAt === null ? '' : `, ${formatUtcTime(endedAt)}`;
+  switch (end) {
+    case 'exit code':
+      return `exited with code ${exitCode}${when}`;
+    case 'not known':
+      return `unknown how it exited${when}`;
+    case 'not ended':
+      return 'still running when last seen';
+    case 'never started':
+      return 'never started';
+  }
+}
+
+function commandLines(command: ReportCommand): readonly string[] {
+  const { action, words, confirmedAt, confirmedBy, startedAt, does, warnings } = command;
+  const changes = action === 'apply' || action === 'keep' ? does : [];
+  const started = startedAt === null ? [] : [`started ${formatUtcTime(startedAt)}`];
+  return [
+    '',
+    ...codeBlockLines(quoteForShell(words), 'sh'),
+    '',
+    ...bulletLines([
+      `${infoByAction[action].noun}, confirmed with ${inlineCode(confirmedBy)} at ${formatUtcTime(confirmedAt)}`,
+      [...started, describeCommandEnd(command)].join('; '),
+      ...changes.map(escapeText),
+      ...warnings.map((warning) => `warning: ${escapeText(warning)}`),
+    ]),
+  ];
+}
+
+function formatPlannedVersions({ versionBefore, versionPlanned }: ReportNode): string {
+  if (versionBefore === versionPlanned) return escapeText(versionBefore);
+  return `${escapeText(versionBefore)} → ${escapeText(versionPlanned)} planned`;
+}
+
+function nodeDetailLines(node: ReportNode, _: number, nodes: readonly ReportNode[]): readonly string[] {
+  // The node's row in the table already says everything.
+  if (node.commands.length === 0 && node.reasons.length === 0) return [];
+  const turn = [
+    ...(node.startedAt === null ? [] : [`started ${formatUtcTime(node.startedAt)}`]),
+    ...(node.endedAt === null ? [] : [`ended ${formatUtcTime(node.endedAt)}`]),
+  ];
+  return [
+    '',
+    `### ${formatStepName(node, nodes)}`,
+    '',
+    ...bulletLines([
+      ...(node.part ? [] : [`${formatPlannedVersions(node)}; after it: ${escapeText(node.versionAfter ?? 'unknown')}`]),
+      `Condition: ${getConditionLabel(node.condition)}`,
+      ...node.reasons.map(escapeText),
+      ...(node.image === null ? [] : [`Image: ${inlineCode(node.image)}`]),
+      ...(turn.length > 0 ? [`Time: ${turn.join(', ')}`] : []),
+      ...(node.commands.length === 0 ? ['No command was run'] : []),
+    ]),
+    ...node.commands.flatMap(commandLines),
+  ];
+}
+
+function staleImageLines({ stale, notRead }: RunReport['installImages']): readonly string[] {
+  const unread =
+    notRead.length > 0 ? bulletLines([`Could not be read, check by hand: ${notRead.map(escapeText).join(', ')}`]) : [];
+  if (stale.length === 0) return unread;
+  return [
+    'An upgrade does not change the installer image in the machine configuration. On these nodes, it is still an older one, which a reinstall would use. Also change it in your configuration files.',
+    ...stale.flatMap(({ name, image, patch, patchFile, command }) => [
+      '',
+      `${escapeText(name)} has ${inlineCode(image)}. Save as ${inlineCode(patchFile)}:`,
+      '',
+      ...codeBlockLines(patch.trimEnd(), 'yaml'),
+      '',
+      ...codeBlockLines(quoteForShell(command), 'sh'),
+    ]),
+    ...(unread.length > 0 ? ['', ...unread] : []),
+  ];
+}
+
+/**
+ * Untrusted content is escaped, and all times are in UTC.
+ * @param undoHints - the sentences of `report.left` that only say how to undo the run and need no attention
+ */
+export function formatReportMarkdown(report: RunReport, undoHints: readonly string[] = []): string {
+  const left = report.left.filter((sentence) => !undoHints.includes(sentence));
+  const lines = [
+    ...summaryLines(report),
+    ...sectionLines('Why it ended early', bulletLines(report.reasons.map(escapeText))),
+    ...sectionLines('Problems in the cluster', bulletLines(report.problems.map(escapeText))),
+    ...sectionLines('Left running, cordoned or unfinished', bulletLines(left.map(escapeText))),
+    ...sectionLines('Nodes', [...nodeTableLines(report.nodes), ...report.nodes.flatMap(nodeDetailLines)]),
+    ...sectionLines('Overridden', bulletLines(report.overrides.map(escapeText))),
+    ...sectionLines(
+      'Decisions and problems',
+      bulletLines(report.incidents.map(({ at, words }) => `${formatUtcTime(at)}: ${escapeText(words)}`)),
+    ),
+    ...sectionLines('Install images', staleImageLines(report.installImages)),
+    ...sectionLines('To undo', undoHints.map(escapeText)),
+    ...sectionLines('Next', report.next === null ? [] : [escapeText(report.next)]),
+  ];
+  return `${lines.join('\n')}\n`;
+}

@@ -1,0 +1,216 @@
+import { formatCountOfTotal, formatNameList } from '../count-text.ts';
+import { describeWipeTargets } from '../power/wipe-text.ts';
+import { getConfirmationWord, listAutoConfirmedNodes } from './choices.ts';
+import { describeStepCondition, getConditionLabel } from './condition-text.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { describeRollbackResult, isRolledForward } from './kinds/power.ts';
+import {
+  getActionNoun,
+  getActionParticiple,
+  getRunUnit,
+  getStepLabel,
+  infoByAction,
+  isDownAfterTask,
+  stepDefinitionByKind,
+} from './kinds.ts';
+import {
+  getCurrentStep,
+  getKubeUpgrade,
+  getTaskAt,
+  hasRunSucceeded,
+  isAwaitingStorage,
+  isInFinalCheck,
+  isRunComplete,
+} from './transitions.ts';
+import type {
+  NodeBeforeStep,
+  RunNodeObservation,
+  RunNodeState,
+  RunPlanNode,
+  RunState,
+  RunTask,
+  TalosctlExit,
+} from './types.ts';
+
+/** The screen and `--plain` share these texts about a run. */
+export { describeDrainDelay, describeRunChoice, filterSlowEvictions } from './choice-text.ts';
+export { describeStepCondition } from './condition-text.ts';
+
+/** Returns e.g. "exited with code 143". */
+function describeTalosctlExit(end: TalosctlExit): string {
+  if (end.kind === 'unknown') return 'disappeared';
+  return end.code === 0 ? 'is done' : `exited with code ${end.code}`;
+}
+
+function describeWorkingPhase({ node }: CurrentStep, { plan, step, action, pauseWanted }: RunState): string {
+  const isGone = step !== null && step.end !== null;
+  const text = isGone
+    ? `talosctl ${describeTalosctlExit(step.end)}: checking the node`
+    : `${node.name} is being ${getActionParticiple(step?.action ?? action, plan)}`;
+  return pauseWanted ? `${text}; pauses afterwards: ${pauseWanted.join('; ')}` : text;
+}
+
+function describeBetweenPhase({ node }: CurrentStep, state: RunState): string {
+  if (isInFinalCheck(state)) return 'checking the cluster after the last node';
+  if (isAwaitingStorage(state)) return `${node.name} is next: waiting for storage`;
+  const { plan } = state;
+  const soak = plan.soak > 0 ? ['the soak time'] : [];
+  const gate = plan.gateCommand === null ? [] : ['the gate command'];
+  const until = [...soak, ...gate].join(' and ');
+  return `${node.name} is next${until ? `: ${until} first` : ''}`;
+}
+
+/** Returns e.g. " (vm-2 went forward to v1.13.4)" after a rollback, or "" if no node went forward. */
+function formatRolledForwardNote({ plan, nodes }: RunState): string {
+  const forward = plan.nodes.flatMap(({ name, fromVersion }, index) => {
+    const seen = nodes[index]?.seen ?? null;
+    const isForward = plan.task.kind === 'rollback' && isRolledForward(fromVersion, seen);
+    return isForward ? [`${name} ${describeRollbackResult(fromVersion, seen)}`] : [];
+  });
+  return forward.length === 0 ? '' : ` (${forward.join(', ')})`;
+}
+
+function describeEndedRun(state: RunState): string {
+  const { outcome, reasons, nodes, plan } = state;
+  const done = nodes.filter((own) => own.state === 'done').length;
+  const unit = getRunUnit(plan.nodes);
+  const count = `${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : getActionParticiple(plan.task.kind, plan)}${formatRolledForwardNote(state)}`;
+  if (hasRunSucceeded(state)) return `complete: ${count}`;
+  if (isRunComplete(state)) return `ended with problems: ${count}`;
+  if (outcome === 'complete') return `ended: ${count}, ${nodes.length - done} skipped`;
+  return `ended early: ${[count, ...reasons].join('; ')}`;
+}
+
+function describeStepFailure({ task, own }: CurrentStep, { plan }: RunState): string {
+  if (own.condition === stepDefinitionByKind[task.kind].wanted) return `is ${getActionParticiple(task.kind, plan)} now`;
+  if (own.starts === 0) return 'was not started';
+  return own.condition === 'on its way' ? 'is not finished' : 'failed';
+}
+
+/** Describes the state of the run in one line, naming the node if that is not obvious. */
+export function describeRunPhase(state: RunState): string {
+  const turn = getCurrentStep(state);
+  if (state.phase === 'ended' || !turn) return describeEndedRun(state);
+  switch (state.phase) {
+    case 'preparing':
+      return state.plan.nodes.some(({ image }) => image !== null)
+        ? 'preparing: etcd snapshot, images on all nodes'
+        : 'preparing: etcd snapshot';
+    case 'checking':
+      if (getKubeUpgrade(turn.task)) return `checking ${turn.node.name}: ${getStepLabel(turn.task, state.plan)}`;
+      if (state.action === 'keep') return `comparing ${turn.node.name} with its state before the trial`;
+      return `checking ${turn.node.name} before its ${getActionNoun(state.action, state.plan)}`;
+    case 'confirming':
+      return 'waiting for confirmation';
+    case 'working':
+      return describeWorkingPhase(turn, state);
+    case 'between':
+      return describeBetweenPhase(turn, state);
+    case 'paused':
+      return ['paused', state.reasons.join('; ')].filter(Boolean).join(': ');
+    case 'failed':
+      return `${turn.node.name} ${describeStepFailure(turn, state)}; choose what to do next`;
+  }
+}
+
+export interface RunConfirmationText {
+  /** The user must type exactly this word. */
+  readonly word: string;
+  /** The prompt reads like "Type intel to reboot it". */
+  readonly prompt: string;
+  /** This is the end of the prompt, e.g. "reboot it". */
+  readonly purpose: string;
+  readonly why: string;
+}
+
+function typeNameHint({ role, confirmation }: RunPlanNode): string {
+  if (confirmation === 'cluster') return 'To confirm the last control plane, type the cluster name.';
+  return `To confirm ${role === 'worker' ? 'it' : 'a control plane'}, type its name.`;
+}
+
+/** Returns null if nothing needs to be confirmed. */
+export function getRunConfirmationText(state: RunState): RunConfirmationText | null {
+  const turn = getCurrentStep(state);
+  if (state.phase !== 'confirming' || !turn) return null;
+  const { node, task } = turn;
+  const word = getConfirmationWord(node, state.plan);
+  const row = state.action === 'apply' ? listAutoConfirmedNodes(state) : [];
+  const what =
+    row.length === 0
+      ? `Only ${node.name} will be ${getActionParticiple(state.action, state.plan)}.`
+      : `After ${node.name}, the same follows on ${formatNameList(row)}, unless something fails.`;
+  const reason =
+    word === 'y' && node.role === 'worker' ? `To confirm a worker, type y. ${what}` : `${typeNameHint(node)} ${what}`;
+  const purpose =
+    task.kind === 'reset' && state.action === 'reset'
+      ? `wipe ${describeWipeTargets(task)}`
+      : (stepDefinitionByKind[task.kind].repairs?.[state.action]?.purpose?.(node) ??
+        infoByAction[state.action].purpose);
+  return { word, prompt: `Type ${word} to ${purpose}`, purpose, why: reason };
+}
+
+const listHealthyParts = (seen: RunNodeObservation, before: NodeBeforeStep | null): readonly string[] => [
+  ...(seen.servicesDown?.length === 0 ? ['services'] : []),
+  ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
+  ...(seen.kubernetesReady === true ? ['Ready'] : []),
+  ...(seen.workloads?.state === 'steady' && before?.workloads?.ready.some(({ kind }) => kind === 'DaemonSet pod')
+    ? ['pods']
+    : []),
+  ...(seen.servesKubernetes ? ['API server serves'] : []),
+];
+
+/** Returns e.g. "verified: version, boot id, schematic, services, Ready" from a finished node's last observation. */
+export function describeVerifiedFacts(
+  node: RunPlanNode,
+  seen: RunNodeObservation | null,
+  before: NodeBeforeStep | null = null,
+): string {
+  if (seen === null) return 'verified';
+  const isBootIdKnown = seen.bootId !== null && before?.bootId !== null;
+  const isConfigured = before?.configuration !== undefined;
+  const verified = [
+    ...(isConfigured ? ['configuration'] : []),
+    ...(seen.version === node.toVersion && !isConfigured ? ['version'] : []),
+    ...(isConfigured ? [] : [isBootIdKnown ? 'boot id' : 'new boot']),
+    ...(node.schematic !== null && seen.schematic === node.schematic ? ['schematic'] : []),
+    ...(node.extensions.length > 0 && seen.extensions !== null ? ['extensions'] : []),
+    ...listHealthyParts(seen, before),
+  ];
+  return `verified: ${verified.join(', ')}`;
+}
+
+function describeDoneStep(
+  node: RunPlanNode,
+  { seen, before, isTalosctlLeft, condition }: RunNodeState,
+  task: RunTask,
+): string {
+  const left = isTalosctlLeft ? '; its talosctl was left running' : '';
+  if (isDownAfterTask(task)) return `${condition}, now offline${left}`;
+  const result = task.kind === 'rollback' ? describeRollbackResult(node.fromVersion, seen) : null;
+  return `${result === null ? '' : `${result}, `}${describeVerifiedFacts(node, seen, before)}${left}`;
+}
+
+/**
+ * Returns the one-line status shown after a node's name. `index` is that of the step in the plan.
+ * @param isBrief - true if the current failure is explained elsewhere on the page
+ */
+export function describeRunNode(state: RunState, index: number, isBrief = false): string {
+  const text = describeStepStatus(state, index, isBrief);
+  const { plan } = state;
+  return getRunUnit(plan.nodes) === 'step' ? `${getStepLabel(getTaskAt(plan, index), plan)}: ${text}` : text;
+}
+
+function describeStepStatus(state: RunState, index: number, isBrief: boolean): string {
+  const { plan, phase, at } = state;
+  const [node, own, task] = [plan.nodes[index], state.nodes[index], getTaskAt(plan, index)];
+  if (!node || !own) return '';
+  const isOver = phase === 'ended';
+  if (own.state === 'done') return describeDoneStep(node, own, task);
+  if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${getConditionLabel(own.condition)}`;
+  if (index === at && !isOver && phase !== 'failed') return describeRunPhase(state);
+  if (own.starts === 0)
+    return isOver || own.state === 'failed' ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
+  return isBrief && index === at && !isOver
+    ? getConditionLabel(own.condition)
+    : describeStepCondition(state, index).heading;
+}

@@ -1,0 +1,275 @@
+import { handleChecked, handleConfirmed, listAvailableChoices } from './choices.ts';
+import { stepDefinitionByKind } from './kinds.ts';
+import { describeRunLeftovers } from './leftovers.ts';
+import { withoutOverrides, withReducedStorageBlockers } from './overrides.ts';
+import { advanceStep, stopWaitingForNode } from './step.ts';
+import {
+  endRun,
+  finishFinalCheck,
+  getCurrentStep,
+  getStepDisturbances,
+  getTaskAt,
+  haltRun,
+  isAwaitingStorage,
+  isInFinalCheck,
+  moveToNextStep,
+  proceedToNextPhase,
+  resumeWatchingNode,
+  withNodeState,
+  withoutEffects,
+  withReportEffect,
+  withStorageWait,
+} from './transitions.ts';
+import type {
+  RunEvent,
+  RunEventOfType,
+  RunNodeState,
+  RunPlan,
+  RunState,
+  RunTransition,
+  RunUserChoice,
+  StorageWaitState,
+} from './types.ts';
+
+/** A choice that is not currently offered is ignored. */
+function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chosen'>): RunTransition {
+  const turn = getCurrentStep(state);
+  if (!turn || turn.node.address !== address || !listAvailableChoices(state).includes(choice))
+    return withoutEffects(state);
+  switch (choice) {
+    case 'retry':
+      return proceedToNextPhase({
+        ...state,
+        action: turn.task.kind,
+        ...(state.failedDrain && { failedDrain: undefined }),
+      });
+    case 'reboot':
+    case 'rollback':
+    case 'keep':
+      return proceedToNextPhase({ ...state, action: choice });
+    case 'revert':
+      return resumeWatchingNode(state.step ? { ...state, step: { ...state.step, isRevertChosen: true } } : state);
+    case 'stop waiting':
+      return isInFinalCheck(state) ? finishFinalCheck(state) : stopWaitingForNode(state);
+    case 'override': {
+      if (state.phase === 'failed' && state.failedDrain)
+        return proceedToNextPhase({ ...state, failedDrain: { ...state.failedDrain, isOverridden: true } });
+      const { overridden = [], awaited = [] } = state.storage ?? {};
+      return proceedToNextPhase(withStorageWait(state, { overridden: [...overridden, ...awaited] }), true);
+    }
+    case 'skip':
+      return moveToNextStep(state, { state: 'skipped' });
+    case 'abort':
+      return endRun(state, 'aborted', describeRunLeftovers(state));
+    default:
+      return handleStepChoice(state, choice);
+  }
+}
+
+/** These choices concern an existing step. None of them starts talosctl. */
+function handleStepChoice(
+  state: RunState,
+  choice: Extract<RunUserChoice, 'watch' | 'uncordon' | 'end talosctl'>,
+): RunTransition {
+  const [turn, { step }] = [getCurrentStep(state), state];
+  if (!turn || !step) return withoutEffects(state);
+  const about = { address: turn.node.address, ticket: step.ticket };
+  if (choice === 'end talosctl') return { state, effects: [{ type: 'end step', ...about }] };
+  return {
+    state: { ...withNodeState(state, { state: 'working', seen: null }), phase: 'working', reasons: [] },
+    effects: [...(choice === 'uncordon' ? [{ type: 'uncordon' as const, ...about }] : []), { type: 'watch', ...about }],
+  };
+}
+
+const initialNodeState: RunNodeState = {
+  state: 'waiting',
+  starts: 0,
+  confirmations: 0,
+  condition: 'untouched',
+  reasons: [],
+  before: null,
+  seen: null,
+  installed: 'no',
+  isTalosctlLeft: false,
+};
+
+const emptyStorageWait: StorageWaitState = { awaited: [], overridden: [], wasNodeDown: false, isRepair: false };
+
+/** Returns the state and effects of a run before its first event. */
+export function initRunState(plan: RunPlan): RunTransition {
+  const isPrepared = plan.nodes.every((node, at) => {
+    const task = getTaskAt(plan, at);
+    return !stepDefinitionByKind[task.kind].needsPreparation(task, node);
+  });
+  return proceedToNextPhase({
+    plan,
+    phase: 'preparing',
+    at: 0,
+    nodes: plan.nodes.map(() => initialNodeState),
+    action: getTaskAt(plan, 0).kind,
+    step: null,
+    asked: null,
+    snapshot: null,
+    ticket: 0,
+    isPrepared,
+    isGatePassed: true,
+    ...(plan.storage && { storage: emptyStorageWait }),
+    pauseWanted: null,
+    disturbances: [],
+    reasons: [],
+    outcome: null,
+  });
+}
+
+/**
+ * Returns the next state and effects. Write the event to the journal before running the effects. After `confirmed`, the
+ * command may be running even if `started` was never written, so a resumed run never starts it again.
+ */
+export function advanceRun(state: RunState, event: RunEvent): RunTransition {
+  if (state.phase === 'ended') return event.type === 'resumed' ? withReportEffect(state) : withoutEffects(state);
+  switch (event.type) {
+    case 'prepared':
+      return isExpectedResponse(state, 'preparing', event) ? handlePrepared(state, event) : withoutEffects(state);
+    case 'gate passed':
+      return isExpectedResponse(state, 'between', event)
+        ? proceedToNextPhase({ ...state, isGatePassed: true })
+        : withoutEffects(state);
+    case 'gate failed':
+      return isExpectedResponse(state, 'between', event) ? haltRun(state, [event.reason]) : withoutEffects(state);
+    case 'storage awaited':
+    case 'storage whole':
+      return handleStorageEvent(state, event);
+    case 'storage improved':
+      return withoutEffects(withReducedStorageBlockers(state, event.reduced));
+    case 'cluster checked':
+      return handleClusterChecked(state, event);
+    case 'checked':
+      return isExpectedResponse(state, 'checking', event) ? handleCheckResult(state, event) : withoutEffects(state);
+    case 'confirmed':
+      return isExpectedResponse(state, 'confirming', event) ? handleConfirmed(state, event) : withoutEffects(state);
+    case 'chosen':
+      return handleChoice(state, event);
+    case 'trial over':
+      return handleTrialOver(state, event);
+    case 'trial changed':
+      return handleTrialChanged(state, event);
+    case 'disturbed':
+      return pauseRun(state, event.reasons, event.reasons);
+    case 'paused':
+      return pauseRun(state, ['paused by you'], []);
+    case 'continued':
+      return handleContinued(state);
+    case 'resumed':
+      return handleResumed(state);
+    default:
+      return advanceStep(state, event);
+  }
+}
+
+/** Whether the event responds to the latest request and concerns the current node. */
+function isExpectedResponse(
+  state: RunState,
+  phase: RunState['phase'],
+  event: { readonly ticket: number; readonly address?: string },
+): boolean {
+  const isHere = event.address === undefined || event.address === getCurrentStep(state)?.node.address;
+  return state.phase === phase && event.ticket === state.ticket && isHere;
+}
+
+function handleStorageEvent(
+  state: RunState,
+  event: RunEventOfType<'storage awaited' | 'storage whole'>,
+): RunTransition {
+  if (!isAwaitingStorage(state) || event.ticket !== state.ticket) return withoutEffects(state);
+  if (event.type === 'storage awaited') return withoutEffects(withStorageWait(state, { awaited: event.awaited }));
+  // The wait before a repair accepts any storage status, so it does not clear `wasNodeDown`.
+  return proceedToNextPhase(state.storage?.isRepair ? state : withStorageWait(state, { wasNodeDown: false }), true);
+}
+
+function handleClusterChecked(
+  state: RunState,
+  { problems, isFinal, ticket }: RunEventOfType<'cluster checked'>,
+): RunTransition {
+  if (!isInFinalCheck(state) || ticket !== state.ticket) return withoutEffects(state);
+  return (isFinal ? finishFinalCheck : withoutEffects)({ ...state, finalProblems: problems });
+}
+
+/** If Kubernetes was unreadable during planning, the run discovers storage here and must wait for it first. */
+function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): RunTransition {
+  const state = { ...before, plan: withoutOverrides(before.plan, event.endedOverrides ?? []) };
+  if (!event.isStorageFound || state.storage) return handleChecked(state, event);
+  const wasNodeDown = state.nodes.some(({ starts }) => starts > 0);
+  return proceedToNextPhase({ ...state, storage: { ...emptyStorageWait, wasNodeDown } });
+}
+
+/** An earlier snapshot is kept, because pulling the images again may not produce a new one. */
+function handlePrepared(state: RunState, { problems, snapshot }: RunEventOfType<'prepared'>): RunTransition {
+  const next = { ...state, snapshot: snapshot ?? state.snapshot };
+  return problems.length > 0 ? haltRun(next, problems) : proceedToNextPhase({ ...next, isPrepared: true });
+}
+
+/** The trial was not kept in time, so the prompt is withdrawn and the node is observed again. */
+function handleTrialOver(state: RunState, { ticket }: RunEventOfType<'trial over'>): RunTransition {
+  const { step, phase } = state;
+  if (step?.ticket !== ticket || step.action !== 'apply' || step.isTrialOver) return withoutEffects(state);
+  const next = { ...state, step: { ...step, isTrialOver: true } };
+  if (phase === 'failed') return withoutEffects(next);
+  return resumeWatchingNode(phase === 'paused' ? { ...next, pauseWanted: state.reasons } : next);
+}
+
+/** The node's configuration no longer matches the prompt, so the node is observed again. */
+function handleTrialChanged(state: RunState, { ticket }: RunEventOfType<'trial changed'>): RunTransition {
+  if (state.step?.ticket !== ticket) return withoutEffects(state);
+  if (state.phase === 'paused') return resumeWatchingNode({ ...state, pauseWanted: state.reasons });
+  return state.phase === 'confirming' ? resumeWatchingNode(state) : withoutEffects(state);
+}
+
+/** `disturbances` is the subset of `reasons` that the user did not request. */
+function pauseRun(state: RunState, reasons: readonly string[], disturbances: readonly string[]): RunTransition {
+  // There is no step left to hold back, and the final check reports any problems.
+  if (isInFinalCheck(state)) return withoutEffects(state);
+  switch (state.phase) {
+    case 'failed':
+    case 'ended':
+      return withoutEffects(state);
+    case 'paused':
+      return withoutEffects({
+        ...state,
+        reasons: union(state.reasons, reasons),
+        disturbances: union(state.disturbances, disturbances),
+      });
+    case 'working':
+      return withoutEffects({
+        ...state,
+        pauseWanted: union(state.pauseWanted ?? [], reasons),
+        disturbances: union(getStepDisturbances(state), disturbances),
+      });
+    default:
+      return haltRun(state, reasons, disturbances);
+  }
+}
+
+const union = (some: readonly string[], others: readonly string[]): readonly string[] => [
+  ...new Set([...some, ...others]),
+];
+
+function handleContinued(state: RunState): RunTransition {
+  if (state.phase === 'working') return withoutEffects({ ...state, pauseWanted: null });
+  return state.phase === 'paused' ? proceedToNextPhase(state) : withoutEffects(state);
+}
+
+/** Repeats open requests, watches a step that may have been started, and leaves a waiting run waiting. */
+function handleResumed(state: RunState): RunTransition {
+  const [turn, { step, phase }] = [getCurrentStep(state), state];
+  if (phase === 'paused' || !turn) return withoutEffects(state);
+  if (phase !== 'working' && phase !== 'failed') return proceedToNextPhase(state);
+  if (!step) return withoutEffects(state);
+  const about = { address: turn.node.address, ticket: step.ticket };
+  return {
+    state: withNodeState(state, { seen: null }),
+    effects: [
+      ...(step.end === null ? [{ type: 'attach' as const, ...about, action: step.action }] : []),
+      { type: 'watch', ...about },
+    ],
+  };
+}

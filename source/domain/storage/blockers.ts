@@ -1,0 +1,105 @@
+import { limitLines } from '../count-text.ts';
+import type { DataDamage, NodeHazard, StorageReading } from './types.ts';
+
+/** This is a storage-related reason not to take a node down yet. */
+export interface StorageBlocker {
+  /** The key stays the same while the blocker lasts. */
+  readonly key: string;
+  /** This measures the size of the problem. A higher value is worse. */
+  readonly extent: number;
+  readonly message: string;
+  readonly remedy: string | null;
+}
+
+export type AcceptedStorageBlocker = Pick<StorageBlocker, 'key' | 'extent'>;
+
+/** Accepting a blocker does not cover a larger extent of it. */
+export const isBlockerAccepted = (
+  accepted: readonly AcceptedStorageBlocker[],
+  { key, extent }: AcceptedStorageBlocker,
+): boolean => accepted.some((one) => one.key === key && one.extent >= extent);
+
+export function damageToBlocker({ key, gravity, extent = 0, message, remedy }: DataDamage): StorageBlocker {
+  return { key: `${key} ${gravity}`, extent, message, remedy };
+}
+
+export function hazardToBlocker({ key, node, message, remedy }: NodeHazard): StorageBlocker {
+  return { key: `${key} on ${node}`, extent: 0, message, remedy };
+}
+
+export function makeUnreadableBlocker(id: string, title: string, problem: string): StorageBlocker {
+  const message = `the state of ${title} is unknown: ${problem}`;
+  return { key: `${id} unreadable`, extent: 0, message, remedy: null };
+}
+
+/** Explains why the state of a system is wholly or partly unknown. Returns null if it is fully known. */
+export function getStorageReadProblem(reading: StorageReading): string | null {
+  if ('problem' in reading) return reading.problem;
+  return reading.state.damages.flatMap(({ problem }) => problem ?? []).join('; ') || null;
+}
+
+const maxListedProblems = 3;
+
+/** Joins the first few sentences and adds a count of the rest. */
+export function summarizeProblems(problems: readonly string[]): string {
+  return limitLines(problems, maxListedProblems).join('; ');
+}
+
+export const summarizeStorageBlockers = (blockers: readonly StorageBlocker[]): string =>
+  summarizeProblems(blockers.map(({ message }) => message));
+
+/** This selects which blockers count. A system that cannot be read always counts. */
+export interface StorageBlockerScope {
+  readonly hazards: (hazard: NodeHazard) => boolean;
+  readonly damages: boolean;
+  readonly absentNodes: boolean;
+}
+
+export function listStorageBlockers(
+  readings: readonly StorageReading[],
+  scope: StorageBlockerScope,
+): readonly StorageBlocker[] {
+  return readings.flatMap((reading) => {
+    const { id, title } = reading;
+    if ('problem' in reading) return [makeUnreadableBlocker(id, title, reading.problem)];
+    const { damages, hazards, absentNodes } = reading.state;
+    const absent = (node: string): StorageBlocker => ({
+      key: `${id} absent ${node}`,
+      extent: 0,
+      message: `${title} does not report ${node} as ready yet`,
+      remedy: null,
+    });
+    return [
+      ...damages.filter(({ gravity }) => scope.damages && gravity !== 'notice').map(damageToBlocker),
+      ...(scope.absentNodes ? absentNodes.map(absent) : []),
+      ...hazards.filter((one) => one.status === 'blocked' && scope.hazards(one)).map(hazardToBlocker),
+    ];
+  });
+}
+
+/** This maps each system's status to the first `checkedAt` that was read after the last node came back. */
+export type FirstStatusTimes = ReadonlyMap<string, number>;
+
+/**
+ * Finds systems whose status may predate the return of the last node. The cluster's clock may differ from the local
+ * one, so a status counts as fresh only once its timestamp has changed.
+ */
+export function findOutdatedStatuses(
+  readings: readonly StorageReading[],
+  before: FirstStatusTimes,
+): { readonly obstacles: readonly StorageBlocker[]; readonly marks: FirstStatusTimes } {
+  const marks = new Map(before);
+  const blockers = readings.flatMap((reading) => {
+    const { id, title } = reading;
+    const checkedAt = 'state' in reading ? reading.state.checkedAt : null;
+    const times = typeof checkedAt === 'number' ? { '': checkedAt } : (checkedAt ?? {});
+    return Object.entries(times).flatMap(([cluster, time]) => {
+      const suffix = cluster && ` ${cluster}`;
+      const status = `${id}${suffix}`;
+      if (!marks.has(status)) marks.set(status, time);
+      const message = `waiting for ${title}${suffix} to refresh its status`;
+      return marks.get(status) === time ? [{ key: `${status} outdated`, extent: 0, message, remedy: null }] : [];
+    });
+  });
+  return { obstacles: blockers, marks };
+}

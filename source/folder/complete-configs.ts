@@ -1,0 +1,263 @@
+import path from 'node:path';
+import { talosTuiLine } from '../domain/command-line.ts';
+import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { compareConfigurations } from '../domain/drift/compare.ts';
+import {
+  type ConfigurationFacts,
+  getConfigurationFacts,
+  getDocumentValue,
+} from '../domain/drift/configuration-facts.ts';
+import type { ConfigDifference, ConfigurationDocument } from '../domain/drift/difference.ts';
+import type {
+  FolderConfiguration,
+  FolderFileError,
+  FolderLocation,
+  PartialReadReason,
+} from '../domain/drift/drift-state.ts';
+import { withPatchLayers } from '../domain/drift/merge-patches.ts';
+import type { ParsedFile } from './list-files.ts';
+import { guessPatchTarget, mayHavePatches, type PatchTarget, parsePatchTarget } from './patches.ts';
+import { type FileReadResult, isParsedFile, type UnreadableFile } from './read-files.ts';
+import { hasRunningNodeName } from './running-cluster.ts';
+import { hasSopsMetadata, withoutSopsMetadata } from './sops.ts';
+
+type LocatableDocuments = Pick<ParsedFile, 'documents' | 'lineOf'>;
+
+type FieldReference = Pick<ConfigDifference, 'kind' | 'name'> & { readonly path: readonly (string | number)[] };
+
+const mainDocumentField = (...steps: readonly string[]): FieldReference => ({
+  kind: 'v1alpha1',
+  name: null,
+  path: steps,
+});
+const documentField = (kind: string, ...steps: readonly string[]): FieldReference => ({
+  kind,
+  name: null,
+  path: steps,
+});
+
+const installerImageFields = [
+  mainDocumentField('machine', 'install', 'image'),
+  documentField('UnattendedInstallConfig', 'installer', 'image'),
+];
+const kubeletImageFields = [mainDocumentField('machine', 'kubelet', 'image'), documentField('KubeletConfig', 'image')];
+
+/** A running version has no field of its own, so the fields of the image that sets it are used. */
+function getDifferenceFields({ kind, name, path: steps }: ConfigDifference): readonly FieldReference[] {
+  if (kind === 'running') return steps[0] === 'Kubernetes' ? kubeletImageFields : installerImageFields;
+  return [{ kind, name, path: steps.map((step) => (typeof step === 'string' ? step : (step.index ?? -1))) }];
+}
+
+/** A list entry has a different index in a patch, so the path is only usable up to the first list. */
+const truncateAtFirstList = (steps: FieldReference['path']): readonly string[] => {
+  const names = steps.map((step) => (typeof step === 'string' ? step : null));
+  const end = names.indexOf(null);
+  return names.slice(0, end === -1 ? undefined : end).filter((name) => name !== null);
+};
+
+function hasField({ documents }: LocatableDocuments, { kind, name, path: steps }: FieldReference): boolean {
+  const same = documents.filter((one) => one.kind === kind && one.name === name);
+  return same.some((one) => getDocumentValue([one], kind, ...truncateAtFirstList(steps)) !== undefined);
+}
+
+/** Returns the line of the patch that sets the value, or null if the patch does not have the field. */
+export function findLineInPatch(patch: LocatableDocuments, difference: ConfigDifference): number | null {
+  const field = getDifferenceFields(difference).find((one) => hasField(patch, one));
+  return field ? patch.lineOf(field, truncateAtFirstList(field.path)) : null;
+}
+
+/** The last patch that has the field wins. */
+export function locateInPatches(
+  patches: readonly (LocatableDocuments & Pick<ParsedFile, 'file'>)[],
+  difference: ConfigDifference,
+): FolderLocation | null {
+  for (const patch of patches.toReversed()) {
+    const line = findLineInPatch(patch, difference);
+    if (line !== null) return { file: patch.file, line };
+  }
+  return null;
+}
+
+/** Returns the line of a complete configuration that has the value, or else of the innermost enclosing field. */
+function findLineInConfig(file: LocatableDocuments, difference: ConfigDifference): number {
+  const fields = getDifferenceFields(difference);
+  const field = fields.find((one) => hasField(file, one)) ?? fields[0];
+  return (field && file.lineOf(field, field.path)) ?? 1;
+}
+
+export interface FolderEntries {
+  readonly entries: readonly FolderConfiguration[];
+  readonly mistakes: readonly FolderFileError[];
+  readonly given: readonly string[];
+}
+
+export const formatFolderError = ({ file, line, reason }: FolderFileError): string =>
+  `${file}${line === null ? '' : `, line ${line}`}: ${reason}`;
+
+/** This names no key, because CLI commands print it too. */
+export const correctFileRemedy = 'Correct it there.';
+
+/** Says how to retry once a cause outside the folder is fixed. It suits both the UI and CLI commands. */
+export const refreshHint = (): string => `press ${actionKeyLabel('refresh', 'r')}, or run the command again.`;
+
+/** Names the keys that lead to the prompt for allowing the folder's program. */
+export const allowKeysText = (): string => `${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('allow', 't')}`;
+
+export const allowProgramRemedy = (program: string): string =>
+  `Allow ${program}: press ${allowKeysText()}, or run ${talosTuiLine('trust', '--folder')}.`;
+
+export const errorToMissingPart = (mistake: FolderFileError): PartialReadReason => ({
+  reason: formatFolderError(mistake),
+  next: mistake.next ?? correctFileRemedy,
+  reportedAt: mistake.file,
+});
+
+const emptyConfigFacts: ConfigurationFacts = {
+  role: null,
+  hostname: null,
+  addresses: [],
+  installImage: null,
+  kubeletImage: null,
+};
+
+/** Creates an entry that has no usable configuration. */
+export const createEmptyEntry = (
+  entry: Pick<FolderConfiguration, 'file'> & Partial<FolderConfiguration>,
+): FolderConfiguration => ({ ...emptyConfigFacts, documents: [], ...entry });
+
+function createUnreadableEntry({ file, mistake }: UnreadableFile): FolderConfiguration {
+  const role = /(?:^|[\\/])(controlplane|worker)\.ya?ml$/i.exec(file)?.[1]?.toLowerCase();
+  return createEmptyEntry({
+    file,
+    role: role === 'controlplane' || role === 'worker' ? role : null,
+    problem: formatFolderError(mistake),
+  });
+}
+
+const mainDocumentId = { kind: 'v1alpha1', name: null } as const;
+
+/** Besides `machine`, the main document or a patch for it may have these keys. SOPS adds the last one. */
+const otherMainDocumentKeys = ['version', 'debug', 'persist', 'cluster', '$patch', 'sops'];
+
+/** Kubernetes documents have other API versions. Helm values may have a `cluster` key too, but among other keys. */
+export const isTalosDocument = ({ value }: ConfigurationDocument): boolean =>
+  value.apiVersion === 'v1alpha1' ||
+  'machine' in value ||
+  ('cluster' in value && Object.keys(value).every((name) => otherMainDocumentKeys.includes(name)));
+
+/** Marks a complete configuration with an invalid machine type as broken. Unrelated files may have that field too. */
+function checkMachineType(file: FileReadResult): FileReadResult {
+  if (!isParsedFile(file) || getConfigurationFacts(file.documents).role !== null) return file;
+  const [type, version, cluster] = [['machine', 'type'], ['version'], ['cluster']].map((path) =>
+    getDocumentValue(file.documents, mainDocumentId.kind, ...path),
+  );
+  if (type === undefined || (version !== 'v1alpha1' && cluster === undefined)) return file;
+  const line = file.lineOf(mainDocumentId, ['machine', 'type']);
+  const mistake = { file: file.file, line, reason: 'machine.type must be controlplane or worker' };
+  return { file: file.file, path: file.path, mistake, isLikely: true };
+}
+
+/** Explains why a folder has no configuration and what to do, naming an empty file if there is one. */
+export function explainNoConfigs(files: readonly FileReadResult[]): readonly [message: string, hint: string] {
+  const parsed = files.filter(isParsedFile);
+  const empty = parsed.find(({ file, documents }) => !/[\\/]/.test(file) && documents.length === 0);
+  if (empty) return [`${empty.file} is empty`, 'Restore it, e.g. from the history of the repository.'];
+  return [
+    'no machine configuration in this folder',
+    'Set the command that prints the configuration of a node: configCommand in config.json (talos-tui docs machine-config).',
+  ];
+}
+
+const sopsSecretsText = 'secrets that are encrypted with SOPS';
+
+/** A patch may set `machine.type` too, but it has no token and no certificate authority. */
+const hasCredentials = ({ documents }: ParsedFile): boolean =>
+  ['token', 'ca'].some((field) => getDocumentValue(documents, mainDocumentId.kind, 'machine', field) !== undefined);
+
+/** The output of `gen config` has all of these fields, even with its secrets removed. */
+const isGenConfigOutput = ({ documents }: ParsedFile): boolean =>
+  [['version'], ['machine', 'kubelet', 'image'], ['machine', 'features'], ['cluster', 'controlPlane']].every(
+    (steps) => getDocumentValue(documents, mainDocumentId.kind, ...steps) !== undefined,
+  );
+
+export function findCompleteConfigs(allFiles: readonly FileReadResult[]): FolderEntries {
+  let isEncrypted = false;
+  const files = allFiles.map(checkMachineType);
+  const isPatch = ({ file }: FileReadResult): boolean => parsePatchTarget(file) !== undefined;
+  const broken = files.filter(
+    (file): file is UnreadableFile => !isParsedFile(file) && (file.isLikely || isPatch(file)),
+  );
+  // Some folders keep the credentials in one shared file, and the machine type in each machine's file.
+  const hasBase = files.some(
+    (one) => isParsedFile(one) && hasCredentials(one) && getConfigurationFacts(one.documents).role === null,
+  );
+  const entries = files.filter(isParsedFile).flatMap((one): readonly FolderConfiguration[] => {
+    const { file, documents } = one;
+    const facts = getConfigurationFacts(documents);
+    if (facts.role === null || !(hasBase || hasCredentials(one) || isGenConfigOutput(one))) return [];
+    const locate = (difference: ConfigDifference) => ({ file, line: findLineInConfig(one, difference) });
+    isEncrypted ||= hasSopsMetadata(documents);
+    return [{ ...facts, file, documents: withoutSopsMetadata(documents), locate }];
+  });
+  return {
+    entries: [...entries, ...broken.filter((file) => !isPatch(file)).map(createUnreadableEntry)],
+    mistakes: broken.map(({ mistake }) => mistake),
+    given: isEncrypted ? [sopsSecretsText] : [],
+  };
+}
+
+/** Returns true if a patch may be for the machine with this file. A patch with an unknown target always may. */
+function canPatchApply(target: PatchTarget | null, { file, hostname, role, addresses }: FolderConfiguration): boolean {
+  if (typeof target !== 'object') return target === 'all' || target === role;
+  const name = hostname ?? path.parse(file).name;
+  const isShared = /^(?:controlplane|worker)$/.test(name);
+  const [address = ''] = addresses;
+  return target === null || isShared || hasRunningNodeName({ hostname: name, address, role }, target.node);
+}
+
+/**
+ * Patches next to complete configurations get merged, e.g. with `talosctl apply-config --config-patch`. So a file that
+ * lacks their values is only a part of its node's configuration.
+ * @param isFor - tests whether a patch is for an entry's node; returns undefined if that is unknown
+ */
+export function withAdjacentPatches(
+  whole: FolderEntries,
+  files: readonly FileReadResult[],
+  unlisted: readonly FolderFileError[],
+  isFor: (file: string, entry: FolderConfiguration) => boolean | undefined,
+): FolderEntries {
+  const patches = files.filter(
+    (one) =>
+      !whole.entries.some(({ file, problem }) => file === one.file && problem === undefined) &&
+      (!isParsedFile(one) || one.documents.some(isTalosDocument)),
+  );
+  const lost = unlisted.find(mayHavePatches);
+
+  function isUnapplied(entry: FolderConfiguration, patch: FileReadResult): boolean {
+    const isLikely = /patch/i.test(patch.file) && canPatchApply(guessPatchTarget(patch.file), entry);
+    if (!(isFor(patch.file, entry) ?? isLikely)) return false;
+    if (!isParsedFile(patch)) return true;
+    const merged = withPatchLayers(entry.documents, [withoutSopsMetadata(patch.documents)]);
+    return compareConfigurations(merged, entry.documents, () => null).length > 0;
+  }
+
+  const entries = whole.entries.map((entry): FolderConfiguration => {
+    const unapplied = entry.problem === undefined ? patches.filter((patch) => isUnapplied(entry, patch)) : [];
+    const parsed = unapplied.filter(isParsedFile);
+    const mistake = lost ?? unapplied.find((one): one is UnreadableFile => !isParsedFile(one))?.mistake;
+    const [first] = parsed;
+    if (!mistake && !first) return entry;
+    return {
+      ...entry,
+      layers: [entry.documents, ...parsed.map(({ documents }) => withoutSopsMetadata(documents))],
+      missing: mistake
+        ? errorToMissingPart(mistake)
+        : {
+            reason: `${entry.file} does not have what ${first?.file} says`,
+            next: 'Write it into that file, too, or set a command that prints the merged configuration: configCommand in config.json.',
+          },
+      locate: (difference) => locateInPatches(parsed, difference) ?? entry.locate?.(difference) ?? null,
+    };
+  });
+  return { ...whole, entries };
+}

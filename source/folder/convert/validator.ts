@@ -1,0 +1,167 @@
+import type { MachineToConvert } from '../../domain/convert/plan.ts';
+import { convertWholeConfiguration } from '../../domain/convert/result.ts';
+import { isPathWithin } from '../../domain/convert/uncertainties.ts';
+import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
+import { isAtLeastMinor } from '../../domain/minor-versions.ts';
+import { isPlainObject, type PlainObject } from '../../domain/plain-object.ts';
+import { stringifyDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import { type ValidationTools, validateConfiguration } from '../../talosctl/validate-configuration.ts';
+import { type BaseConfigsByRole, generateBaseConfigs, lastLegacyContract } from './generated-base.ts';
+import { isMasked } from './masked.ts';
+
+type Documents = readonly ConfigurationDocument[];
+
+export interface ConversionValidatorTools extends Omit<ValidationTools, 'talosctl'> {
+  /** Returns the talosctl to use for machines of this version. */
+  readonly talosctlFor: (version: string | null) => ValidationTools['talosctl'];
+  /** If true, the results are not validated with talosctl. */
+  readonly isQuick: boolean;
+}
+
+/** Holds the complete configuration of one machine before and after the conversion. */
+interface MachineConversion {
+  readonly machine: MachineToConvert;
+  readonly before: Documents;
+  readonly after: Documents;
+  readonly moved: readonly string[];
+  /** These are the paths that the machine's files may set in a way that cannot be read. */
+  readonly unread: readonly string[];
+  /** This is false if the user changes the files by hand. */
+  readonly isWritten: boolean;
+  afterOnly(subsystems: readonly string[]): Documents;
+}
+
+/** Holds why talosctl could not check the result (null if it accepted it), or the subsystems to leave unconverted. */
+type ValidationVerdict =
+  | { readonly unchecked: string | null }
+  | {
+      readonly blamed: readonly string[];
+      readonly reason: string;
+      /** This is talosctl's message if it refuses the configuration even before the conversion. */
+      readonly refused?: string | undefined;
+    };
+
+export type ConversionValidator = (one: MachineConversion) => Promise<ValidationVerdict>;
+
+const hasUnknownValue = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null
+    ? Object.values(value).some(hasUnknownValue)
+    : isValuePlaceholder(value) || isMasked(value);
+
+/** Substitutes a made-up cluster's values for those that are encrypted, in a vault, or set by a template. */
+function withStandInValues(value: unknown, base: unknown, unread: readonly string[], path = ''): unknown {
+  if (!isPlainObject(base)) return value === undefined || hasUnknownValue(value) ? (base ?? value) : value;
+  if (!isPlainObject(value) && value !== undefined && value !== null) return hasUnknownValue(value) ? base : value;
+  const own = isPlainObject(value) ? value : {};
+  const childPath = (key: string): string => (path === '' ? key : `${path}.${key}`);
+  const missing = Object.keys(base).filter((key) =>
+    unread.some((one) => one !== '' && (isPathWithin(one, childPath(key)) || isPathWithin(childPath(key), one))),
+  );
+  const keys = [...new Set([...Object.keys(own), ...missing])];
+  return Object.fromEntries(keys.map((key) => [key, withStandInValues(own[key], base[key], unread, childPath(key))]));
+}
+
+/** Bisects the subsystems, given that the configuration is refused with all of them converted but not with none. */
+async function findFirstRefusedSubsystem(
+  moved: readonly string[],
+  isRefused: (only: readonly string[]) => Promise<boolean>,
+): Promise<readonly string[]> {
+  let [good, bad] = [0, moved.length];
+  while (bad - good > 1) {
+    const middle = Math.floor((good + bad) / 2);
+    if (await isRefused(moved.slice(0, middle))) bad = middle;
+    else good = middle;
+  }
+  return moved.slice(good, bad);
+}
+
+/** Only talosctl 1.14 and newer know this kind. */
+const versionProbeDocuments: Documents = [
+  { kind: 'KubeletConfig', name: null, value: { apiVersion: 'v1alpha1', kind: 'KubeletConfig' } },
+];
+
+/** Checks converted configurations with `talosctl validate`, which runs once for each distinct text. */
+export function createConversionValidator({
+  talosctlFor,
+  run,
+  signal,
+  isQuick,
+}: ConversionValidatorTools): ConversionValidator {
+  const resultsByText = new Map<string, ReturnType<typeof validateConfiguration>>();
+  let bases: Promise<BaseConfigsByRole | null> | undefined;
+
+  async function validate(documents: Documents, { version }: MachineToConvert) {
+    const talosctl = talosctlFor(version);
+    const text = stringifyDocuments(documents.map(({ value }) => value));
+    const key = `${talosctl.file}\n${text}`;
+    const result = resultsByText.get(key) ?? validateConfiguration(text, null, { talosctl, run, signal });
+    resultsByText.set(key, result);
+    const errors = await result;
+    // Line numbers are removed: they refer to a merged text that the user never sees, and shift with each conversion.
+    return 'problem' in errors
+      ? errors
+      : errors.map((one) => ({ ...one, reason: one.reason.replace(/;? ?\(?line \d+.*/, '') }));
+  }
+
+  async function listErrors(documents: Documents, machine: MachineToConvert) {
+    const result = await validate(documents, machine);
+    return 'problem' in result ? [] : result;
+  }
+
+  const isTooOldFor = async (machine: MachineToConvert): Promise<boolean> =>
+    isAtLeastMinor('1.14', machine.version) === true &&
+    (await listErrors(versionProbeDocuments, machine)).some((one) => one.isUnknown);
+
+  async function fillUnknownValues(one: MachineConversion): Promise<MachineConversion> {
+    const { machine, moved, unread } = one;
+    const tools = { talosctl: talosctlFor(machine.version), run, signal };
+    // If no stand-in values can be generated, talosctl also refuses the old configuration, and the verdict says so.
+    bases ??= generateBaseConfigs(lastLegacyContract, null, tools).catch(() => null);
+    const baseConfigs = await bases;
+    const findMain = (documents: Documents = []) => documents.find(({ kind }) => kind === 'v1alpha1');
+    const before = one.before.map((own) => {
+      if (own !== findMain(one.before)) return own;
+      const value = withStandInValues(
+        own.value,
+        findMain(baseConfigs?.[machine.role ?? 'controlplane'])?.value,
+        unread,
+      );
+      // Some folders also give control plane secrets to workers.
+      return { ...own, value: withStandInValues(value, findMain(baseConfigs?.controlplane)?.value, []) as PlainObject };
+    });
+    const afterOnly = (only: readonly string[]): Documents => convertWholeConfiguration(machine, before, only);
+    return { ...one, before, after: afterOnly(moved), afterOnly };
+  }
+
+  async function blame(one: MachineConversion, reasons: readonly string[]): Promise<ValidationVerdict> {
+    const { machine, before, moved, afterOnly, isWritten } = one;
+    const known = (await listErrors(before, machine)).map(({ reason }) => reason);
+    const newReason = reasons.find((reason) => !known.includes(reason));
+    if (newReason) {
+      const isRefused = async (only: readonly string[]): Promise<boolean> =>
+        (await listErrors(afterOnly(only), machine)).some(({ reason }) => reason === newReason);
+      const reason = `talosctl refuses the new form for ${machine.name}: ${newReason}`;
+      return { blamed: await findFirstRefusedSubsystem(moved, isRefused), reason };
+    }
+    // A configuration that was already refused proves nothing, because one error can hide all others.
+    if (hasUnknownValue(before)) return { unchecked: `it has values that another program fills in: ${reasons[0]}` };
+    const reason = `talosctl refuses the configuration of ${machine.name} even before the conversion: ${reasons[0]}`;
+    return isWritten ? { blamed: moved, reason, refused: reasons[0] } : { unchecked: reason };
+  }
+
+  return async (given) => {
+    if (isQuick) return { unchecked: 'not checked yet' };
+    const isPartial = hasUnknownValue(given.before) || given.unread.length > 0;
+    const firstResult = await validate(given.after, given.machine);
+    if ('problem' in firstResult) return { unchecked: firstResult.problem };
+    const one = isPartial && firstResult.length > 0 ? await fillUnknownValues(given) : given;
+    const { machine, after } = one;
+    const result = await validate(after, machine);
+    if ('problem' in result) return { unchecked: result.problem };
+    if ((await isTooOldFor(machine)) && result.every((error) => error.isUnknown))
+      return { unchecked: 'this talosctl is older than 1.14: install a newer one to check the result' };
+    const reasons = result.map(({ reason }) => reason);
+    return reasons.length === 0 ? { unchecked: null } : blame(one, reasons);
+  };
+}

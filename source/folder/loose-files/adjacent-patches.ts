@@ -1,0 +1,39 @@
+import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
+import type { FolderConfiguration, FolderFileError } from '../../domain/drift/drift-state.ts';
+import { matchConfigsToNodes } from '../../domain/drift/match-nodes.ts';
+import { type FolderEntries, withAdjacentPatches } from '../complete-configs.ts';
+import { toFileWithProblem } from '../patch-folder.ts';
+import type { FileReadResult } from '../read-files.ts';
+import { hasRunningNodeName } from '../running-cluster.ts';
+import { findPatchFiles, type LooseFilesOptions, resolveAssignments } from './read-loose-files.ts';
+
+/** Combines complete configurations with the patches next to them. Nodes that share a file each get their own patches. */
+export async function applyAdjacentPatches(
+  folder: string,
+  whole: FolderEntries,
+  files: readonly FileReadResult[],
+  unlisted: readonly FolderFileError[],
+  options: LooseFilesOptions,
+  signal: AbortSignal,
+): Promise<FolderEntries> {
+  const patches = findPatchFiles(files).filter((one) => !whole.entries.some(({ file }) => file === one.file));
+  const known = (await resolveAssignments(folder, patches.map(toFileWithProblem), options, signal)).filter(
+    (one) => !isGuessedAssignment(one),
+  );
+  const nodes = options.nodes.map((node) => ({ ...node, addresses: node.addresses ?? [] }));
+  const matches = matchConfigsToNodes(whole.entries, nodes).entries;
+  const hasOwn = known.some((one) => typeof one.nodes !== 'string');
+  const nodeByEntry = new Map<FolderConfiguration, (typeof nodes)[number] | undefined>();
+  for (const entry of whole.entries) {
+    const own = nodes.filter(({ address }) => matches[address] === entry);
+    const isShared = hasOwn && own.length > 1 && entry.hostname === null;
+    if (isShared) for (const node of own) nodeByEntry.set({ ...entry, addresses: [node.address] }, node);
+    else nodeByEntry.set(entry, own.length === 1 ? own[0] : undefined);
+  }
+  return withAdjacentPatches({ ...whole, entries: [...nodeByEntry.keys()] }, files, unlisted, (file, entry) => {
+    const targets = known.find((one) => one.file === file)?.nodes;
+    if (typeof targets === 'string') return targets === 'all' || targets === entry.role;
+    const node = nodeByEntry.get(entry);
+    return node && targets?.some((name) => hasRunningNodeName(node, name));
+  });
+}

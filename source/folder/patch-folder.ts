@@ -1,0 +1,216 @@
+import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import type { FolderFileError, FolderNote, PartialReadReason } from '../domain/drift/drift-state.ts';
+import type { ProgramRunner } from '../talosctl/child-process.ts';
+import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
+import { type FolderSecretsFile, type PatchFolder, readClusterValues } from './cluster-values.ts';
+import {
+  allowProgramRemedy,
+  correctFileRemedy,
+  errorToMissingPart,
+  formatFolderError,
+  isTalosDocument,
+  refreshHint,
+} from './complete-configs.ts';
+import type { ParsedFile } from './list-files.ts';
+import { mayHavePatches, type PatchFile, parsePatchTarget, unknownTargetError } from './patches.ts';
+import { type FileReadResult, isParsedFile } from './read-files.ts';
+import type { Renderer } from './renderer.ts';
+import type { GenConfigInputs } from './running-cluster.ts';
+import { decryptWithSops, hasSopsMetadata } from './sops.ts';
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
+
+/** Returns true if the file is the output of `talosctl gen secrets`. */
+export const isSecretsBundle = (file: FileReadResult): file is ParsedFile =>
+  isParsedFile(file) && file.documents.some(({ value }) => isObject(value.certs) && isObject(value.trustdinfo));
+
+export const toFileWithProblem = (file: FileReadResult): FolderSecretsFile =>
+  isParsedFile(file)
+    ? file
+    : {
+        ...file,
+        state: '',
+        documents: [],
+        lineOf: () => null,
+        isJsonPatch: false,
+        problem: formatFolderError(file.mistake),
+      };
+
+/** An unreadable secrets file is recognised by its name. It may be locked, e.g. by git-crypt. */
+export const findUnreadableSecrets = (files: readonly FileReadResult[]): FileReadResult | undefined =>
+  files.find((file) => !isParsedFile(file) && /^secrets\.ya?ml$/i.test(file.file));
+
+/**
+ * Returns null if the folder does not have the standard layout.
+ * @param unlisted - errors for the paths in the folder that could not be listed
+ */
+export function parsePatchFolder(
+  path: string,
+  files: readonly FileReadResult[],
+  unlisted: readonly FolderFileError[] = [],
+): PatchFolder | null {
+  const patches: PatchFile[] = [];
+  const lost = unlisted.filter(mayHavePatches);
+  for (const file of files) {
+    const target = parsePatchTarget(file.file);
+    if (target) patches.push({ ...toFileWithProblem(file), target });
+    else if (target === null && !isParsedFile(file)) lost.push(file.mistake);
+    else if (target === null && isParsedFile(file) && file.documents.some(isTalosDocument))
+      lost.push(unknownTargetError(file.file));
+  }
+  const secrets =
+    files.filter(isSecretsBundle).find(({ file }) => !/[\\/]/.test(file)) ??
+    (patches.length > 0 ? findUnreadableSecrets(files) : undefined);
+  if (!secrets) return null;
+  const { file: valuesFile, values: written, mistakes: valueErrors } = readClusterValues(files);
+  const broken = files.flatMap((file) => (parsePatchTarget(file.file) && !isParsedFile(file) ? file.mistake : []));
+  const mistakes = [...valueErrors, ...broken, ...lost.filter((one) => !unlisted.includes(one))];
+  const own = isParsedFile(secrets) ? secrets : { ...toFileWithProblem(secrets), problem: secrets.mistake.reason };
+  return { path, secrets: own, patches, lost: lost[0] ?? null, mistakes, written, valuesFile };
+}
+
+/** Returns the first unreadable patch that may apply to a node, or null. `own` holds the node's patches. */
+export function findUnreadablePatch({ lost }: PatchFolder, own: readonly PatchFile[]): PartialReadReason | null {
+  if (lost) return errorToMissingPart(lost);
+  const broken = own.find(({ problem }) => problem !== undefined);
+  return broken ? { reason: broken.problem ?? '', next: correctFileRemedy, reportedAt: broken.file } : null;
+}
+
+export const hasEncryptedSecrets = ({ secrets }: PatchFolder): boolean => hasSopsMetadata(secrets.documents);
+
+/**
+ * Returns the talosctl arguments that print one configuration.
+ * @param hasClusterId - if false, discovery is disabled, because Talos refuses it without a cluster ID
+ */
+export function buildGenConfigArgs(
+  { secrets }: PatchFolder,
+  patches: readonly PatchFile[],
+  role: 'controlplane' | 'worker',
+  inputs: GenConfigInputs,
+  hasClusterId = true,
+): readonly string[] {
+  const own = role === 'worker' ? '--config-patch-worker' : '--config-patch-control-plane';
+  return [
+    'gen',
+    'config',
+    ...['--with-secrets', secrets.path],
+    ...['--talos-version', inputs.talosVersion],
+    ...['--kubernetes-version', inputs.kubernetesVersion.replace(/^v/, '')],
+    ...['--install-image', inputs.installImage],
+    ...['--with-docs=false', '--with-examples=false'],
+    ...(hasClusterId ? [] : ['--with-cluster-discovery=false']),
+    ...patches.flatMap(({ target, rank, path }) => [
+      target === 'all' && rank === undefined ? '--config-patch' : own,
+      `@${path}`,
+    ]),
+    ...['--output-types', role, '--output', '-'],
+    ...['--', inputs.clusterName, inputs.endpoint],
+  ];
+}
+
+export interface DecryptionTools {
+  readonly renderer: Renderer;
+  readonly run: ProgramRunner;
+  isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
+  /** Returns true if the program is installed on this computer. */
+  isInstalled(file: string): boolean;
+}
+
+/** Either the user has not allowed the decrypting program yet (`asks`), or `note` explains the failure. */
+interface DecryptionFailure {
+  readonly missing: PartialReadReason;
+  readonly asks?: readonly string[];
+  readonly note?: FolderNote;
+}
+
+export type SecretsResult =
+  | {
+      readonly documents: readonly ConfigurationDocument[];
+      /** This is the decrypted text, or null if the file is not encrypted. */
+      readonly text: string | null;
+    }
+  | DecryptionFailure;
+
+/** Names every encrypted file. The user must allow each first, because a file decides which key servers SOPS calls. */
+export function buildSopsCommand({ secrets, patches }: PatchFolder): readonly string[] {
+  const files = [secrets, ...patches].filter(({ documents }) => hasSopsMetadata(documents));
+  return files.length === 0 ? [] : ['sops', '--decrypt', ...new Set(files.map(({ file }) => file))];
+}
+
+function createDecryptionFailure(file: string, reason: string, next?: string): DecryptionFailure {
+  const advice = next ?? `Check that \`sops --decrypt ${file}\` works in this folder, then ${refreshHint()}`;
+  return {
+    note: { file, line: null, reason: `${reason}: its values are not compared`, next: advice },
+    missing: { reason: `${file}: ${reason}`, next: advice, reportedAt: file },
+  };
+}
+
+/** SOPS runs once for each state of the file, and its output is kept only in memory. */
+async function decryptFile(
+  folder: PatchFolder,
+  { file, path, state }: ParsedFile,
+  { renderer, run, isTrusted, isInstalled }: DecryptionTools,
+  signal: AbortSignal,
+): Promise<{ readonly documents: readonly ConfigurationDocument[]; readonly text: string } | DecryptionFailure> {
+  if (!isInstalled('sops')) {
+    return createDecryptionFailure(
+      file,
+      'encrypted, and sops is not installed here',
+      `Install sops, then ${refreshHint()}`,
+    );
+  }
+  if (!(await isTrusted(folder.path, ['sops', '--decrypt', file]))) {
+    return {
+      asks: buildSopsCommand(folder),
+      missing: { reason: `${file} is encrypted`, next: allowProgramRemedy('sops') },
+    };
+  }
+  const task = {
+    key: JSON.stringify(['sops', path, state]),
+    make: () => decryptWithSops(path, { run, signal, folder: folder.path }),
+    hasFailed: (result: object) => 'reason' in result,
+  };
+  const result = await renderer.keep<Awaited<ReturnType<typeof decryptWithSops>>>(task, signal);
+  if ('reason' in result) return createDecryptionFailure(file, result.reason, result.next);
+  const read = parseConfigDocuments(result.text);
+  return 'documents' in read
+    ? { documents: read.documents, text: result.text }
+    : createDecryptionFailure(file, `the output of sops: ${read.reason}`);
+}
+
+export async function decryptFolderSecrets(
+  folder: PatchFolder,
+  tools: DecryptionTools,
+  signal: AbortSignal,
+): Promise<SecretsResult> {
+  const { file, documents, problem, isAbsent } = folder.secrets;
+  if (isAbsent)
+    return {
+      missing: {
+        reason: 'the folder has no secrets, and no control plane reported them',
+        next: `Check the control planes, then ${refreshHint()}`,
+      },
+    };
+  if (problem !== undefined) {
+    return createDecryptionFailure(file, problem, `Restore it, or unlock it if it is encrypted; then ${refreshHint()}`);
+  }
+  return hasEncryptedSecrets(folder) ? decryptFile(folder, folder.secrets, tools, signal) : { documents, text: null };
+}
+
+/** Decrypts the folder's patches if possible, and also returns the first failure. */
+export async function decryptPatches(
+  folder: PatchFolder,
+  tools: DecryptionTools,
+  signal: AbortSignal,
+): Promise<{ readonly patches: readonly PatchFile[]; readonly closed: DecryptionFailure | undefined }> {
+  const closed: DecryptionFailure[] = [];
+  const patches = folder.patches.map(async (patch): Promise<PatchFile> => {
+    if (!hasSopsMetadata(patch.documents)) return patch;
+    const decrypted = await decryptFile(folder, patch, tools, signal);
+    if (!('missing' in decrypted)) return { ...patch, ...decrypted };
+    closed.push(decrypted);
+    return { ...patch, closed: decrypted.missing };
+  });
+  return { patches: await Promise.all(patches), closed: closed[0] };
+}

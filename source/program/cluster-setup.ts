@@ -1,0 +1,240 @@
+import { accessSync, constants, existsSync } from 'node:fs';
+import path from 'node:path';
+import {
+  formatSearchedLocation,
+  getDefaultTalosconfigPath,
+  getExplicitTalosconfigPath,
+  type SearchedLocation,
+} from '../config/find-talosconfig.ts';
+import { getHostEnvironment, getStateFolder, type HostEnvironment } from '../config/paths.ts';
+import { resolveSettings } from '../config/resolve.ts';
+import type { Settings } from '../config/settings.ts';
+import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
+import { setCustomKeys } from '../domain/custom-keys.ts';
+import type { Failure } from '../domain/failure.ts';
+import type { Downloader } from '../state/releases/read-lists.ts';
+import type { TalosctlExecutable } from '../talosctl/commands.ts';
+import { sanitizeLine } from '../text/sanitize.ts';
+import type { PracticeFaults } from '../ui/core/screen.ts';
+import { configureCommandLines } from './command-lines.ts';
+import { getFlagsForContext, type StartupOptions, withPinnedContext } from './contexts/other-contexts.ts';
+import { type JumpSetup, resolveJumpSetup, type TerminalHandover } from './jump/jump-setup.ts';
+import type { ResolvedSettings } from './machine-names.ts';
+import type { DemoChoice, ProgramOptions } from './program-options.ts';
+import { readRememberedCluster } from './remembered-file.ts';
+import { createLocalTransport, type Transport, withOmniSignIn } from './transport.ts';
+
+function isExecutable(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Looks the program up as execvp would. Returns null if it can be started, or else the paths that were searched. */
+export function getSearchedPathsIfMissing(file: string, searchPath: string | undefined): readonly string[] | null {
+  if (file.includes('/')) return isExecutable(file) ? null : [file];
+  const places = (searchPath ?? '')
+    .split(path.delimiter)
+    .filter(Boolean)
+    .map((folder) => path.join(folder, file));
+  return places.some(isExecutable) ? null : places;
+}
+
+/** Gives access to the other clusters in the same talosconfig. */
+export interface OtherContexts {
+  /** Works out how to reach this cluster, without connecting. Throws an AppError if it cannot be opened. */
+  look(context: string): Promise<{ readonly settings: Settings; readonly transport: Transport }>;
+  /** Opens the cluster in the same way as at startup. Throws an AppError on failure. */
+  open(context: string): Promise<ClusterSetup>;
+}
+
+/** Holds everything needed to make requests: which cluster to contact, and with which program. */
+export interface ClusterSetup {
+  /** Host names in these settings have been replaced with addresses. */
+  readonly settings: Settings;
+  /** Maps each address to the name that the user gave for it. It is empty if the user gave only addresses. */
+  readonly typedNames: ReadonlyMap<string, string>;
+  readonly transport: Transport;
+  /** This is the local talosctl. */
+  readonly program: TalosctlExecutable;
+  /** Connects to the jump host, even before a cluster exists, or throws an AppError. It is null without a jump host. */
+  readonly openLink: JumpSetup['openLink'];
+  /** A new cluster is added to this talosconfig. */
+  readonly ownTalosconfig: string;
+  /** Resolves the settings again after the talosconfig has changed, keeping its path and the context in use. */
+  readonly settleAgain: () => Promise<Settings>;
+  /** Await this before any request to Kubernetes, because the practice cluster's API only starts then. */
+  readonly beforeKubernetes: () => Promise<void>;
+  /** This injects and repairs faults in the practice cluster. It is null for a real cluster. */
+  readonly faults: PracticeFaults | null;
+  /** Journals, locks, snapshots and reports are saved here. A practice cluster has its own folder. */
+  readonly stateFolder: string;
+  /** Returns the fingerprint that a practice machine's console shows. This is null for real machines. */
+  readonly practiceFingerprint: ((address: string) => string | null) | null;
+  /** This is the folder with the practice cluster's machine configurations, or null for a real cluster. */
+  readonly practiceConfiguration: string | null;
+  /** This stands in for the Image Factory in a practice cluster. */
+  readonly practiceFactory?: Downloader;
+  /** Resolves the setup again from the talosconfig's current content, which may name another cluster. */
+  readonly reopen: () => Promise<ClusterSetup>;
+  readonly others: OtherContexts;
+  /** Closes the connection to the jump host before another context is opened. A practice cluster is left in place. */
+  readonly leave: () => void | Promise<void>;
+  /** Deletes the practice cluster's folder, or closes the connection to the jump host. */
+  readonly remove: () => void | Promise<void>;
+}
+
+/** Describes what is missing and where it was searched for. */
+export interface MissingPrerequisite extends Failure {
+  readonly searched: readonly SearchedLocation[];
+}
+
+export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practice cluster.';
+
+/**
+ * Sets up the configured cluster, or the practice cluster if `demo` is set.
+ * @param handOver - lends the terminal to ssh while it connects to a jump host
+ * @throws AppError if the configuration is invalid or the jump host refuses the connection
+ */
+export async function resolveClusterSetup(
+  options: ProgramOptions,
+  demo: DemoChoice | null,
+  handOver: TerminalHandover,
+): Promise<ClusterSetup> {
+  const places = getHostEnvironment();
+  const setup =
+    demo === null
+      ? await resolveRealCluster(options, places, handOver, null)
+      : // The simulator is imported lazily, because a real cluster does not need it.
+        await (await import('./practice/practice-setup.ts')).createPracticeSetup(options, demo, places);
+  // The output of CLI commands also mentions keys of the live view.
+  setCustomKeys(setup.settings.keys);
+  if (demo !== null) configureCommandLines(null);
+  return setup;
+}
+
+/** The name resolver is only loaded if a node is given by name. */
+async function resolveNodeAddresses(
+  settings: Settings,
+  transport: Transport,
+  places: HostEnvironment,
+): Promise<ResolvedSettings> {
+  if (settings.nodes.every((node) => isIpAddress(toCanonicalHost(node)))) return { settings, typedNames: new Map() };
+  const { resolveNodeAddresses } = await import('./machine-names.ts');
+  const remembered = readRememberedCluster(getStateFolder(places), settings).nodes;
+  return resolveNodeAddresses({ settings, transport, remembered });
+}
+
+/** @param origin - the program's startup options, if another context is being opened now */
+async function resolveRealCluster(
+  options: ProgramOptions,
+  places: HostEnvironment,
+  handOver: TerminalHandover,
+  origin: StartupOptions | null,
+): Promise<ClusterSetup> {
+  const { flags } = options;
+  const newTalosconfig = options.createsTalosconfig && getExplicitTalosconfigPath(places, flags.talosconfig);
+  const isInstalled = (file: string): boolean => getSearchedPathsIfMissing(file, process.env.PATH) === null;
+  const {
+    settings: typed,
+    transport: byJump,
+    settle,
+    openLink,
+  } = await resolveJumpSetup({ ...places, flags, newTalosconfig }, handOver, isInstalled);
+  // In remote mode, `talosctlPath` may be a path on the jump host.
+  const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
+  const program = { file: own, leadingArguments: [], environment: {} };
+  const transport = withOmniSignIn(typed, byJump ?? createLocalTransport(typed, program));
+  configureCommandLines({
+    settings: typed,
+    // This is a getter because only a talosconfig has an identity, and the first deployment starts without one.
+    get identity() {
+      return transport.identity;
+    },
+    flags,
+    places,
+  });
+  const first = origin ?? { flags, context: typed.context };
+  const closeLink = (): void | Promise<void> => transport.link?.close();
+  const { settings, typedNames } = await resolveNodeAddresses(typed, transport, places);
+  return {
+    settings,
+    typedNames,
+    transport,
+    program,
+    openLink,
+    ownTalosconfig: settings.talosconfig?.path ?? newTalosconfig ?? getDefaultTalosconfigPath(places),
+    settleAgain: async () =>
+      (await resolveNodeAddresses(await settle(withPinnedContext(flags, settings)), transport, places)).settings,
+    beforeKubernetes: async () => {},
+    faults: null,
+    stateFolder: getStateFolder(places),
+    practiceFingerprint: null,
+    practiceConfiguration: null,
+    reopen: () => resolveRealCluster(options, places, handOver, origin),
+    others: {
+      async look(context) {
+        const otherSettings = await resolveSettings({ ...places, flags: getFlagsForContext(first, settings, context) });
+        return {
+          settings: otherSettings,
+          transport: withOmniSignIn(otherSettings, createLocalTransport(otherSettings, program)),
+        };
+      },
+      open: (context) =>
+        resolveRealCluster(
+          { ...options, flags: getFlagsForContext(first, settings, context) },
+          places,
+          handOver,
+          first,
+        ),
+    },
+    leave: closeLink,
+    remove: closeLink,
+  };
+}
+
+/** Returns null if there is both a talosconfig and a talosctl that can be started. */
+export function findMissingPrerequisite({ settings, transport }: ClusterSetup): MissingPrerequisite | null {
+  if (!settings.talosconfig) {
+    const message = 'No talosconfig was found.';
+    const hint = 'Lost it? `talos-tui talosconfig` creates a new one from your cluster’s secrets.';
+    return { kind: 'configuration', message, hint, searched: settings.searched };
+  }
+  return checkTalosctlInstalled(transport.file);
+}
+
+/** Returns null if talosctl can be started, or else a failure that says where it was searched for. */
+export function checkTalosctlInstalled(file: string): MissingPrerequisite | null {
+  const places = getSearchedPathsIfMissing(file, process.env.PATH);
+  if (!places) return null;
+  const unusable = places.find((candidate) => existsSync(candidate));
+  return {
+    kind: 'talosctl-missing',
+    message: sanitizeLine(unusable ? `talosctl is not executable: ${unusable}` : `talosctl was not found: ${file}`),
+    hint: unusable
+      ? `Run \`chmod +x\` on it, or set another path with --talosctl PATH or in config.json.`
+      : 'Install talosctl, or set its path with --talosctl PATH or in config.json.',
+    searched: [...new Set(places)].map((candidate) => ({
+      place: sanitizeLine(candidate),
+      found: existsSync(candidate) ? 'not executable' : 'no such file',
+    })),
+  };
+}
+
+export function missingPrerequisiteLines({ message, hint, searched }: MissingPrerequisite): readonly string[] {
+  const places = searched.map((search) => `- ${formatSearchedLocation(search)}`);
+  const lines = [message, 'Searched, in this order:', ...places, ...(hint === null ? [] : [hint])];
+  return lines.map(sanitizeLine);
+}
+
+/** Returns the configuration's warnings, and anything else worth knowing before the first response arrives. */
+export function listStartupWarnings(settings: Settings, now: number): readonly string[] {
+  const { warnings, certificateNotAfter, talosconfig } = settings;
+  if (certificateNotAfter === null || certificateNotAfter > now) return warnings;
+  const day = new Date(certificateNotAfter).toISOString().slice(0, 10);
+  const expired = `the client certificate in ${talosconfig?.path} expired on ${day}, so no node will respond`;
+  return [expired, ...warnings];
+}

@@ -1,0 +1,181 @@
+import { randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { JumpHostSettings, Settings } from '../../config/settings.ts';
+import { dialViaJumpHost, openConnectProxy } from '../../jump/dial.ts';
+import {
+  findOverrides,
+  getControlSocketPath,
+  type JumpStepRequest,
+  makeControlFolder,
+  type SshTarget,
+} from '../../jump/jump-host.ts';
+import { createSshLink, type SshLink } from '../../jump/link.ts';
+import { withFileTransfer, withReconnectRetry } from '../../jump/link-runner.ts';
+import { createRemoteRunner } from '../../jump/remote-runner.ts';
+import { workerCommand } from '../../jump/scripts.ts';
+import { spawnRemoteCommand } from '../../jump/session.ts';
+import { getStepInputPath, getStepTalosconfigPath } from '../../jump/step-scripts.ts';
+import { createWorkerPool, type RemoteWorkerPool } from '../../jump/workers.ts';
+import { removeFolderOnExit } from '../../talosctl/cleanup-guard.ts';
+import { buildTalosctlArguments } from '../../talosctl/commands.ts';
+import { privateFileArgument } from '../../talosctl/private-file.ts';
+import { createProcessRunner } from '../../talosctl/process-runner.ts';
+import { getStepInputOption, getTalosctlEnvironment, getTalosIdentity, type Transport } from '../transport.ts';
+
+/** A socket path is limited to about 100 characters, of which ssh needs 17 and our own names need 27. */
+const maxSocketFolderLength = 60;
+
+/**
+ * An SSH server allows 10 sessions per connection (MaxSessions): one guards our remote folder, these are pooled, and
+ * two serve a step or a file. One more is open while all calls and streams are busy (link-runner.ts).
+ */
+const maxPooledSessions = 7;
+
+/** Returns the parent of the folder that will hold the SSH control socket. */
+function findSocketFolder(): string {
+  const runtime = process.env.XDG_RUNTIME_DIR;
+  const folders = [...(runtime && path.isAbsolute(runtime) ? [runtime] : []), tmpdir()];
+  return folders.find((one) => one.length <= maxSocketFolderLength) ?? '/tmp';
+}
+
+/** Creates the connection to the jump host without opening it. */
+export function prepareSshLink({ destination, port, mode, mayForward }: JumpHostSettings): SshLink {
+  const host = { destination, port };
+  const folder = makeControlFolder(findSocketFolder(), host);
+  removeFolderOnExit(folder);
+  const sshTarget = { host, controlPath: getControlSocketPath(folder), overrides: findOverrides(host) };
+  const link = createSshLink(sshTarget, mode === 'remote' && !mayForward);
+  const remove = (): void => rmSync(folder, { recursive: true, force: true });
+  // Ctrl+C at the password prompt ends the program before there is anything to close.
+  process.on('exit', remove);
+  return {
+    ...link,
+    async close() {
+      await link.close();
+      // A running step is not affected, because it uses the open connection and not the socket's path.
+      remove();
+      process.off('exit', remove);
+    },
+  };
+}
+
+/** The supervisor runs this script in place of talosctl. An unbuilt checkout uses its source file. */
+function getStepRelayPath(): string {
+  const name = import.meta.url.endsWith('.ts') ? '../../jump/carry-step.ts' : './carry-step.js';
+  return fileURLToPath(new URL(name, import.meta.url));
+}
+
+const buildRelayCommand = (carried: JumpStepRequest) => ({
+  file: process.execPath,
+  arguments: [getStepRelayPath(), JSON.stringify(carried)],
+  environment: {},
+  isElsewhere: carried.mode === 'remote',
+  ...(carried.hasInput && { hasInput: true }),
+});
+
+const createStepId = (): string => randomBytes(8).toString('hex');
+
+/** Runs talosctl on the jump host. Unless `isConfigRemote`, the talosconfig is copied there until we exit. */
+function createRemoteTransport(settings: Settings, link: SshLink, isConfigRemote: boolean): Transport {
+  const { sshTarget } = link;
+  const jump = { mode: 'remote', ssh: buildSshArguments(sshTarget) } as const;
+  const own = { ...getTalosIdentity(settings), jump };
+  const sent = { talosconfig: `${link.folder}/talosconfig`, jump: { ...jump, sentFrom: own.talosconfig } };
+  const identity = isConfigRemote ? own : { ...own, ...sent };
+  const shared = createWorkerPool(() => spawnRemoteCommand(sshTarget, workerCommand), maxPooledSessions);
+  const dedicated = createWorkerPool(() => spawnRemoteCommand({ ...sshTarget, controlPath: 'none' }, workerCommand), 0);
+  return {
+    file: 'ssh',
+    identity,
+    open(file) {
+      const createRunnerFor = (workers: RemoteWorkerPool) =>
+        createRemoteRunner(workers, ({ command, endpoint, nodes }) => [
+          file,
+          ...buildTalosctlArguments(command, { endpoint, nodes }, identity),
+        ]);
+      return withFileTransfer(withReconnectRetry(createRunnerFor(shared), link, createRunnerFor(dedicated)), link);
+    },
+    step(program, command, target) {
+      const step = createStepId();
+      const stepIdentity = isConfigRemote ? own : { ...own, talosconfig: getStepTalosconfigPath(step) };
+      const { hasInput = false } = getStepInputOption(command);
+      const words = command.map((word) => (word === privateFileArgument ? getStepInputPath(step) : word));
+      return buildRelayCommand({
+        mode: 'remote',
+        sshTarget,
+        step,
+        program,
+        arguments: buildTalosctlArguments(words, target, stepIdentity),
+        talosconfig: isConfigRemote ? null : own.talosconfig,
+        hasInput,
+      });
+    },
+    dial: (to) => dialViaJumpHost(sshTarget, to),
+    link: {
+      ...link,
+      close() {
+        shared.close();
+        dedicated.close();
+        return link.close();
+      },
+    },
+  };
+}
+
+/** Returns the port and destination as a user would type them. */
+const buildSshArguments = ({ host: { destination, port } }: SshTarget): readonly string[] => [
+  ...(port === null ? [] : ['-p', String(port)]),
+  destination,
+];
+
+/** Runs talosctl on this machine and tunnels its connections through the jump host. */
+async function createForwardTransport(settings: Settings, link: SshLink): Promise<Transport> {
+  const { sshTarget } = link;
+  const identity = {
+    ...getTalosIdentity(settings),
+    jump: { mode: 'forward', ssh: buildSshArguments(sshTarget) },
+  } as const;
+  const proxy = await openConnectProxy((to) => dialViaJumpHost(sshTarget, to));
+  return {
+    file: settings.talosctlPath,
+    identity,
+    open(file) {
+      const program = {
+        file,
+        leadingArguments: [],
+        environment: { ...getTalosctlEnvironment(settings), ...proxy.environment },
+      };
+      return withReconnectRetry(createProcessRunner(program, identity), link, null);
+    },
+    step: (program, command, target) =>
+      buildRelayCommand({
+        mode: 'forward',
+        sshTarget,
+        program,
+        arguments: buildTalosctlArguments(command, target, identity),
+        ...getStepInputOption(command),
+      }),
+    dial: (to) => dialViaJumpHost(sshTarget, to),
+    link: {
+      ...link,
+      close() {
+        proxy.close();
+        return link.close();
+      },
+    },
+  };
+}
+
+/** The link may still be connecting. @throws the Node.js error if the proxy cannot listen on 127.0.0.1 */
+export async function createJumpTransport(
+  settings: Settings,
+  { mode, talosconfig }: JumpHostSettings,
+  link: SshLink,
+): Promise<Transport> {
+  return mode === 'remote'
+    ? createRemoteTransport(settings, link, talosconfig !== null)
+    : createForwardTransport(settings, link);
+}

@@ -1,0 +1,199 @@
+import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { infoByAction } from '../domain/run/kinds.ts';
+import { getTaskAt } from '../domain/run/transitions.ts';
+import type { NodeCondition } from '../domain/run/types.ts';
+import type { NewestBackup } from '../state/recovery/backup.ts';
+import type { RunView } from '../state/run/run-view.ts';
+import { createNodeFileReader } from '../state/tabs/node-file.ts';
+import { createTabReader } from '../state/tabs/tab-reader.ts';
+import { createManifestsUpdateSource } from '../state/upgrade-k8s/manifests-source.ts';
+import { runLocalProgram } from '../talosctl/child-process.ts';
+import type { FilesSource, PageSources, TabsSource } from '../ui/core/data-sources.ts';
+import type { RunSource } from '../ui/core/screen.ts';
+import { openActions } from './actions/actions.ts';
+import { createConfigurationEditor } from './apply/edit-configuration.ts';
+import { openCertificateSource } from './certificate/certificate.ts';
+import type { ClusterSetup } from './cluster-setup.ts';
+import { openContextsSource } from './contexts/contexts.ts';
+import { openConversionSource } from './convert/conversion.ts';
+import { openDoctor, updateMutedFindings } from './doctor/doctor.ts';
+import { openDrift } from './drift/drift.ts';
+import type { Engine } from './engine.ts';
+import { getImageFactory, openExtensionsSource } from './extensions/extensions.ts';
+import { openKubeconfigSource } from './kubeconfig/kubeconfig.ts';
+import { openMeters } from './meters/meters.ts';
+import { openRecoveries } from './recovery/recoveries.ts';
+import { describeSavedSnapshot, openSnapshotService, type SnapshotService } from './recovery/snapshots.ts';
+import { openSupportSource } from './support/support.ts';
+import { openPodReports } from './tabs/pod-reports.ts';
+import { openTimeline } from './timeline/timeline.ts';
+import type { UpgradeServices } from './upgrade/upgrade.ts';
+
+/** In these conditions, a node's configuration differs from what it was before. */
+const configChangeConditions: readonly NodeCondition[] = ['configured', 'staged', 'on trial', 'reverted'];
+
+/** Returns a string that changes whenever a run changes a node's configuration. */
+function getConfigChangesKey(view: RunView): string {
+  if (view.kind !== 'ours' || view.run.state.plan.task.kind !== 'apply') return '';
+  const { plan, nodes } = view.run.state;
+  return nodes
+    .flatMap(({ condition }, at) =>
+      configChangeConditions.includes(condition) ? [`${plan.nodes[at]?.address} ${condition}`] : [],
+    )
+    .join();
+}
+
+/** Calls `compare` whenever a run changes a node's configuration, as nothing else signals that. Returns a stop function. */
+export function watchAppliedConfigs(
+  { getState, subscribe }: Pick<RunSource, 'getState' | 'subscribe'>,
+  compare: () => void,
+): () => void {
+  let last = getConfigChangesKey(getState());
+  return subscribe(() => {
+    const now = getConfigChangesKey(getState());
+    if (now !== last && now !== '') compare();
+    last = now;
+  });
+}
+
+/** Provides the data for the tabs of the node screen. It stops with the engine at the latest. */
+function openTabsSource(engine: Engine, setup: ClusterSetup): TabsSource {
+  const { store: cluster, feed: channel, client, beforeStop } = engine;
+  const { settings } = setup;
+  const pods = openPodReports(engine, setup);
+  const now = (): number => Date.now();
+  const { store, want, again, stop } = createTabReader({ cluster, client, channel, now });
+  const files = createNodeFileReader(channel.follow);
+  beforeStop(async () => {
+    stop();
+    pods.want(null);
+    files.stop();
+  });
+  return {
+    getState: store.getState,
+    subscribe: store.subscribe,
+    want(request) {
+      want(request);
+      pods.want(request?.parts.some(({ part }) => part === 'podStats') ? request.address : null);
+    },
+    again,
+    readFile: files.read,
+    command(command, node) {
+      const { endpoint, endpoints } = cluster.getState();
+      const via = endpoint ?? endpoints[0];
+      return via === undefined ? null : { program: settings.talosctlPath, command, endpoint: via, node };
+    },
+  };
+}
+
+/** Scheduled jobs may save snapshots while the live view is open. */
+const snapshotCheckIntervalMs = 60_000;
+
+/** Rendering gets the last value read, so that it never waits for a slow or remote disk. */
+function createNewestSnapshotCache({ store }: Pick<Engine, 'store'>, snapshots: Pick<SnapshotService, 'newest'>) {
+  let newest: NewestBackup | null | undefined;
+  let checkedAt = 0;
+  const refresh = (): void => {
+    checkedAt = Date.now();
+    void snapshots.newest().then((found) => {
+      newest = found;
+    });
+  };
+  // Snapshots are found by cluster name, so the first check waits for that name.
+  const stop = store.subscribe(({ clusterName }) => {
+    if (clusterName.status === 'loading') return;
+    stop();
+    refresh();
+  });
+  return {
+    look: refresh,
+    get() {
+      if (checkedAt > 0 && Date.now() - checkedAt > snapshotCheckIntervalMs) refresh();
+      return newest;
+    },
+  };
+}
+
+/** Provides the sources that write local files, such as snapshots and support bundles, and the recovery tasks. */
+function openFileSources(
+  engine: Engine,
+  setup: ClusterSetup,
+  opened: UpgradeServices,
+): Pick<PageSources, 'files' | 'recovery'> {
+  const snapshots = openSnapshotService(engine, setup);
+  const newest = createNewestSnapshotCache(engine, snapshots);
+  const files: FilesSource = {
+    newestSnapshot: newest.get,
+    snapshotPath: snapshots.suggestedPath,
+    async takeSnapshot(address, path) {
+      const taken = await snapshots.take(address, path);
+      newest.look();
+      return 'snapshot' in taken ? { sentences: describeSavedSnapshot(taken) } : taken;
+    },
+    kubeconfig: openKubeconfigSource(engine, setup),
+    support: openSupportSource(engine, setup),
+  };
+  return {
+    files,
+    recovery: openRecoveries(engine, setup, (address) => getNodeBusyReason(opened, address), newest.look),
+  };
+}
+
+/** A node is busy while a run is working on it. */
+function getNodeBusyReason({ upgrade }: UpgradeServices, address: string): string | null {
+  const view = upgrade.run.getState();
+  if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
+  const { plan, at } = view.run.state;
+  const node = plan.nodes[at];
+  return node?.address === address
+    ? `the ${infoByAction[getTaskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${actionKeyLabel('upgrade', 'u')} to see it`
+    : null;
+}
+
+/** @param onContext - opens another cluster in place of this one */
+export function openPageSources(
+  engine: Engine,
+  setup: ClusterSetup,
+  opened: UpgradeServices,
+  onContext: (context: string) => void,
+): PageSources {
+  const { reader, source: drift } = openDrift(engine, opened.folder);
+  reader.keepUpdated();
+  const stop = watchAppliedConfigs(opened.upgrade.run, reader.again);
+  engine.beforeStop(async () => stop());
+  const timeline = openTimeline(engine, setup);
+  timeline.keepUpdated();
+  const doctor = openDoctor(engine, setup, timeline);
+  return {
+    actions: openActions(engine, setup, (address) => getNodeBusyReason(opened, address)),
+    power: opened.power,
+    doctor: {
+      getState: doctor.store.getState,
+      subscribe: doctor.store.subscribe,
+      start: doctor.start,
+      stop: doctor.close,
+      mute: (id) => updateMutedFindings(doctor, engine, setup, id),
+    },
+    timeline: {
+      getState: timeline.store.getState,
+      subscribe: timeline.store.subscribe,
+      again: timeline.again,
+    },
+    ...openFileSources(engine, setup, opened),
+    tabs: openTabsSource(engine, setup),
+    meters: openMeters(engine, setup),
+    drift,
+    conversion: openConversionSource(engine, setup, reader),
+    extensions: openExtensionsSource(getImageFactory(setup)),
+    certificate: openCertificateSource(engine, setup),
+    contexts: openContextsSource(engine, setup, onContext),
+    manifests: createManifestsUpdateSource(async (guide) => {
+      const { offerManifestsUpdate } = await import('./upgrade-k8s/manifests.ts');
+      const end = await offerManifestsUpdate({ engine, setup, upgrade: opened.upgrade, guide }, 'Kubernetes');
+      // The nodes now have a new kube-proxy image, which the folder may lack.
+      if (end === 'updated') reader.again();
+      return end;
+    }, Date.now),
+    editConfiguration: createConfigurationEditor({ engine, setup, run: runLocalProgram, now: Date.now }),
+  };
+}

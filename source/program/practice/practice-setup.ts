@@ -1,0 +1,111 @@
+import { existsSync } from 'node:fs';
+import { loadPracticeKeyBindings } from '../../config/load.ts';
+import { expandPath, type HostEnvironment } from '../../config/paths.ts';
+import { resolveSettings } from '../../config/resolve.ts';
+import type { Settings } from '../../config/settings.ts';
+import { simulateImageFactory } from '../../simulator/factory.ts';
+import { extraContextSettings } from '../../simulator/practice.ts';
+import { readScenario } from '../../simulator/practice-folder.ts';
+import { getTimelineFolder } from '../../state/timeline/note-files.ts';
+import { AppError } from '../../text/errors.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
+import type { DemoChoice, ProgramOptions } from '../program-options.ts';
+import { createLocalTransport } from '../transport.ts';
+import { createFaultControls, openPracticeWorld, type PracticeWorld } from './practice.ts';
+import { recordPracticeNight } from './practice-night.ts';
+
+/** Practice machines reboot within half a minute, so the wait after a reboot is shorter too. */
+const practiceSteadySeconds = 5;
+
+function expandSnapshotPath(demo: DemoChoice, { workingDirectory, homeDirectory }: HostEnvironment): DemoChoice {
+  if (typeof demo === 'string') return demo;
+  return { snapshot: expandPath(demo.snapshot, workingDirectory, homeDirectory) };
+}
+
+/** @throws AppError for flags that do not suit this cluster */
+async function resolvePracticeSettings(
+  options: ProgramOptions,
+  locations: HostEnvironment,
+  world: PracticeWorld,
+  context: string,
+): Promise<Settings> {
+  const { practice } = world.of(context);
+  const { role, notAfter } = practice.certificate();
+  // Flags such as nodes and endpoints are meant for a real cluster, unless a flag also requested this one.
+  const shouldUseFlags = options.demo !== null && context === world.first;
+  const applicableFlags = shouldUseFlags ? { ...options.flags, config: undefined, context: undefined } : {};
+  // Bare machines have no talosconfig until their cluster is created.
+  const talosconfig = existsSync(practice.talosconfigPath) ? practice.talosconfigPath : undefined;
+  const flags = { ...applicableFlags, readOnly: options.flags.readOnly, talosconfig };
+  const settings = await resolveSettings({ ...locations, flags, practice: true });
+  const marks = context === world.first ? undefined : extraContextSettings[context];
+  return {
+    ...settings,
+    ...(await loadPracticeKeyBindings(locations, options.flags.config)),
+    upgrade: { ...settings.upgrade, steadyTime: practiceSteadySeconds },
+    readOnly: settings.readOnly || marks?.readOnly === true,
+    production: marks?.production === true,
+    roles: [role],
+    certificateNotAfter: notAfter,
+  };
+}
+
+const createPracticeTransport: typeof createLocalTransport = (settings, program) =>
+  Object.assign(createLocalTransport(settings, program), { isPractice: true as const });
+
+/** Creates a practice cluster, which exists until `remove` is called. @throws AppError for invalid options */
+export async function createPracticeSetup(
+  options: ProgramOptions,
+  demo: DemoChoice,
+  locations: HostEnvironment,
+): Promise<ClusterSetup> {
+  if (demo === 'bare' && options.flags.folder) {
+    const hint = 'Omit --folder: the files of a practice deployment are deleted on exit.';
+    throw new AppError('configuration', 'Practice machines are not deployed from your own folder.', hint);
+  }
+  const world = await openPracticeWorld(expandSnapshotPath(demo, locations), options.faults);
+  const open = async (context: string): Promise<ClusterSetup> => {
+    const { practice, program, openApi, stateFolder, configuration } = world.of(context);
+    const settings = await resolvePracticeSettings(options, locations, world, context);
+    if (demo === 'homelab' && context === world.first) {
+      const cluster = { clusterKey: settings.talosconfig?.clusterKey ?? null, context };
+      recordPracticeNight(getTimelineFolder(stateFolder, cluster), readScenario(practice.directory));
+    }
+    return {
+      settings,
+      typedNames: new Map(),
+      transport: createPracticeTransport(settings, program),
+      program,
+      openLink: null,
+      ownTalosconfig: practice.talosconfigPath,
+      settleAgain: () => resolvePracticeSettings(options, locations, world, context),
+      beforeKubernetes: openApi,
+      faults: createFaultControls(practice),
+      stateFolder,
+      practiceFingerprint: practice.fingerprint,
+      // The user's own folder wins. config.json is ignored here, so such a folder must come from a flag.
+      practiceConfiguration: settings.configDirectory === null ? configuration : null,
+      practiceFactory: async (url, _redirects, body) => simulateImageFactory(practice.directory, url, body),
+      reopen: () => open(context),
+      others: {
+        async look(other) {
+          const otherSettings = await resolvePracticeSettings(options, locations, world, other);
+          return {
+            settings: otherSettings,
+            transport: createPracticeTransport(otherSettings, world.of(other).program),
+          };
+        },
+        open,
+      },
+      leave: () => {},
+      remove: world.remove,
+    };
+  };
+  try {
+    const { context } = options.flags;
+    return await open(context !== undefined && world.has(context) ? context : world.first);
+  } catch (error) {
+    world.remove();
+    throw error;
+  }
+}

@@ -1,0 +1,73 @@
+import type { ActionRequest, ActionState } from '../../domain/actions/types.ts';
+import { abortableDelay } from '../../state/pause.ts';
+import { getActionPhase, waitForActionPhase } from '../actions/wait-for-phase.ts';
+import { formatPlannedCommand } from '../command-lines.ts';
+import type { RecoveryContext } from './recovery-context.ts';
+
+/** Reports what a step is waiting for, since a restart takes minutes. Returns a function that stops it. */
+function startProgressReports({ actions, guide }: RecoveryContext): () => void {
+  let lastText = '';
+  return actions.subscribe(() => {
+    const state = actions.getState();
+    const text = state?.progress[0]?.words ?? '';
+    if (text === lastText || !['working', 'watching'].includes(getActionPhase(state) ?? '')) return;
+    lastText = text;
+    if (text !== '') guide.progress(text);
+  });
+}
+
+/** A request is retried while the control plane is still starting. */
+const maxAttempts = 60;
+const retryDelayMs = 2000;
+
+/** Shows a step's command and risks, and asks for the typed confirmation. Returns false if it is blocked. */
+async function confirmStep({ setup, guide, warnings }: RecoveryContext, pending: ActionState): Promise<boolean> {
+  const [step] = pending.plan.steps;
+  if (!step || getActionPhase(pending) === 'failed') {
+    const text = pending.progress[0]?.words ?? null;
+    await guide.notify('blocked', step?.blocked.join('; ') || (text ?? 'it cannot be done'));
+    return false;
+  }
+  await guide.confirmChange({
+    title: pending.plan.title,
+    word: step.word,
+    does: step.does,
+    command: step.command ? formatPlannedCommand(step.command, setup.transport.identity) : step.instead,
+    warnings: [...step.warnings, ...warnings],
+  });
+  return true;
+}
+
+/** Checks a step and runs it once the user has confirmed. Returns whether it succeeded. */
+export async function confirmAndApplyChange(work: RecoveryContext, request: ActionRequest): Promise<boolean> {
+  const { guide, actions } = work;
+  const refusal = actions.begin(request);
+  if (refusal !== null) {
+    await guide.notify('refused', refusal);
+    return false;
+  }
+  let isConfirmed = false;
+  for (let tries = 1; ; ) {
+    const pending = await waitForActionPhase(actions, 'confirming', 'failed');
+    if ((!isConfirmed || getActionPhase(pending) === 'failed') && !(await confirmStep(work, pending))) {
+      actions.close();
+      return false;
+    }
+    // If the check has gone stale by now, it is repeated.
+    isConfirmed = actions.confirm(pending.ticket, pending.plan.steps[0]?.word ?? '');
+    if (!isConfirmed) continue;
+    const stopReporting = startProgressReports(work);
+    const ended = await waitForActionPhase(actions, 'done', 'failed');
+    stopReporting();
+    const isDone = getActionPhase(ended) === 'done';
+    const outcome = isDone ? 'done' : 'failed';
+    if (isDone || ended.progress[0]?.refusal !== 'too-early' || tries === maxAttempts) {
+      await guide.notify(outcome, ended.progress[0]?.words ?? outcome);
+      actions.close();
+      return isDone;
+    }
+    tries += 1;
+    await abortableDelay(retryDelayMs);
+    actions.retry();
+  }
+}

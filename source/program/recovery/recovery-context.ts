@@ -1,0 +1,45 @@
+import { getLastValue } from '../../domain/loaded.ts';
+import type { RecoveryResult, RecoveryTask, RecoveryUi } from '../../domain/recovery/guide.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { isClusterFullyRead, waitUntilFullyRead } from '../../state/fully-read.ts';
+import { describeUnfinishedRun } from '../../state/run/find-run.ts';
+import type { ActionsSource } from '../../ui/core/data-sources.ts';
+import type { ClusterSetup } from '../cluster-setup.ts';
+import { type Engine, waitForAllNodesRead } from '../engine.ts';
+import { findClusterId } from '../run/unfinished-run.ts';
+import { clusterReadTimeoutMs } from '../whole-cluster.ts';
+
+/** A restore or replacement uses this context both as a command and on the screen. */
+export interface RecoveryContext {
+  readonly engine: Engine;
+  readonly setup: ClusterSetup;
+  readonly guide: RecoveryUi;
+  readonly actions: ActionsSource;
+  /** These warn of what an unfinished talos-tui run may still do to the nodes. */
+  readonly warnings: readonly string[];
+  /** This message says what remains if the recovery stops early, and how to continue. */
+  readonly left: string;
+}
+
+export const createStoppedResult = (...lines: readonly string[]): RecoveryResult => ({ kind: 'stopped', lines });
+
+/** A restore waits only for the cluster name, because neither etcd nor Kubernetes responds without quorum. */
+export const isReadyForRestore = (state: ClusterState): boolean =>
+  isClusterFullyRead(state) || state.clusterName.status === 'ok';
+
+/** Waits until enough of the cluster is known, and returns the warnings to show with every change. */
+export async function prepareRecovery(
+  engine: Engine,
+  setup: ClusterSetup,
+  task: Exclude<RecoveryTask, 'backup'>,
+): Promise<readonly string[]> {
+  if (task === 'restore') await waitUntilFullyRead(engine.store, clusterReadTimeoutMs, isReadyForRestore);
+  else await waitForAllNodesRead(engine, clusterReadTimeoutMs);
+  const { clusterName, context } = engine.store.getState();
+  const run = describeUnfinishedRun(
+    setup.stateFolder,
+    getLastValue(clusterName) ?? context,
+    await findClusterId(engine),
+  );
+  return run === null ? [] : [run];
+}

@@ -1,0 +1,155 @@
+import { describeStepTimeout, evaluateActionStep, findServiceTarget } from '../../domain/actions/evaluate-step.ts';
+import { createEmptyObservation, type StepObservation } from '../../domain/actions/observation.ts';
+import type { ActionEffect, ActionRequest, ActionStep } from '../../domain/actions/types.ts';
+import { summarizeEtcd } from '../../domain/etcd.ts';
+import type { Failure } from '../../domain/failure.ts';
+import { type EtcdStatus, getNodeRole } from '../../domain/node.ts';
+import type { Reading } from '../../talosctl/reading.ts';
+import type { ClusterState } from '../cluster.ts';
+import { abortableDelay } from '../pause.ts';
+import { respondingContact } from '../retry-scheduler.ts';
+import { selectNodes } from '../selectors.ts';
+import { applyContacts, applyReading } from '../updates.ts';
+import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
+import type { ActionDependencies } from './options.ts';
+
+const noEtcdStatusFailure: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
+
+async function observeService(
+  options: ActionDependencies,
+  address: string,
+  service: string,
+  signal: AbortSignal,
+): Promise<StepObservation> {
+  const { feed, client, limits, now } = options;
+  const { values } = await feed.readFromNodes([address], (nodes, via) => client.readFact('services', nodes, via), {
+    signal,
+    timeoutMs: limits.call,
+  });
+  feed.note('services', values);
+  const services = values.get(address);
+  return {
+    ...createEmptyObservation(now()),
+    answers: services !== undefined,
+    service: services?.find(({ id }) => id === service) ?? null,
+  };
+}
+
+/** Updates the nodes from this check. Those with a status count as responding, and the rest lose their status. */
+function applyEtcdStatuses(state: ClusterState, statuses: readonly Reading<EtcdStatus>[]) {
+  const values = new Map(statuses.flatMap((reading) => [...reading.values]));
+  const silent = selectNodes(state.nodes).filter(({ address }) => !values.has(address));
+  const errors = new Map(silent.map(({ address }) => [address, noEtcdStatusFailure]));
+  const contacts = new Map([...values.keys()].map((address) => [address, respondingContact]));
+  const updated = applyReading(state, 'etcdStatus', values, errors, 0);
+  return { values, nodes: selectNodes(applyContacts(updated, contacts).nodes) };
+}
+
+/** Reads the current state of etcd from its members. A hanging member does not delay the others. */
+async function observeEtcd(
+  options: ActionDependencies,
+  address: string,
+  signal: AbortSignal,
+): Promise<StepObservation> {
+  const { cluster, feed, client, limits, now } = options;
+  const others = selectNodes(cluster.getState().nodes)
+    .filter((node) => node.address !== address && getNodeRole(node) === 'controlplane')
+    .filter(({ contact }) => contact.state === 'answering')
+    .map((node) => node.address);
+  const groups = [[address], others].filter((group) => group.length > 0);
+  const until = { signal, timeoutMs: limits.call };
+  const [listed, ...statuses] = await Promise.all([
+    feed.readFromNodes([address], (_, via) => client.readEtcdMembers(address, via), until),
+    ...groups.map((group) =>
+      feed.readFromNodes(group, (nodes, via) => client.readFact('etcdStatus', nodes, via), until),
+    ),
+  ]);
+  const { values, nodes } = applyEtcdStatuses(cluster.getState(), statuses);
+  feed.note('etcdStatus', values);
+  const list = listed.values.get(address) ?? null;
+  const base = { ...createEmptyObservation(now()), answers: values.has(address), status: values.get(address) ?? null };
+  if (list === null) return base;
+  const { members, leaderId, alarms } = summarizeEtcd(nodes, { status: 'ok', value: list, at: 0 });
+  return { ...base, members, leaderId, alarms, listed: list.map(({ id }) => id) };
+}
+
+async function observeNodeObjects(options: ActionDependencies, signal: AbortSignal): Promise<StepObservation> {
+  const result = await readNodeObjects(options, signal);
+  const base = createEmptyObservation(options.now());
+  if (!('nodes' in result)) return base;
+  return {
+    ...base,
+    nodeNames: result.nodes.map(({ name }) => name),
+    cordoned: result.nodes.filter(({ cordoned }) => cordoned).map(({ name }) => name),
+  };
+}
+
+/** Observes a step's target once, and passes the new data on to the live view. */
+export async function observeActionTarget(
+  options: ActionDependencies,
+  request: ActionRequest,
+  step: ActionStep,
+  signal: AbortSignal,
+): Promise<StepObservation> {
+  if (isNodeObjectAction(request)) return observeNodeObjects(options, signal);
+  // The command's address is preferred, because the listed one may be a virtual IP, which can move.
+  const address = step.command?.node ?? step.address;
+  if (address === null) return createEmptyObservation(options.now());
+  const target = findServiceTarget(request, step);
+  return target ? observeService(options, address, target.service, signal) : observeEtcd(options, address, signal);
+}
+
+interface StepWatchInput {
+  readonly request: ActionRequest;
+  readonly effect: Extract<ActionEffect, { readonly type: 'watch' }>;
+  readonly before: StepObservation | null;
+  readonly notify: (words: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** The returned function gives the time in ms for which the service has been observed unchanged. */
+function createUnchangedTimer(): (observation: StepObservation) => number {
+  let last: { readonly text: string; readonly since: number } | null = null;
+  return ({ service, at }) => {
+    const text = service === null ? '' : [service.state, service.health, service.message].join('\n');
+    if (last?.text !== text) last = { text, since: at };
+    return at - last.since;
+  };
+}
+
+/** Polls until the request succeeds, can no longer succeed, or times out. */
+export async function awaitStepOutcome(
+  options: ActionDependencies,
+  { request, effect, before, notify, signal }: StepWatchInput,
+): Promise<{ readonly isGoalReached: boolean; readonly words: string }> {
+  const { limits, now } = options;
+  const { step, lost, startedAt } = effect;
+  const limit = limits.watch[request.kind];
+  const watchStartedAt = now();
+  const getUnchangedMs = createUnchangedTimer();
+  const target = findServiceTarget(request, step);
+  const logHint = target ? options.logHint?.(target.service, step.machine?.name ?? target.address) : undefined;
+  for (;;) {
+    const observation = await observeActionTarget(options, request, step, signal);
+    const evidence = {
+      now: observation,
+      before,
+      startedAt,
+      isLost: lost !== null,
+      heldMs: getUnchangedMs(observation),
+      logHint,
+    };
+    const assessment = evaluateActionStep(request, step, evidence);
+    const { is, words } = assessment;
+    if (is !== 'not yet') return { isGoalReached: is === 'so', words };
+    if (now() - watchStartedAt >= limit || signal.aborted) {
+      const timeoutText = describeStepTimeout(request, assessment, limit, logHint);
+      return {
+        isGoalReached: false,
+        words: lost === null ? timeoutText : `the response was lost (${lost}); ${timeoutText}`,
+      };
+    }
+    notify(words);
+    await abortableDelay(limits.look, signal);
+  }
+}

@@ -1,0 +1,76 @@
+import { isActionInProgress } from '../../domain/actions/state-machine.ts';
+import type { ActionState } from '../../domain/actions/types.ts';
+import { isDownAfterTask } from '../../domain/run/kinds.ts';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
+import type { RunView } from '../run/run-view.ts';
+import type { ReportDecision } from './report-changes.ts';
+
+interface Subscribable<S> {
+  getState(): S;
+  subscribe(listener: () => void): () => void;
+}
+
+export interface UserChangeTrackerOptions {
+  /** This is null if runs are not available. */
+  readonly run: Subscribable<RunView> | null;
+  /** This is null if actions are not available. */
+  readonly actions: Subscribable<ActionState | null> | null;
+  /** Returns the time in ms since the epoch. */
+  readonly now: () => number;
+}
+
+type NodeOperation = readonly [address: string, staysDown: boolean];
+
+interface AffectedNode {
+  readonly staysDown: boolean;
+  /** This is null while the operation is in progress. */
+  readonly endedAt: number | null;
+}
+
+/** A node should be healthy again this long after an operation ends. */
+const recoveryGraceMs = 60_000;
+
+function listRunOperations(view: RunView | undefined): readonly NodeOperation[] {
+  const state = view && 'run' in view ? view.run?.state : undefined;
+  const turn = state?.phase === 'ended' ? null : state && getCurrentStep(state);
+  return state && turn && turn.own.starts > 0 ? [[turn.node.address, isDownAfterTask(turn.task)]] : [];
+}
+
+function listActionOperations(state: ActionState | null): readonly NodeOperation[] {
+  const step = state?.plan.steps[state.at];
+  if (!state || !step || !isActionInProgress(state)) return [];
+  return [step.address, step.about].flatMap((address) => (address === null ? [] : [[address, false]]));
+}
+
+/**
+ * Tracks the changes that the user caused here, such as reboots, upgrades and service restarts. The returned function
+ * takes a node's address or "etcd", and returns null if the user did not cause the change.
+ */
+export function trackUserChanges({ run, actions, now }: UserChangeTrackerOptions) {
+  const affected = new Map<string, AffectedNode>();
+  const update = (): void => {
+    const current = new Map([
+      ...listRunOperations(run?.getState()),
+      ...listActionOperations(actions?.getState() ?? null),
+    ]);
+    for (const [address, staysDown] of current) affected.set(address, { staysDown, endedAt: null });
+    for (const [address, one] of affected) {
+      if (!current.has(address) && one.endedAt === null) affected.set(address, { ...one, endedAt: now() });
+    }
+  };
+  update();
+  const unsubscribe = [run?.subscribe(update), actions?.subscribe(update)];
+
+  const isRecent = ({ endedAt }: AffectedNode): boolean => endedAt === null || now() - endedAt < recoveryGraceMs;
+  return {
+    decideReport(key: string): Exclude<ReportDecision, 'tell'> | null {
+      const own = key === 'etcd' ? [...affected.values()] : [affected.get(key)].filter((one) => one !== undefined);
+      const recent = own.filter(isRecent);
+      if (recent.length === 0) return null;
+      return recent.some(({ staysDown }) => staysDown) ? 'drop' : 'wait';
+    },
+    stop(): void {
+      for (const end of unsubscribe) end?.();
+    },
+  };
+}

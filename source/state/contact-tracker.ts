@@ -1,0 +1,200 @@
+import { attributeNodeFailure } from '../domain/endpoint-failure.ts';
+import { getLastValue } from '../domain/loaded.ts';
+import {
+  type ContactStatus,
+  factNames,
+  failureThreshold,
+  hasBootMarkerChanged,
+  type NodeRecord,
+} from '../domain/node.ts';
+import type { NodeFailure } from '../talosctl/reading.ts';
+import type { ArrivalBatcher } from './arrivals.ts';
+import type { ClusterState } from './cluster.ts';
+import type { LatencyTracker } from './latency-tracker.ts';
+import type { NodeProber, ProbeResult } from './prober.ts';
+import { createRetryScheduler, respondingContact, toFailingContact, toWaitingContact } from './retry-scheduler.ts';
+import { type ClusterStore, updateStore } from './store.ts';
+import { applyContacts, applyReading } from './updates.ts';
+
+/** Tracks which nodes respond. Only those are read in batches; the others are retried one by one. */
+export interface ContactTracker {
+  /** Probes a single node now. */
+  ask(address: string): Promise<void>;
+  /** Reports that a batch could not reach this node, which is read on its own from then on. */
+  lost(address: string, error: NodeFailure): void;
+  /** Probes a single node, but resolves early if the response is slow. */
+  probeUntilSlow(address: string): Promise<void>;
+  /** Records the result of a batch read. Nodes that did not respond will be tried individually. */
+  heard(addresses: readonly string[], reading: ProbeResult): void;
+  /** Returns whether the node responds, but slowly. */
+  isSlow(address: string): boolean;
+  /** Records how long a single-node batch took, which decides whether the node counts as slow. */
+  recordSoloResponse(address: string, durationMs: number): void;
+  /** Retries unresponsive nodes now instead of after their delay. */
+  retryUnresponsive(): void;
+  /** Returns the nodes whose retries were paused while no node could be reached. */
+  takeParked(): readonly string[];
+  /** Reports that a request to this node, alone or in a batch, has been pending for a long time. */
+  slow(address: string): void;
+  stop(): void;
+}
+
+export interface ContactTrackerOptions {
+  readonly store: ClusterStore;
+  readonly prober: NodeProber;
+  readonly pace: LatencyTracker;
+  readonly arrivals: ArrivalBatcher;
+  readonly random: () => number;
+  /** This is called if a node is unresponsive or slow, because its machine may have another address. */
+  readonly onLost: (address: string, failures: number) => void;
+}
+
+export function isUnreachableError(error: NodeFailure): boolean {
+  return error.connection || error.kind === 'talosctl-missing' || error.kind === 'jump-host';
+}
+
+/**
+ * Returns whether a machine status read got no response from the node, which is then not known to be up. A permission
+ * error or an unparsable reply counts as a response.
+ */
+export function isNoResponseError(error: NodeFailure): boolean {
+  return !error.answered && error.kind !== 'parse';
+}
+
+function getContactAfterFailure(state: ClusterState, node: NodeRecord, error: NodeFailure): ContactStatus {
+  return toFailingContact(node.contact, attributeNodeFailure(state, node, error), Date.now());
+}
+
+/** If no endpoint responds, the node itself may be fine, and the returned error says so. */
+function explainProbeError(
+  state: ClusterState,
+  node: NodeRecord,
+  { errors }: ProbeResult,
+): ReadonlyMap<string, NodeFailure> {
+  const error = errors.get(node.address);
+  return new Map(error && [[node.address, { ...error, ...attributeNodeFailure(state, node, error) }]]);
+}
+
+/** Returns true for a node that is new, back online or rebooted. `before` is its earlier state. */
+function shouldReadAllFacts(before: NodeRecord, now: NodeRecord | undefined): boolean {
+  const { state } = before.contact;
+  const isBack = state === 'failing' || before.facts.machineType.status === 'loading';
+  // The node was left out of the reads that ran while it was slow.
+  const isUnread = state === 'waiting' && factNames.some((fact) => before.facts[fact].status === 'loading');
+  return isBack || isUnread || hasBootMarkerChanged(before, now);
+}
+
+export function createContactTracker(options: ContactTrackerOptions): ContactTracker {
+  const { store, prober, pace, arrivals, random, onLost } = options;
+  const slowNodes = new Set<string>();
+  const pendingProbes = new Map<string, Promise<void>>();
+  let stopped = false;
+
+  const isCutOff = (): boolean => store.getState().trouble !== null;
+  const retries = createRetryScheduler({ ask: (address) => nodeAt(address) && void ask(address), isCutOff, random });
+  const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
+  const setContact = (address: string, contact: ContactStatus): void =>
+    updateStore(store, (state) => applyContacts(state, new Map([[address, contact]])));
+
+  function fail(node: NodeRecord, error: NodeFailure): void {
+    const contact = getContactAfterFailure(store.getState(), node, error);
+    setContact(node.address, contact);
+    const stage = getLastValue(node.facts.machineStatus)?.stage ?? 'running';
+    retries.later(node.address, contact.failures, stage !== 'running');
+    if (isCutOff()) failParked(error);
+    else onLost(node.address, contact.failures);
+  }
+
+  /** While the whole cluster is unreachable, one node's failure also counts for the parked nodes. */
+  function failParked(error: NodeFailure): void {
+    const failed = retries.parked().flatMap((address) => {
+      const node = nodeAt(address);
+      if (!node || node.contact.failures >= failureThreshold) return [];
+      return [[address, getContactAfterFailure(store.getState(), node, error)] as const];
+    });
+    updateStore(store, (state) => applyContacts(state, new Map(failed)));
+  }
+
+  function handleProbeResult(address: string, result: ProbeResult): void {
+    const node = nodeAt(address);
+    if (!node || result.errors.get(address)?.kind === 'cancelled') return;
+    const errors = explainProbeError(store.getState(), node, result);
+    const error = errors.get(address);
+    updateStore(store, (state) => applyReading(state, 'machineStatus', result.values, errors, Date.now()));
+    if (error && isNoResponseError(error)) fail(node, error);
+    else {
+      recordDuration(address, result.durationMs);
+      markResponding([node]);
+    }
+  }
+
+  /** `nodes` holds the records as they were before the response. */
+  function markResponding(nodes: readonly NodeRecord[]): void {
+    const contacts = new Map(nodes.map(({ address }) => [address, respondingContact]));
+    updateStore(store, (state) => applyContacts(state, contacts));
+    for (const node of nodes) {
+      retries.settled(node.address);
+      if (shouldReadAllFacts(node, nodeAt(node.address))) arrivals.add(node.address);
+    }
+  }
+
+  function recordDuration(address: string, durationMs: number): void {
+    if (durationMs > pace.slowRequestMs()) slowNodes.add(address);
+    else slowNodes.delete(address);
+    pace.recordResponse(durationMs);
+  }
+
+  async function probeOnce(address: string): Promise<void> {
+    arrivals.expect(address);
+    try {
+      const result = await prober.probe(address);
+      if (!stopped) handleProbeResult(address, result);
+    } finally {
+      pendingProbes.delete(address);
+      arrivals.settle(address);
+    }
+  }
+
+  function ask(address: string): Promise<void> {
+    // One request counts as one attempt, however many callers wait for it.
+    const request = pendingProbes.get(address) ?? probeOnce(address);
+    pendingProbes.set(address, request);
+    return request;
+  }
+
+  return {
+    ask,
+    lost(address, error) {
+      const node = nodeAt(address);
+      // One outage counts as one failed attempt, however many reads it affected.
+      if (node && node.contact.state !== 'failing') fail(node, error);
+    },
+    probeUntilSlow: (address) => Promise.race([ask(address), prober.whenSlow(address)]),
+    heard(addresses, { values, durationMs }) {
+      const before = addresses.flatMap((address) => (values.has(address) ? (nodeAt(address) ?? []) : []));
+      updateStore(store, (state) => applyReading(state, 'machineStatus', values, new Map(), Date.now()));
+      markResponding(before);
+      // All nodes are added before the first is settled, so that nodes which arrive together are read together.
+      for (const address of values.keys()) arrivals.settle(address);
+      // The duration of an incomplete batch measures the timeout, not the response time, so it is ignored.
+      if (values.size === addresses.length) pace.recordBatch('get machineStatus', durationMs, values.size);
+    },
+    isSlow: (address) => slowNodes.has(address),
+    recordSoloResponse: recordDuration,
+    retryUnresponsive() {
+      for (const address of retries.takeWaiting()) void ask(address);
+    },
+    takeParked: retries.takeParked,
+    slow(address) {
+      const node = nodeAt(address);
+      if (!node || stopped) return;
+      setContact(address, toWaitingContact(node.contact, Date.now()));
+      arrivals.settle(address);
+      if (node.contact.state === 'unasked') onLost(address, 1);
+    },
+    stop() {
+      stopped = true;
+      retries.stop();
+    },
+  };
+}

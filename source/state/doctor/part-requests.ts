@@ -1,0 +1,148 @@
+import { findEndpointOutliers } from '../../domain/doctor/compare-nodes.ts';
+import type { DiagnosedNode, NodeDetailName } from '../../domain/doctor/diagnosed-node.ts';
+import type { LogToRead } from '../../domain/doctor/evidence-logs.ts';
+import { hasKernelDiskErrors } from '../../domain/doctor/kernel-disks.ts';
+import { listHistoriesToRead } from '../../domain/doctor/service-loop.ts';
+import { listSymptoms } from '../../domain/health.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getNodeRole, isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
+import type { PartName } from '../../talosctl/tabs/parts.ts';
+import { memoize } from '../selectors.ts';
+import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
+
+const isControlPlane = (node: NodeRecord): boolean => getNodeRole(node) === 'controlplane';
+const isNotReadyInKubernetes = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
+
+/** Every machine lists all the others, so in a larger cluster it is enough to read the control planes. */
+export const maxSmallClusterSize = 30;
+
+interface NodeFilterContext {
+  readonly all: readonly NodeRecord[];
+  /** The data that the doctor has read from the node so far. */
+  readonly read: TabsState;
+}
+
+type NodeFilter = (node: NodeRecord, context: NodeFilterContext) => boolean;
+
+/** The number is capped, because each kernel log is read in full and many failing nodes usually share one cause. */
+const getFirstSymptomaticNodes = memoize(
+  (all: readonly NodeRecord[]) =>
+    new Set(
+      all
+        .filter((node) => !isUnresponsive(node) && (isNotReadyInKubernetes(node) || listSymptoms(node).length > 0))
+        .slice(0, maxSmallClusterSize),
+    ),
+);
+
+const shouldReadKernelLog: NodeFilter = (node, { all, read }) =>
+  all.length <= maxSmallClusterSize ||
+  isControlPlane(node) ||
+  getFirstSymptomaticNodes(all).has(node) ||
+  // A log that was read before is refreshed, or it would keep showing a problem that is gone.
+  getPartReading(read, 'kernelLog').loaded.status !== 'loading';
+
+/** A container has no kernel log of its own, so only machined's log shows why its boot hangs. */
+const shouldReadBootLog: NodeFilter = (node, { read }) =>
+  isContainerNode(node) &&
+  (getLastValue(node.facts.machineStatus)?.stage === 'booting' ||
+    getPartReading(read, 'serviceLog', ['machined']).loaded.status !== 'loading');
+
+const hasDiskErrors: NodeFilter = (_, { read }) =>
+  hasKernelDiskErrors(getLastValue(getPartReading(read, 'kernelLog').loaded) ?? []) ||
+  (getLastValue(getPartReading(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
+
+/** In a large cluster, a node that is not Ready is compared with the control planes. */
+const shouldCompareNode: NodeFilter = (node, { all }) =>
+  all.length <= maxSmallClusterSize || isControlPlane(node) || isNotReadyInKubernetes(node);
+
+/** A part to read, a filter for the nodes to read it from (all by default), and the part's argument. */
+export type DoctorPartRequest = readonly [
+  part: NodeDetailName & PartName,
+  isAsked?: NodeFilter,
+  word?: string | undefined,
+];
+
+/** The most informative parts come first. */
+const firstPassRequests: readonly DoctorPartRequest[] = [
+  ['diagnostics'],
+  ['kernelLog', shouldReadKernelLog],
+  ['serviceLog', (node, context) => isContainerNode(node) && shouldReadKernelLog(node, context), 'controller-runtime'],
+  ['serviceLog', shouldReadBootLog, 'machined'],
+  ['timeStatus'],
+  ['mounts'],
+  ['volumes'],
+  ['staticPods', isControlPlane],
+  ['pods', (node, { all }) => all.length <= maxSmallClusterSize || isControlPlane(node)],
+  ['kubeletLog', isNotReadyInKubernetes],
+  ['wantedLinks'],
+  ['links'],
+  ['sharedAddresses', isControlPlane],
+  ['addresses', shouldCompareNode],
+  ['clusterEndpoint', shouldCompareNode],
+  ['nameServers'],
+  ['kubeSpanPeers', (node, { all }) => all.length <= maxSmallClusterSize || isControlPlane(node)],
+  ['memoryActions'],
+  ['etcdLog', isControlPlane],
+  ['diskHealth'],
+  ['bootedEntry'],
+  ['serviceLog', (_, { all }) => all.length <= maxSmallClusterSize, 'kubelet'],
+  ['serviceLog', (_, { all }) => all.length <= maxSmallClusterSize, 'cri'],
+  // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
+  ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
+];
+
+/** The log shows whether an endpoint that differs from the others works. */
+function listComparisonRequests(patients: readonly DiagnosedNode[]): DoctorPartRequest {
+  const odd = findEndpointOutliers(patients);
+  return ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'];
+}
+
+/** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
+const listBootDefaultRequests = (
+  patients: readonly DiagnosedNode[],
+  unhealthy: ReadonlySet<string>,
+): readonly DoctorPartRequest[] =>
+  patients
+    .filter(({ getDetail }) => getLastValue(getDetail('bootedEntry')))
+    .filter(({ node }) => patients.length <= maxSmallClusterSize || unhealthy.has(node.address))
+    .slice(0, maxSmallClusterSize)
+    .map(({ node }): DoctorPartRequest => ['defaultVersion', ({ address }) => address === node.address]);
+
+/** The second pass sends these requests only to nodes that have a problem. */
+const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
+  ['configurationAt'],
+  // This log has the levels and each controller's first errors, which the kernel log lacks.
+  ['serviceLog', (node, context) => !isContainerNode(node) && shouldReadKernelLog(node, context), 'controller-runtime'],
+  ['disks', hasDiskErrors],
+  ['systemDisk', hasDiskErrors],
+];
+
+/** The first pass includes the events of services that may be in a restart loop. */
+export const planFirstPass = (nodes: readonly NodeRecord[], now: number): readonly DoctorPartRequest[] => [
+  ...firstPassRequests,
+  ...listHistoriesToRead(nodes, now).map(
+    ({ id, addresses }): DoctorPartRequest => ['serviceHistory', ({ address }) => addresses.includes(address), id],
+  ),
+];
+
+/** `unhealthy` holds the addresses of the nodes that have a problem after the first pass. */
+export const planSecondPass = (
+  patients: readonly DiagnosedNode[],
+  unhealthy: ReadonlySet<string>,
+): readonly DoctorPartRequest[] => [
+  ...unhealthyNodeRequests.map(
+    ([part, shouldRead = () => true, argument]): DoctorPartRequest => [
+      part,
+      (node, context) => unhealthy.has(node.address) && shouldRead(node, context),
+      argument,
+    ],
+  ),
+  listComparisonRequests(patients),
+  ...listBootDefaultRequests(patients, unhealthy),
+];
+
+export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [
+  part,
+  ({ address }) => addresses.includes(address),
+  name,
+];

@@ -1,0 +1,130 @@
+import { createLineSplitter } from '../../talosctl/line-splitter.ts';
+import type { StreamResult } from '../../talosctl/runner.ts';
+import { defaultCallTimeoutMs, type FailoverChannel } from '../channel.ts';
+import { buildLogCommand } from './commands.ts';
+import { getLongTailPerLog } from './log-resumer.ts';
+import { createLogDispatcher } from './output-parser.ts';
+import type { LogTrack } from './track.ts';
+
+/** Lines that have not arrived after this long are assumed not to be coming. */
+const silenceTimeoutMs = 1000;
+/**
+ * A busy log is never silent, so its backlog counts as read after `all` plus `each` per log of the process. Reading 1
+ * MiB takes a while over a slow link.
+ */
+const backlogTimeoutsMs = { all: 30_000, each: 1000 };
+
+/** Standard error is ignored after this many lines, because no cluster has more nodes to report on. */
+const maxErrorLines = 2000;
+
+export interface LogProcessOptions {
+  /** The logs to follow, with one command for all their nodes. */
+  readonly tracks: readonly LogTrack[];
+  readonly follow: FailoverChannel['follow'];
+  readonly wanted: AbortSignal;
+  /** This is called whenever the process prints something. */
+  readonly onChunk: () => void;
+  /** This is called with each complete line of standard error. */
+  readonly onError: (line: string) => void;
+  /** This is called if the output does not go back far enough, so a new process must read a longer backlog. */
+  readonly onTooShort: () => void;
+}
+
+/** Resolves to null as soon as the stream is cancelled, because a stalled process takes a moment to exit. */
+export function waitForStreamEnd(end: Promise<StreamResult>, signal: AbortSignal): Promise<StreamResult | null> {
+  const { promise, resolve } = Promise.withResolvers<null>();
+  const stop = (): void => resolve(null);
+  signal.addEventListener('abort', stop);
+  if (signal.aborted) stop();
+  return Promise.race([end, promise]).finally(() => signal.removeEventListener('abort', stop));
+}
+
+/** Notifies the logs that are still joining their backlog after a silence, or after a timeout if output never stops. */
+function createSilenceDetector(tracks: readonly LogTrack[], onSilence: () => void) {
+  let silence: NodeJS.Timeout | null = null;
+  let backlogTimer: NodeJS.Timeout | null = null;
+
+  function stop(): void {
+    if (silence) clearTimeout(silence);
+    if (backlogTimer) clearTimeout(backlogTimer);
+    silence = null;
+    backlogTimer = null;
+  }
+
+  function end(mayStall: boolean): void {
+    if (!mayStall) stop();
+    for (const track of tracks) track.silent(mayStall);
+    onSilence();
+  }
+
+  return {
+    stop,
+    /** Call this when output arrives. */
+    break(): void {
+      if (!tracks.some(({ isJoining }) => isJoining)) {
+        stop();
+        return;
+      }
+      if (silence) clearTimeout(silence);
+      silence = setTimeout(end, silenceTimeoutMs, true);
+      backlogTimer ??= setTimeout(end, backlogTimeoutsMs.all + backlogTimeoutsMs.each * tracks.length, false);
+    },
+  };
+}
+
+/** A negative tail requests the whole log. */
+function getLongestTail(tails: readonly number[]): number {
+  return tails.some((tail) => tail < 0) ? -1 : Math.max(...tails);
+}
+
+/**
+ * Runs one process that follows logs, and returns how it ended, or null if it was cancelled. A cancelled process
+ * reports nothing more, but may take a moment to exit.
+ */
+export async function runFollowProcess(options: LogProcessOptions): Promise<StreamResult | null> {
+  const { tracks, follow, wanted: signal, onChunk, onError, onTooShort } = options;
+  const [first] = tracks;
+  if (!first) return null;
+  const isLong = tracks.some(({ needsLongTail }) => needsLongTail);
+  const wantedTail = getLongestTail(tracks.map((track) => track.requestedTail()));
+  const tail = isLong && wantedTail >= 0 ? getLongTailPerLog(tracks.length) : wantedTail;
+  for (const track of tracks) track.begin(tail, isLong);
+  const feed = createLogDispatcher(tracks);
+  const errors = createLineSplitter();
+  let errorLines = 0;
+  const checkTailLength = (): void => {
+    const isShort = tracks.some((track) => track.needsRecovery || (!isLong && track.needsLongTail));
+    if (isShort) onTooShort();
+  };
+  const silence = createSilenceDetector(tracks, checkTailLength);
+  const quiet = setTimeout(() => {
+    for (const track of tracks) track.quiet();
+  }, defaultCallTimeoutMs);
+  const end = follow(
+    tracks.map(({ source }) => source.address),
+    {
+      command: buildLogCommand(first.current, { tail, follow: true }),
+      signal,
+      onBytes(chunk) {
+        if (signal.aborted) return;
+        onChunk();
+        feed(chunk);
+        silence.break();
+        checkTailLength();
+      },
+      onErrors(text) {
+        if (signal.aborted || errorLines >= maxErrorLines) return;
+        for (const line of errors.push(Buffer.from(text))) {
+          errorLines++;
+          onError(line);
+        }
+      },
+    },
+  );
+  try {
+    return await waitForStreamEnd(end, signal);
+  } finally {
+    clearTimeout(quiet);
+    silence.stop();
+  }
+}

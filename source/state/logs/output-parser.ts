@@ -1,0 +1,213 @@
+import { isIP } from 'node:net';
+import { createLineSplitter } from '../../talosctl/line-splitter.ts';
+import { createEventLineParser, parseEventTime } from '../../talosctl/parse/events.ts';
+import { sanitizeText } from '../../text/sanitize.ts';
+import type { LogTrack } from './track.ts';
+
+/** Longer lines are truncated. talosctl itself cannot print lines of 64 KiB. */
+const maxLineBytes = 65_536;
+const lineFeedByte = 10;
+const carriageReturnByte = 13;
+
+/** `talosctl logs` puts a space between its prefix and the line. */
+const nodePrefixSeparator = ': ';
+
+const nonPrintablePattern = /[^\x20-\x7e]/;
+const nonPrintableExceptLfPattern = /[^\x20-\x7e\n]/;
+
+/**
+ * Receives one sanitised line. `node` is an index into the process's nodes. `bytes[from, to)` holds `text` as UTF-8,
+ * and is only valid during the call.
+ */
+type LineHandler = (node: number, bytes: Uint8Array, from: number, to: number, text: string) => void;
+
+/** Splits a process's output, for one or several nodes, into sanitised lines. */
+interface LogOutputParser {
+  /** A line that is unfinished when the output ends is dropped, because the next read gets all of it. */
+  push(chunk: Buffer): void;
+  /** The number of lines that were truncated at 64 KiB. */
+  readonly cut: number;
+}
+
+/** Bytes beyond the limit are neither stored nor copied. */
+function createPartialLineBuffer() {
+  let parts: Buffer[] = [];
+  let kept = 0;
+  return {
+    get isEmpty() {
+      return kept === 0;
+    },
+    add(chunk: Buffer, limit: number): void {
+      const part = chunk.subarray(0, Math.max(0, limit - kept));
+      if (part.length === 0) return;
+      kept += part.length;
+      parts.push(Buffer.from(part));
+    },
+    take(): Buffer {
+      const whole = Buffer.concat(parts);
+      parts = [];
+      kept = 0;
+      return whole;
+    },
+  };
+}
+
+/** Finds which node a line belongs to, and where its text starts after talosctl's prefix. */
+function createNodePrefixMatcher(nodes: readonly string[]) {
+  const prefixes = nodes.map((node) => `${node}${nodePrefixSeparator}`);
+  let last = 0;
+  let hasPrefixes = false;
+
+  function ownPrefix(text: string, from: number): number {
+    const same = prefixes[last] ?? '';
+    if (text.startsWith(same, from)) return same.length;
+    const other = prefixes.findIndex((prefix) => text.startsWith(prefix, from));
+    if (other < 0) return 0;
+    last = other;
+    return prefixes[other]?.length ?? 0;
+  }
+
+  return {
+    node: () => last,
+    /** Returns the length of the prefix at the start of `text[from, to)`. */
+    prefix(text: string, from: number, to: number): number {
+      const length = ownPrefix(text, from);
+      if (length > 0) {
+        hasPrefixes = true;
+        return Math.min(length, to - from);
+      }
+      if (hasPrefixes || nodes.length > 1) return 0;
+      // A worker that is its own endpoint is labelled with its peer address (docs/dev/talos.md, "Reading").
+      const end = text.slice(from, Math.min(to, from + 48)).indexOf(nodePrefixSeparator);
+      return end > 0 && isIP(text.slice(from, from + end)) !== 0 ? end + nodePrefixSeparator.length : 0;
+    },
+  };
+}
+
+/** Carriage returns become spaces, so that progress bars do not create extra lines. Indentation is preserved. */
+export function sanitizeLogLine(text: string): string {
+  return sanitizeText(text.replace(/\r$/, '').replaceAll('\r', ' ')).trimEnd().slice(0, maxLineBytes).toWellFormed();
+}
+
+/** `talosctl dmesg` prints its prefix before each block that a machine sends, not only before each line. */
+const dmesgBlockBytes = 32_768;
+
+/**
+ * Removes the prefix that lands in the middle of a kernel line at a block boundary, as in the recorded line `kern: err:
+ * [2026-11-23192.168.1.101: T04:56:44.17Z]: …`.
+ */
+function createMidLinePrefixRemover(nodes: readonly string[]) {
+  const taken = nodes.map(() => 0);
+  return (node: number, text: string): string => {
+    const prefix = `${nodes[node] ?? ''}${nodePrefixSeparator}`;
+    const before = taken[node] ?? 0;
+    const blockBoundary = dmesgBlockBytes - (before % dmesgBlockBytes);
+    const repaired = text.startsWith(prefix, blockBoundary)
+      ? text.slice(0, blockBoundary) + text.slice(blockBoundary + prefix.length)
+      : text;
+    taken[node] = before + repaired.length + 1;
+    return repaired;
+  };
+}
+
+/**
+ * @param nodes - the nodes as passed to `-n`. talosctl prefixes each line with one, even for a single node.
+ * @param isKernel - whether the output comes from `dmesg`.
+ */
+export function createLogOutputParser(
+  nodes: readonly string[],
+  onLine: LineHandler,
+  isKernel = false,
+): LogOutputParser {
+  const router = createNodePrefixMatcher(nodes);
+  const removePrefix = isKernel ? createMidLinePrefixRemover(nodes) : null;
+  const partialLine = createPartialLineBuffer();
+  /** The limit covers a prefix, a line and one more byte, so that truncation can be detected. */
+  const maxPartialBytes =
+    Math.max(0, ...nodes.map(({ length }) => length)) + nodePrefixSeparator.length + maxLineBytes + 1;
+  let cut = 0;
+
+  /** `latin1` has one character for each byte. */
+  function emitLine(bytes: Buffer, latin1: string, from: number, end: number, isPlain: boolean): void {
+    const start = from + router.prefix(latin1, from, end);
+    if (end - start > maxLineBytes) cut++;
+    const to = Math.min(end, start + maxLineBytes);
+    const text = latin1.slice(start, to);
+    const repaired = removePrefix ? removePrefix(router.node(), text) : text;
+    if (repaired !== text) {
+      const whole = Buffer.from(repaired, 'latin1');
+      emitSanitized(whole, 0, whole.length, repaired, false);
+    } else emitSanitized(bytes, start, to, text, isPlain);
+  }
+
+  function emitSanitized(bytes: Buffer, start: number, to: number, text: string, isPlain: boolean): void {
+    if (isPlain || !nonPrintablePattern.test(text)) {
+      onLine(router.node(), bytes, start, to, text);
+      return;
+    }
+    const clean = sanitizeLogLine(bytes.toString('utf8', start, to));
+    const encoded = Buffer.from(clean);
+    onLine(router.node(), encoded, 0, encoded.length, clean);
+  }
+
+  function emitBuffered(bytes: Buffer): void {
+    const to = bytes.at(-1) === carriageReturnByte ? bytes.length - 1 : bytes.length;
+    emitLine(bytes, bytes.toString('latin1'), 0, to, false);
+  }
+
+  /** Completes the partial line if this chunk contains its end, and returns the position after it. */
+  function completePartialLine(chunk: Buffer): number {
+    if (partialLine.isEmpty) return 0;
+    const end = chunk.indexOf(lineFeedByte);
+    partialLine.add(end < 0 ? chunk : chunk.subarray(0, end), maxPartialBytes);
+    if (end < 0) return chunk.length;
+    emitBuffered(partialLine.take());
+    return end + 1;
+  }
+
+  return {
+    get cut() {
+      return cut;
+    },
+    push(chunk) {
+      let from = completePartialLine(chunk);
+      if (from >= chunk.length) return;
+      const latin1 = chunk.toString('latin1');
+      const isPlain = !nonPrintableExceptLfPattern.test(latin1);
+      for (let end = latin1.indexOf('\n', from); end >= 0; end = latin1.indexOf('\n', from)) {
+        const to = end > from && chunk[end - 1] === carriageReturnByte ? end - 1 : end;
+        emitLine(chunk, latin1, from, to, isPlain);
+        from = end + 1;
+      }
+      if (from < chunk.length) partialLine.add(chunk.subarray(from), maxPartialBytes);
+    },
+  };
+}
+
+/** Each event becomes one line, `TIME TYPE ACTOR MESSAGE`, and is identified by its ID. */
+function createEventDispatcher(tracks: readonly LogTrack[]): (chunk: Buffer) => void {
+  const splitter = createLineSplitter();
+  const reader = createEventLineParser();
+  const [only] = tracks.length === 1 ? tracks : [];
+  return (chunk) => {
+    for (const { node, id, kind, subject, message } of reader.push(splitter.push(chunk))) {
+      const track = only ?? tracks.find(({ source }) => source.address === node);
+      const at = parseEventTime(id);
+      const text = `${new Date(at).toISOString()} ${kind} ${subject} ${message}`.trimEnd();
+      const bytes = Buffer.from(text);
+      track?.line(bytes, 0, bytes.length, text, { key: id, at });
+    }
+  };
+}
+
+/** Passes a process's output to its logs, line by line. */
+export function createLogDispatcher(tracks: readonly LogTrack[]): (chunk: Buffer) => void {
+  if (tracks[0]?.source.kind === 'events') return createEventDispatcher(tracks);
+  const nodes = tracks.map(({ source }) => source.address);
+  const isKernel = tracks[0]?.source.kind === 'kernel';
+  return createLogOutputParser(
+    nodes,
+    (node, bytes, from, to, text) => tracks[node]?.line(bytes, from, to, text),
+    isKernel,
+  ).push;
+}

@@ -1,0 +1,59 @@
+import { splitBoots } from '../../domain/timeline/boot-log.ts';
+import { classifyFailure } from '../../talosctl/failures.ts';
+import type { FailoverChannel } from '../channel.ts';
+import { downloadNodeFile } from '../download-node-file.ts';
+
+export const savedKernelLogFile = { directory: '/var/log', name: 'kernel.log' } as const;
+const kernelLogPath = `${savedKernelLogFile.directory}/${savedKernelLogFile.name}`;
+
+/** The reason why earlier boots cannot be read. Only `failed` is worth retrying. */
+export interface SavedLogProblem {
+  readonly kind: 'old-talos' | 'role' | 'no-file' | 'failed';
+  /** The message does not include the node's name. */
+  readonly problem: string;
+}
+
+export const noSavedLogProblem: SavedLogProblem = {
+  kind: 'no-file',
+  problem: `${kernelLogPath} does not exist; Talos 1.12 and newer keep earlier boots there`,
+};
+
+type SavedLogResult = { readonly text: string } | SavedLogProblem;
+
+async function readLogFile(
+  follow: FailoverChannel['follow'],
+  address: string,
+  file: string,
+  signal: AbortSignal,
+): Promise<SavedLogResult> {
+  const { bytes, cut, end } = await downloadNodeFile(follow, address, file, signal);
+  // A truncated read is useless, because the end of the file is what matters.
+  if (cut !== null) return { kind: 'failed', problem: `${file} is too large or arrives too slowly` };
+  if (end.failure === null && end.exitCode === 0) return { text: bytes.toString() };
+  const { kind, message } = end.failure ?? classifyFailure(end.stderr);
+  if (kind === 'permission') {
+    return { kind: 'role', problem: 'reading the kernel log of earlier boots requires the role os:admin' };
+  }
+  if (end.failure === null && end.stderr.includes(`${file}: no such file or directory`)) return noSavedLogProblem;
+  return { kind: 'failed', problem: `${file} could not be read: ${message}` };
+}
+
+/**
+ * Reads the kernel log that a machine saves across boots. Talos rotates the file at 5 MiB. The older file is read too
+ * if the newer one has no complete earlier boot or does not go back to `since`.
+ */
+export async function readSavedKernelLog(
+  follow: FailoverChannel['follow'],
+  address: string,
+  { signal, since = Infinity }: { readonly signal: AbortSignal; readonly since?: number | undefined },
+): Promise<SavedLogResult> {
+  const newer = await readLogFile(follow, address, kernelLogPath, signal);
+  if ('problem' in newer && newer.kind !== 'no-file') return newer;
+  const text = 'text' in newer ? newer.text : '';
+  const [first, ...later] = splitBoots(text);
+  const firstLineAt = first?.lines.find(({ at }) => at !== null)?.at ?? Infinity;
+  if (first?.hasStart || (later.length >= 2 && firstLineAt <= since)) return newer;
+  const older = await readLogFile(follow, address, `${kernelLogPath}.1`, signal);
+  if ('text' in older) return { text: `${older.text}\n${text}` };
+  return older.kind === 'no-file' ? newer : older;
+}

@@ -1,0 +1,191 @@
+import type { PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { ReleaseTable } from '../../domain/releases.ts';
+import type { CordonedNode } from '../../domain/run/leftovers.ts';
+import type { RunCheck } from '../../domain/run/recheck-power.ts';
+import type { InstallImage } from '../../domain/run/report.ts';
+import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
+import type {
+  PendingConfirmation,
+  RunAction,
+  RunNodeObservation,
+  RunOverride,
+  RunPlan,
+  RunPlanNode,
+  RunSnapshot,
+  RunState,
+} from '../../domain/run/types.ts';
+import type { ListedWorkloads } from '../../domain/run/workloads.ts';
+import type { StorageReading } from '../../domain/storage/types.ts';
+import type { runGateCommand } from '../../run-step/run-gate.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import type { ActionDependencies, ApiCallLimits } from '../actions/options.ts';
+import type { ConfigPreparer } from '../apply/new-configurations.ts';
+import type { AuditEntry } from '../audit.ts';
+import type { ClusterFeed } from '../feed.ts';
+import type { SurveyReader } from '../preflight/survey.ts';
+import type { SurveyStore } from '../preflight/survey-store.ts';
+import type { ClusterStore } from '../store.ts';
+import type { ControlPlaneReaderOptions } from '../upgrade-k8s/control-plane-reader.ts';
+
+/** Shows the current activity on one line. `until` is its deadline, in ms since the epoch. */
+export type StatusReporter = (text: string, until?: number) => void;
+
+export interface DrainCallbacks {
+  readonly notify: StatusReporter;
+  /** Reports a problem that does not stop the step. */
+  readonly warn: (problem: string) => void;
+  /** Checks the cluster again after a wait. Returns the reason the drain must not start, or null. */
+  readonly blocker: () => Promise<string | null>;
+}
+
+/** This becomes the payload of the `checked` event. */
+export interface StepCheckResult {
+  readonly blocked: readonly string[];
+  readonly found: PendingConfirmation | null;
+  readonly checks: readonly RunCheck[];
+  /** These overrides are no longer needed because their blocker has gone. It is absent if there are none. */
+  readonly endedOverrides?: readonly RunOverride[];
+}
+
+export interface QuorumCheckResult {
+  /** This explains why etcd would lose quorum without the node. It is null if the node may go down. */
+  readonly blocker: string | null;
+  /** This is false if no other member responded, in which case the local network may be down. */
+  readonly hasResponse: boolean;
+}
+
+/**
+ * Performs a run's work in the cluster, apart from the step itself. No handler throws for a talosctl or cluster
+ * failure. Once its signal is aborted, a handler starts nothing new, ends its child processes and settles soon.
+ */
+export interface EffectHandlers {
+  /** Takes the etcd snapshot and pulls the images, skipping whatever is already done. */
+  prepare(
+    state: RunState,
+    report: StatusReporter,
+    signal: AbortSignal,
+  ): Promise<{ readonly problems: readonly string[]; readonly snapshot: RunSnapshot | null }>;
+  /** Runs the preflight checks for one node and action, using only values read after the call started. */
+  check(
+    state: RunState,
+    node: RunPlanNode,
+    action: RunAction,
+    report: StatusReporter,
+    signal: AbortSignal,
+  ): Promise<StepCheckResult>;
+  /** Checks with the other etcd members, using a short timeout, whether this node may go down. */
+  checkQuorum(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<QuorumCheckResult>;
+  /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
+  findMachineMismatch(node: RunPlanNode, command: PlannedCommand, signal: AbortSignal): Promise<string | null>;
+  /**
+   * Returns a reason if the node no longer has the configuration that the command was confirmed for. Returns null if it
+   * does, or if the step applies no configuration.
+   */
+  findConfigMismatch(
+    state: RunState,
+    node: RunPlanNode,
+    action: RunAction,
+    signal: AbortSignal,
+  ): Promise<string | null>;
+  /**
+   * Rechecks all API servers, because a confirmation or a drain takes minutes. Returns a reason if this node's API
+   * server must stay up.
+   */
+  findRestartBlocker(
+    state: RunState,
+    node: RunPlanNode,
+    action: RunAction,
+    signal: AbortSignal,
+  ): Promise<string | null>;
+  /** Returns one sentence for each thing that has broken on nodes that the run has already verified. */
+  findRegressions(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
+  /** Rereads the cluster and returns a sentence per problem that is new since the run started, storage aside. */
+  findNewProblems(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
+  /** Returns true if somebody else has ended the node's trial, or null if that cannot be read. */
+  isTrialChanged(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<boolean | null>;
+  /** Returns the node's new configuration right after a check has built it, or null. It contains secrets. */
+  configurationFor(node: RunPlanNode): string | null;
+  /** Returns the paths that the new configuration changes, such as "machine.sysctls", or none if unknown. */
+  changedPaths(node: RunPlanNode): readonly string[];
+  /** Observes the node once. The node itself is the endpoint only if there is no other. */
+  observe(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<RunNodeObservation>;
+  /**
+   * Cordons the node, evicts its pods and waits for its volumes, if the step requires it. It never removes the cordon.
+   * Returns the reason the step must not start, or null.
+   */
+  drain(state: RunState, node: RunPlanNode, progress: DrainCallbacks, signal: AbortSignal): Promise<string | null>;
+  /** Returns the reason the Kubernetes API refused the change, or null on success. */
+  setCordon(node: RunPlanNode, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
+  /** Waits for the soak time, then runs the gate command until it exits 0. Returns the failure, or null. */
+  gate(plan: RunPlan, next: RunPlanNode, report: StatusReporter, signal: AbortSignal): Promise<string | null>;
+  /** Returns true if Kubernetes had a storage system when it was last read for a check. */
+  hasStorage(): boolean;
+  /** Reads the storage systems now, before this node goes down. */
+  readStorage(node: RunPlanNode, signal: AbortSignal): Promise<StorageReadResult>;
+  /** Collects the node's support bundle. Returns a sentence that says where it is, or why there is none. */
+  collectSupport(node: RunPlanNode, signal: AbortSignal): Promise<string>;
+  /**
+   * Rereads each node's configured installer image, by address. The value is null if the configuration names no image,
+   * and nodes that could not be read are left out.
+   */
+  installImages(plan: RunPlan, signal: AbortSignal): Promise<Readonly<Record<string, InstallImage | null>>>;
+  /** Lists all nodes that are cordoned now, no matter who cordoned them. */
+  listCordons(signal: AbortSignal): Promise<readonly CordonedNode[]>;
+  /** Returns one sentence per remaining task if Talos has newer manifests than Kubernetes is running. */
+  manifestsLeft(signal: AbortSignal): Promise<readonly string[]>;
+  /**
+   * Calls back with the reasons if quorum or health is lost apart from the current node, or if somebody else starts an
+   * upgrade. Returns a function that ends the watch.
+   */
+  watchCluster(current: () => RunState, onDisturbed: (reasons: readonly string[]) => void): () => void;
+}
+
+/** Cordons or uncordons a node by its Kubernetes name. @throws AppError (free of secrets) on failure */
+type CordonSetter = (
+  kubeconfig: string,
+  name: string,
+  cordoned: boolean,
+  limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
+) => Promise<void>;
+
+export interface HandlerOptions {
+  readonly cluster: ClusterStore;
+  readonly feed: Pick<ClusterFeed, 'ask' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
+  readonly client: TalosClient;
+  /** The survey is started if necessary. Stopping it in the middle of a run blocks the run's checks. */
+  readonly survey: SurveyReader;
+  readonly surveyStore: SurveyStore;
+  readonly releases: ReleaseTable;
+  /** Both folders are absolute paths. They are created if missing, and are private to the user. */
+  readonly snapshotsFolder: string;
+  readonly supportFolder: string;
+  /** This is used by runs that apply configurations. */
+  readonly configurations: ConfigPreparer;
+  /** This path is passed to the gate command. */
+  readonly talosconfig: string;
+  readonly setCordon: CordonSetter;
+  readonly requestReadyz: ControlPlaneReaderOptions['requestReadyz'];
+  readonly evictPods: ActionDependencies['evictPods'];
+  /** Lists the volumes attached to a node that no pod there uses. @throws AppError (free of secrets) */
+  readonly listDetaching: (kubeconfig: string, name: string, limits: ApiCallLimits) => Promise<readonly string[]>;
+  /** @throws AppError (free of secrets) if the Kubernetes API cannot be reached */
+  readonly readStorage: (
+    kubeconfig: string,
+    limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
+  ) => Promise<readonly StorageReading[]>;
+  /** Lists the DaemonSet pods and static pods of a node. @throws AppError (free of secrets) */
+  readonly listWorkloads: (
+    kubeconfig: string,
+    name: string,
+    expectedDaemonSets: readonly string[],
+    limits: ApiCallLimits,
+  ) => Promise<ListedWorkloads>;
+  /** The workloads of a rebooted node must stay ready for this long. */
+  readonly steadyMs: number;
+  /** Records a change made without talosctl in the audit log. @throws AppError if the write fails */
+  readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
+  /** Runs the gate command once. Tests replace this. */
+  readonly runGate: typeof runGateCommand;
+  /** Returns the time in ms since the epoch. */
+  readonly now: () => number;
+}

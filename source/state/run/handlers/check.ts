@@ -1,0 +1,163 @@
+import { getLastValue } from '../../../domain/loaded.ts';
+import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
+import { getNodeSurvey, type PlanSurvey } from '../../../domain/preflight/survey.ts';
+import { isMemberListRequired } from '../../../domain/run/etcd.ts';
+import { infoByAction } from '../../../domain/run/kinds.ts';
+import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
+import { recheckStep } from '../../../domain/run/recheck.ts';
+import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { resolveCommandTarget, verifyMachineIdentity } from '../../find-machine.ts';
+import { runWithTimeout } from '../../pause.ts';
+import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
+import { updateSurvey, withNodeFact } from '../../preflight/survey-store.ts';
+import { selectNodes } from '../../selectors.ts';
+import type { HandlerOptions, StatusReporter, StepCheckResult } from '../effect-handlers.ts';
+import { pullNodeImages } from './prepare.ts';
+import {
+  getCurrentPlanInput,
+  hasClusterFacts,
+  refreshClusterFacts,
+  rereadSurvey,
+  waitForKubernetesFacts,
+} from './read.ts';
+
+const bootReadTimeoutMs = 30_000;
+
+export const toBlockedResult = (reason: string): StepCheckResult => ({ blocked: [reason], found: null, checks: [] });
+
+/** The image is missing if its pull did not succeed, or if Talos has since removed it as unused. */
+function isImagePullNeeded({ surveyStore }: HandlerOptions, { address, image }: RunPlanNode): boolean {
+  const survey = surveyStore.getState();
+  const entry = survey.pulls[address];
+  if (entry?.image === image && entry.pull.state !== 'pulled') return true;
+  const images = getLastValue(getNodeSurvey(survey, address).systemImages);
+  return images !== null && image !== null && !images.includes(image);
+}
+
+async function readBootId(
+  { feed, client }: HandlerOptions,
+  { address }: RunPlanNode,
+  signal: AbortSignal,
+): Promise<{ readonly id: string } | { readonly problem: string }> {
+  const result = await runWithTimeout(bootReadTimeoutMs, signal, () => feed.ask(address, client.readBootId));
+  const id = result?.values.get(address);
+  if (id !== undefined) return { id };
+  return { problem: result?.errors.get(address)?.message ?? 'no response' };
+}
+
+/** An upgrade changes the default boot entry without a reboot, which the survey would not notice. */
+async function readDefaultVersion(
+  { feed, client, surveyStore, now }: HandlerOptions,
+  { address }: RunPlanNode,
+  signal: AbortSignal,
+): Promise<void> {
+  const result = await runWithTimeout(bootReadTimeoutMs, signal, () =>
+    feed.ask(address, (node, via) => client.readSurvey('defaultVersion', [node], via)),
+  );
+  if (signal.aborted) return;
+  const results = new Map([[address, { value: result?.values.get(address) ?? null }]]);
+  updateSurvey(surveyStore, (survey) => withNodeFact(survey, 'defaultVersion', results, now()));
+}
+
+/** Reads have no side effects, so a timeout pauses the run only if it repeats. */
+const maxReadAttempts = 3;
+
+/** Reads the data needed to check a step. Returns an error message, or null on success. */
+async function readCheckData(
+  options: HandlerOptions,
+  node: RunPlanNode,
+  action: RunAction,
+  report: StatusReporter,
+  signal: AbortSignal,
+): Promise<string | null> {
+  report('reading all nodes again');
+  let readError = await refreshLiveData(options, signal);
+  for (let attempt = 1; readError !== null && attempt < maxReadAttempts && !signal.aborted; attempt++) {
+    report(`${readError}; trying again`);
+    readError = await refreshLiveData(options, signal);
+  }
+  if (readError !== null) return readError;
+  if (action !== 'upgrade') {
+    // Pods are listed only if the node goes down, because listing them is slow in a large cluster.
+    const podFacts = infoByAction[action].takesDown ? (['kubernetes'] as const) : [];
+    await refreshClusterFacts(
+      options,
+      [...podFacts, ...(node.role === 'worker' ? [] : (['apiServers'] as const))],
+      signal,
+    );
+  }
+  if (action === 'rollback') {
+    // The configuration is needed to check that the previous Talos version supports all of it.
+    const isRead = (survey: PlanSurvey): boolean =>
+      getNodeSurvey(survey, node.address).configuration.status !== 'loading';
+    return waitForKubernetesFacts(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
+  }
+  // Repairing an unhealthy node should not wait for the upgrade preflight, which may take a minute.
+  if (action !== 'upgrade') return waitForKubernetesFacts(options, signal);
+  report('refreshing the data for the plan');
+  const surveyError = await rereadSurvey(options, signal);
+  if (surveyError !== null) return surveyError;
+  if (isImagePullNeeded(options, node) && !options.cluster.getState().readOnly) {
+    report(`pulling the image on ${node.name}`);
+    // Pull errors are ignored here, because the image check reports them.
+    await pullNodeImages(options, [node], { isAgain: true, notify: () => {}, signal });
+  }
+  return null;
+}
+
+export async function runStepCheck(
+  options: HandlerOptions,
+  initialState: RunState,
+  planned: RunPlanNode,
+  action: RunAction,
+  report: StatusReporter,
+  signal: AbortSignal,
+): Promise<StepCheckResult> {
+  const readError = await readCheckData(options, planned, action, report, signal);
+  if (readError !== null) return toBlockedResult(readError);
+  // The fresh data may show that the node's address was a virtual IP, or that it has a new address.
+  const known = selectNodes(options.cluster.getState().nodes);
+  const [state, node] = [withCurrentAddresses(initialState, known), withCurrentAddress(planned, known)];
+  const [boot] = await Promise.all([
+    readBootId(options, node, signal),
+    infoByAction[action].takesDown ? readDefaultVersion(options, node, signal) : null,
+  ]);
+  const input = getCurrentPlanInput(options, state.plan.choices);
+  const memberListError = findStaleEtcdListBlocker(options);
+  const rechecked = recheckStep(state, action, input, 'id' in boot ? boot.id : null);
+  const isBlocking = memberListError !== null && isMemberListRequired(state, node, input.etcd);
+  const blocked = isBlocking ? [...rechecked.blocked, memberListError] : rechecked.blocked;
+  const warnings = [
+    ...(memberListError !== null && !isBlocking ? [memberListError] : []),
+    ...('id' in boot ? [] : [`the boot id of ${node.name} cannot be read: ${boot.problem}`]),
+  ];
+  const { found } = rechecked;
+  const result = found && { ...found, warnings: [...found.warnings, ...warnings] };
+  return { ...rechecked, blocked, found: result };
+}
+
+/** Returns the result with a command that can reach only this machine. */
+export async function pinCommandToMachine(
+  options: HandlerOptions,
+  node: RunPlanNode,
+  result: StepCheckResult,
+  signal: AbortSignal,
+): Promise<StepCheckResult> {
+  const { found, blocked } = result;
+  if (found === null || blocked.length > 0) return result;
+  const aim = await resolveCommandTarget(options, found.command, node, signal);
+  if ('problem' in aim) return { ...result, blocked: [aim.problem] };
+  // The plan may name the node by an address that the node does not keep.
+  const isAimed = found.command.node === node.address;
+  return { ...result, found: { ...found, command: aim.command, ...(isAimed && { isAimed }) } };
+}
+
+export async function findMachineMismatch(
+  options: HandlerOptions,
+  node: RunPlanNode,
+  command: PlannedCommand,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const found = await verifyMachineIdentity(options, command, node, signal);
+  return 'problem' in found ? found.problem : null;
+}

@@ -1,0 +1,128 @@
+import { kubectlLine } from '../../../domain/command-line.ts';
+import { buildCordonPatch } from '../../../domain/kubernetes-nodes.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
+import { nodeName } from '../../../domain/node.ts';
+import type { CordonedNode } from '../../../domain/run/leftovers.ts';
+import type { RunPlanNode } from '../../../domain/run/types.ts';
+import { AppError } from '../../../text/errors.ts';
+import { splitIntoChunks } from '../../batches.ts';
+import { runWithTimeout, waitForState } from '../../pause.ts';
+import { selectControlPlanesToTry } from '../../preflight/cluster-sources.ts';
+import { selectNodes } from '../../selectors.ts';
+import type { HandlerOptions } from '../effect-handlers.ts';
+import { abortedMessage } from './read.ts';
+
+const apiTimeoutMs = 20_000;
+const talosctlVersionTimeoutMs = 30_000;
+
+export function findKubernetesNodeName(
+  { cluster, surveyStore }: HandlerOptions,
+  { address }: RunPlanNode,
+): string | null {
+  const record = cluster.getState().nodes.byId[address];
+  if (!record) return null;
+  const own = getLastValue(record.facts.kubernetes)?.name;
+  const report = getLastValue(surveyStore.getState().cluster.kubernetes);
+  return own ?? report?.nodes.find(({ name }) => name === nodeName(record))?.name ?? null;
+}
+
+/** Lists the control planes that can provide the kubeconfig, with the node itself last. */
+function listKubeconfigSources({ cluster }: HandlerOptions, { address }: RunPlanNode): readonly string[] {
+  const sources = selectControlPlanesToTry(cluster.getState()) ?? [];
+  return [...sources.filter((one) => one !== address), ...sources.filter((one) => one === address)];
+}
+
+/** The command that fetches the kubeconfig depends on the talosctl version. */
+async function waitForTalosctlVersion(
+  { survey, surveyStore }: Pick<HandlerOptions, 'survey' | 'surveyStore'>,
+  signal: AbortSignal,
+): Promise<void> {
+  survey.start();
+  await runWithTimeout(talosctlVersionTimeoutMs, signal, async (until) => {
+    await waitForState(surveyStore, (state) => state.cluster.programs[0]?.version.status !== 'loading', until);
+    return {};
+  });
+}
+
+async function patchCordon(
+  options: HandlerOptions,
+  name: string,
+  node: RunPlanNode,
+  cordoned: boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  const kubeconfig = await options.survey.readKubeconfig(listKubeconfigSources(options, node), signal);
+  if ('problem' in kubeconfig) throw new AppError('other', `no kubeconfig: ${kubeconfig.problem.message}`);
+  const path = `/api/v1/nodes/${name}`;
+  const what = ['PATCH', path, JSON.stringify(buildCordonPatch(cordoned))];
+  const entry = { node: node.address, what };
+  options.note({ ...entry, outcome: 'begun' });
+  const failure = await options
+    .setCordon(kubeconfig.value, name, cordoned, { signal, timeoutMs: apiTimeoutMs })
+    .then(() => null, requireAppError);
+  try {
+    options.note({ ...entry, outcome: failure?.message ?? 'done' });
+  } catch {
+    // The start is already in the audit log, and the cluster itself shows the result.
+  }
+  if (failure !== null) throw failure;
+}
+
+function requireAppError(error: unknown): AppError {
+  if (error instanceof AppError) return error;
+  throw error;
+}
+
+/** Returns null on success, or an error message that includes the equivalent kubectl command. */
+export async function setCordon(
+  options: HandlerOptions,
+  node: RunPlanNode,
+  cordoned: boolean,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const verb = cordoned ? 'cordon' : 'uncordon';
+  await waitForTalosctlVersion(options, signal);
+  const name = findKubernetesNodeName(options, node);
+  const describeFailure = (reason: string): string =>
+    `${node.name} could not be ${verb}ed: ${reason}; by hand: ${kubectlLine(verb, name ?? node.name)}`;
+  if (signal.aborted) return describeFailure(abortedMessage);
+  if (options.cluster.getState().readOnly) return describeFailure('this session is read-only');
+  if (name === null) return describeFailure('its name in Kubernetes is unknown');
+  try {
+    await patchCordon(options, name, node, cordoned, signal);
+    return null;
+  } catch (error) {
+    return describeFailure(requireAppError(error).message);
+  }
+}
+
+const nodesPerCall = 50;
+/** This is short because the run's report waits for the list. */
+const listTimeoutMs = 10_000;
+
+/** Reads which nodes are cordoned now. For a node that does not respond, the last known state is used. */
+export async function listCordons(
+  { client, feed, cluster }: HandlerOptions,
+  signal: AbortSignal,
+): Promise<readonly CordonedNode[]> {
+  const answering = selectNodes(cluster.getState().nodes)
+    .filter(({ contact }) => contact.state === 'answering')
+    .map(({ address }) => address);
+  await Promise.all(
+    splitIntoChunks(answering, nodesPerCall).map(async (group) => {
+      const { values } = await feed.readFromNodes(
+        group,
+        (addresses, via) => client.readFact('kubernetes', addresses, via),
+        {
+          signal,
+          timeoutMs: listTimeoutMs,
+        },
+      );
+      feed.note('kubernetes', values);
+    }),
+  );
+  return selectNodes(cluster.getState().nodes).flatMap(({ address, facts }) => {
+    const kubernetes = getLastValue(facts.kubernetes);
+    return kubernetes?.cordoned ? [{ address, name: kubernetes.name }] : [];
+  });
+}

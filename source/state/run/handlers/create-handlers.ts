@@ -1,0 +1,154 @@
+import path from 'node:path';
+import { getLastValue } from '../../../domain/loaded.ts';
+import { getKubernetesVersion } from '../../../domain/node-facts.ts';
+import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
+import type { InstallImage } from '../../../domain/run/report.ts';
+import { getFreshStorageReadings } from '../../../domain/run/storage-wait.ts';
+import { findConfigChangeBlocker, isTrialChanged } from '../../../domain/run/trial.ts';
+import type { RunAction, RunPlan, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts';
+import { runGateCommand } from '../../../run-step/run-gate.ts';
+import { splitIntoChunks } from '../../batches.ts';
+import { selectNodes } from '../../selectors.ts';
+import { buildBundleFileName, canEncryptBundles, collectBundle } from '../../support/support-bundle.ts';
+import { createControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
+import { readDeployedImages } from '../../upgrade-k8s/deployed-images.ts';
+import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
+import { findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.ts';
+import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
+import { createClusterChecker } from './cluster-checker.ts';
+import { findKubernetesNodeName, listCordons, setCordon } from './cordon.ts';
+import { drainRunNode } from './drain.ts';
+import { checkQuorumWithoutNode } from './etcd-members.ts';
+import { waitForGate } from './gate.ts';
+import { createKubernetesReader } from './kubernetes-reader.ts';
+import { observeRunNode } from './observe.ts';
+import { createPodWatch } from './pod-watch.ts';
+import { prepareRun } from './prepare.ts';
+import { watchForDisturbances } from './watch-cluster.ts';
+import { createWorkloadWatch } from './workloads.ts';
+
+/** Batches are small because a machine configuration is long. */
+const nodesPerCall = 10;
+
+/** The result is keyed by each node's address in the plan, which may differ from its current address. */
+async function readInstallImages(
+  { client, feed, cluster }: HandlerOptions,
+  { nodes }: RunPlan,
+  signal: AbortSignal,
+): Promise<Readonly<Record<string, InstallImage | null>>> {
+  const { byId } = cluster.getState().nodes;
+  const known = selectNodes(cluster.getState().nodes);
+  const planned = new Map(nodes.map((node) => [withCurrentAddress(node, known).address, node.address]));
+  const addresses = [...planned.keys()].filter((address) => byId[address]?.contact.state === 'answering');
+  const images: Record<string, InstallImage | null> = {};
+  for (const group of splitIntoChunks(addresses, nodesPerCall)) {
+    const { values } = await feed.readFromNodes(group, (batch, via) => client.readSurvey('configuration', batch, via), {
+      signal,
+    });
+    for (const [address, { installImage: image, isUnattendedInstall, diskSelector }] of values) {
+      const document = isUnattendedInstall ? 'UnattendedInstallConfig' : '.machine.install';
+      images[planned.get(address) ?? address] = image === null ? null : { image, document, diskSelector };
+    }
+  }
+  return images;
+}
+
+async function collectSupportBundle(
+  { client, feed, surveyStore, supportFolder, now }: HandlerOptions,
+  { address, name }: RunPlanNode,
+  signal: AbortSignal,
+): Promise<string> {
+  const [program] = surveyStore.getState().cluster.programs;
+  const isPlain = canEncryptBundles(program ? getLastValue(program.version) : null);
+  const file = path.join(supportFolder, buildBundleFileName(name, now(), false));
+  const job = { address, file, isPlain, signal, notify: () => {} };
+  const collected = await collectBundle({ client, channel: feed }, job);
+  if ('problem' in collected) return `no support bundle from ${name}: ${collected.problem}`;
+  const [problem] = collected.bundle.problems;
+  const caveat = problem ? `; it may be incomplete: ${problem.message}` : '';
+  return `the support bundle of ${name} is in ${file}${caveat}`;
+}
+
+/** Creates the handlers that act through talosctl, the Kubernetes API and the gate command. */
+export function createEffectHandlers(
+  overrides: Omit<HandlerOptions, 'runGate'> & Partial<Pick<HandlerOptions, 'runGate'>>,
+): EffectHandlers {
+  const options: HandlerOptions = { runGate: runGateCommand, ...overrides };
+  const planes = createControlPlaneReader(options);
+  const watch = createPodWatch(options, planes);
+  const { beforeApply, beforeKeep, changedPaths } = createConfigurationChecks(options, planes, watch);
+  /** These actions have their own checks, because they do not take a node down. */
+  const ownChecks: { readonly [Name in RunAction]?: ConfigurationCheck } = {
+    apply: beforeApply,
+    keep: beforeKeep,
+  };
+  const readKubernetes = createKubernetesReader(options);
+  const workloads = createWorkloadWatch(options, planes, readKubernetes);
+  const { completeCheck, ...checker } = createClusterChecker(options, planes, workloads);
+  // These helpers follow a machine that has come back with a new address.
+  const nodes = () => selectNodes(options.cluster.getState().nodes);
+  const now = (run: RunState): RunState => withCurrentAddresses(run, nodes());
+  const currentNode = (node: RunPlanNode): RunPlanNode => withCurrentAddress(node, nodes());
+  /** Reads from the command's target, because the address in the plan may lead to another machine by now. */
+  async function readDigests({ nodes: own, at: index, step }: RunState, node: RunPlanNode, signal: AbortSignal) {
+    const replacement = own[index]?.before?.configuration;
+    if (!replacement) return null;
+    const { address } = currentNode(node);
+    const target = address === node.address ? (step?.command.node ?? address) : address;
+    return { replacement, found: await options.configurations.digests(target, replacement, signal) };
+  }
+  return {
+    prepare: (run, ...rest) => prepareRun(options, now(run), ...rest),
+    async check(run, planned, action, report, signal) {
+      const [state, node] = [now(run), currentNode(planned)];
+      const checks = ownChecks[action]?.(state, node, report, signal);
+      const result = await (checks ?? runStepCheck(options, state, node, action, report, signal));
+      return pinCommandToMachine(
+        options,
+        node,
+        await completeCheck({ ...run, action }, planned, result, signal),
+        signal,
+      );
+    },
+    ...checker,
+    checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest),
+    findMachineMismatch: (...rest) => findMachineMismatch(options, ...rest),
+    async findConfigMismatch(run, node, action, signal) {
+      const digests = await readDigests(run, node, signal);
+      return digests && findConfigChangeBlocker(action, digests.replacement, digests.found);
+    },
+    async isTrialChanged(run, node, signal) {
+      const digests = await readDigests(run, node, signal);
+      return digests && isTrialChanged(digests.replacement, digests.found);
+    },
+    changedPaths: (node) => changedPaths(currentNode(node)),
+    configurationFor: (node) => options.configurations.textFor(currentNode(node).address),
+    async observe(run, planned, signal) {
+      const [state, node] = [now(run), currentNode(planned)];
+      const observation = await watch.complete(state, node, await observeRunNode(options, state, node, signal), signal);
+      return workloads.complete(state, node, observation, signal);
+    },
+    drain: (run, node, ...rest) => drainRunNode(options, run, currentNode(node), ...rest),
+    setCordon: (node, ...rest) => setCordon(options, currentNode(node), ...rest),
+    gate: (...rest) => waitForGate(options, ...rest),
+    hasStorage: () => getFreshStorageReadings(options.surveyStore.getState()).length > 0,
+    async readStorage(node, signal) {
+      const readings = await readKubernetes(options.readStorage, signal);
+      return 'problem' in readings
+        ? readings
+        : { readings, node: findKubernetesNodeName(options, currentNode(node)) ?? node.name };
+    },
+    collectSupport: (node, ...rest) => collectSupportBundle(options, currentNode(node), ...rest),
+    installImages: (...rest) => readInstallImages(options, ...rest),
+    listCordons: (signal) => listCordons(options, signal),
+    async manifestsLeft(signal) {
+      const { older } = await readDeployedImages(options.cluster, {
+        ...{ client: options.client, readFromNodes: options.feed.readFromNodes },
+        ...{ signal, now: options.now },
+      });
+      return manifestsReminderLines(older, nodes().map(getKubernetesVersion));
+    },
+    watchCluster: (current, ...rest) => watchForDisturbances(options, () => now(current()), ...rest),
+  };
+}

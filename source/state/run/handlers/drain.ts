@@ -1,0 +1,119 @@
+import { formatShortList } from '../../../domain/count-text.ts';
+import { formatDuration } from '../../../domain/duration.ts';
+import { getLastValue } from '../../../domain/loaded.ts';
+import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
+import { isDrainedByTalos } from '../../../domain/run/drain-first.ts';
+import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/transitions.ts';
+import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { explainError } from '../../../text/file-text.ts';
+import { evictUntilEmpty } from '../../actions/node-objects.ts';
+import { defaultActionTimings } from '../../actions/options.ts';
+import { abortableDelay } from '../../pause.ts';
+import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
+import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
+import { findKubernetesNodeName, setCordon } from './cordon.ts';
+import { abortedMessage } from './read.ts';
+
+const volumeWaitTimeoutMs = volumeWaitMinutes * 60_000;
+const maxListedNames = 3;
+
+interface DrainJob extends DrainCallbacks {
+  readonly options: HandlerOptions;
+  readonly node: RunPlanNode;
+  /** This is the node's name in Kubernetes. */
+  readonly name: string;
+  readonly signal: AbortSignal;
+}
+
+/** Reports a problem on the screen and in the audit log, without stopping the step. */
+function warnAndContinue({ options, node, name, warn }: DrainJob, problem: string): void {
+  warn(problem);
+  options.note({ node: node.address, what: ['drain', name], outcome: `continued: ${problem}` });
+}
+
+/**
+ * Polls until `read` returns nothing or the time is up. A failed read counts as a remaining item. `goal` completes
+ * "waiting for", as in "volumes to detach".
+ */
+async function waitUntilNoneLeft(
+  job: DrainJob,
+  goal: string,
+  read: (kubeconfig: string, limits: { signal: AbortSignal; timeoutMs: number }) => Promise<readonly string[]>,
+): Promise<void> {
+  const { options, notify, signal } = job;
+  const until = options.now() + volumeWaitTimeoutMs;
+  let kubeconfig: string | null = null;
+  async function listRemaining(): Promise<readonly string[]> {
+    if (kubeconfig === null) {
+      const result = await fetchAdminKubeconfig(options.survey, options.cluster, signal);
+      if ('problem' in result) return [`no kubeconfig: ${result.problem.message}`];
+      kubeconfig = result.value;
+    }
+    return read(kubeconfig, { signal, timeoutMs: defaultActionTimings.kubernetes });
+  }
+  while (!signal.aborted) {
+    const remaining = await listRemaining().catch((error: unknown) => [explainError(error)]);
+    if (remaining.length === 0 || signal.aborted) return;
+    const names = formatShortList(remaining, maxListedNames);
+    if (options.now() >= until) {
+      return warnAndContinue(job, `gave up waiting for ${goal} after ${formatDuration(volumeWaitTimeoutMs)}: ${names}`);
+    }
+    notify(`waiting for ${goal}: ${names}`, until);
+    await abortableDelay(defaultActionTimings.evict, signal);
+  }
+}
+
+/** This comes before the evictions, because they stop the pods that make the backups. */
+const waitForBackups = (job: DrainJob): Promise<void> =>
+  waitUntilNoneLeft(job, 'backups to finish', async (kubeconfig, limits) =>
+    (await job.options.readStorage(kubeconfig, limits))
+      // An unreadable storage system is skipped, because the wait before the step has already handled it.
+      .flatMap((reading) => ('state' in reading ? reading.state.busy : []))
+      .filter(({ node }) => node === null || node === job.name)
+      .map(({ subject }) => subject),
+  );
+
+const waitForVolumeDetach = (job: DrainJob): Promise<void> =>
+  waitUntilNoneLeft(job, 'volumes to detach', (kubeconfig, limits) =>
+    job.options.listDetaching(kubeconfig, job.name, limits),
+  );
+
+/** Returns the reason that pods remain, or null if all were evicted. */
+async function evictAllPods(job: DrainJob, seconds: number, keepsUnmanaged: boolean): Promise<string | null> {
+  const { options, node, name, notify, signal } = job;
+  const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
+  const limits = { ...defaultActionTimings, command: { ...defaultActionTimings.command, drain: seconds * 1000 } };
+  const target = {
+    name,
+    address: node.address,
+    keepsUnmanaged,
+    released: report ? listOperatorHeldPods(report, name) : [],
+  };
+  const end = await evictUntilEmpty({ ...options, limits }, target, notify, signal);
+  return end.kind === 'taken' ? null : `${node.name}: ${end.words}`;
+}
+
+export async function drainRunNode(
+  options: HandlerOptions,
+  state: RunState,
+  node: RunPlanNode,
+  progress: DrainCallbacks,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const isDrainedFirst = getCurrentStep(state)?.own.before?.isDrainedFirst === true;
+  if (!isDrainedFirst && !shouldDrainForKubelet(state)) return null;
+  const job = { ...progress, options, node, name: findKubernetesNodeName(options, node) ?? node.name, signal };
+  const isByTalos = state.step !== null && isDrainedByTalos(state.step);
+  const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
+  const hasStorage = isDrainedFirst && describeDrainWaits(report, job.name).length > 0;
+  if (hasStorage && report?.storage) {
+    await waitForBackups(job);
+    const reason = await progress.blocker();
+    if (reason !== null) return reason;
+  }
+  const refused = await setCordon(options, node, true, signal);
+  const problem = refused ?? (await evictAllPods(job, state.plan.choices.drainTimeout, isByTalos));
+  if (problem !== null) return problem;
+  if (hasStorage) await waitForVolumeDetach(job);
+  return signal.aborted ? abortedMessage : null;
+}

@@ -1,0 +1,183 @@
+import { toCanonicalHost } from '../../../domain/address.ts';
+import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../../../domain/etcd.ts';
+import type { Failure } from '../../../domain/failure.ts';
+import { type EtcdStatus, getNodeRole, type NodeRecord } from '../../../domain/node.ts';
+import { findQuorumBlocker, isMemberListRequired } from '../../../domain/run/etcd.ts';
+import type { NodeBeforeStep, RunNodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
+import type { ClusterState } from '../../cluster.ts';
+import { respondingContact } from '../../retry-scheduler.ts';
+import { selectEtcd, selectNodes } from '../../selectors.ts';
+import { applyContacts, applyReading } from '../../updates.ts';
+import type { HandlerOptions, QuorumCheckResult } from '../effect-handlers.ts';
+import { getCurrentPlanInput } from './read.ts';
+
+const noStatusFailure: Failure = { kind: 'unavailable', message: 'returned no etcd status', hint: null };
+
+/**
+ * Returns the cluster state with these etcd statuses only, discarding any read earlier. `responding` lists nodes that
+ * count as responding even without a status.
+ */
+function withOnlyEtcdStatuses(
+  state: ClusterState,
+  statuses: ReadonlyMap<string, EtcdStatus>,
+  responding: readonly string[] = [],
+): ClusterState {
+  const silent = selectNodes(state.nodes).filter((node) => !statuses.has(node.address));
+  const errors = new Map(silent.map((node) => [node.address, noStatusFailure]));
+  const contacts = new Map([...responding, ...statuses.keys()].map((one) => [one, respondingContact]));
+  return applyContacts(applyReading(state, 'etcdStatus', statuses, errors, 0), contacts);
+}
+
+/** This is short because the user is waiting. */
+const statusTimeoutMs = 8000;
+/** If the first endpoint gives no response, this many others are tried at once. */
+const maxFallbackEndpoints = 2;
+
+/** The member's own address comes first, so that one dead endpoint does not make other members look dead. */
+function rankEndpoints(address: string, all: readonly string[], inUse: string | null): readonly string[] {
+  const rank = (endpoint: string): number => {
+    if (toCanonicalHost(endpoint) === toCanonicalHost(address)) return 0;
+    return endpoint === inUse ? 1 : 2;
+  };
+  return [...all].sort((a, b) => rank(a) - rank(b));
+}
+
+/** Returns null if the member reports no status. */
+async function readMemberStatus(
+  { client, cluster }: HandlerOptions,
+  address: string,
+  signal: AbortSignal,
+): Promise<EtcdStatus | null> {
+  const { endpoints, endpoint: inUse } = cluster.getState();
+  const [first, ...others] = rankEndpoints(address, endpoints, inUse);
+  const request = (endpoint: string) =>
+    client.readFact('etcdStatus', [address], { endpoint, timeoutMs: statusTimeoutMs, signal });
+  if (first === undefined) return null;
+  const { values, errors } = await request(first);
+  const status = values.get(address);
+  if (status || errors.get(address)?.answered || signal.aborted) return status ?? null;
+  const retries = await Promise.all(others.slice(0, maxFallbackEndpoints).map(request));
+  return retries.flatMap((reading) => reading.values.get(address) ?? [])[0] ?? null;
+}
+
+/**
+ * Checks with each other etcd member whether etcd keeps quorum without this node. It is skipped if the user has
+ * overridden this check.
+ */
+export async function checkQuorumWithoutNode(
+  options: HandlerOptions,
+  state: RunState,
+  node: RunPlanNode,
+  signal: AbortSignal,
+): Promise<QuorumCheckResult> {
+  const { cluster, feed } = options;
+  const before = getCurrentPlanInput(options, state.plan.choices);
+  const { members } = before.etcd;
+  // A sole member has no others to check with. The plan has already warned that etcd goes down with it.
+  const isAlone = members?.length === 1 && members[0]?.address === node.address;
+  if (isAlone || !isMemberListRequired(state, node, before.etcd)) return { blocker: null, hasResponse: true };
+  const others = (members ?? []).flatMap(({ address }) =>
+    address === null || address === node.address ? [] : [address],
+  );
+  const responses = await Promise.all(
+    others.map(async (address) => [address, await readMemberStatus(options, address, signal)] as const),
+  );
+  const statuses = new Map(responses.flatMap(([address, status]) => (status ? [[address, status]] : [])));
+  feed.note('etcdStatus', statuses);
+  const etcd = selectEtcd(withOnlyEtcdStatuses(cluster.getState(), statuses, [node.address]));
+  return {
+    blocker: findQuorumBlocker(state, node, { ...before, etcd }),
+    hasResponse: statuses.size > 0 && etcd.members !== null,
+  };
+}
+
+type MemberCondition = RunNodeObservation['member'];
+
+interface EtcdReadings {
+  readonly statuses: readonly Reading<EtcdStatus>[];
+  readonly memberId: Reading<string | null>;
+  /** This is null if the member list could not be read. */
+  readonly list: readonly EtcdMember[] | null;
+}
+
+/** Returns the nodes with only the statuses just read. A node that reported one counts as responding. */
+function applyEtcdReadings(
+  state: ClusterState,
+  address: string,
+  { statuses, memberId }: EtcdReadings,
+): readonly NodeRecord[] {
+  const values = new Map(statuses.flatMap((reading) => [...reading.values]));
+  const updated = withOnlyEtcdStatuses(state, values, [address]);
+  return selectNodes(applyReading(updated, 'etcdMemberId', memberId.values, new Map(), 0).nodes);
+}
+
+function getMemberCondition(
+  nodes: readonly NodeRecord[],
+  address: string,
+  list: readonly EtcdMember[],
+): MemberCondition {
+  const record = nodes.find((node) => node.address === address);
+  const id = record ? findEtcdMemberId(record, list) : null;
+  if (!list.some((member) => member.id === id)) return 'gone';
+  const summary = summarizeEtcd(nodes, { status: 'ok', value: list, at: 0 });
+  const member = summary.members?.find((one) => one.id === id);
+  if (!member) return 'not known';
+  return member.healthy && !member.learner ? 'healthy' : 'behind';
+}
+
+function listOtherControlPlanes({ cluster }: HandlerOptions, address: string): readonly string[] {
+  return selectNodes(cluster.getState().nodes)
+    .filter((node) => node.address !== address && getNodeRole(node) === 'controlplane')
+    .filter(({ contact }) => contact.state === 'answering')
+    .map((node) => node.address);
+}
+
+/**
+ * Checks with another control plane whether the member of a machine that is gone is still listed. `before` provides the
+ * member ID, because a talos-tui that resumed the run may never have reached the node.
+ */
+export async function checkMemberRemoved(
+  options: HandlerOptions,
+  { address }: RunPlanNode,
+  before: NodeBeforeStep | null,
+  via: RequestOptions,
+): Promise<Extract<MemberCondition, 'gone' | 'behind' | 'not known'>> {
+  const { cluster, client } = options;
+  const [source] = listOtherControlPlanes(options, address);
+  if (source === undefined) return 'not known';
+  const list = (await client.readEtcdMembers(source, via)).values.get(source);
+  const record = cluster.getState().nodes.byId[address];
+  const id = before?.memberId ?? (record ? findEtcdMemberId(record, list ?? null) : null);
+  if (list === undefined || id === null) return 'not known';
+  return list.some((member) => member.id === id) ? 'behind' : 'gone';
+}
+
+/** Returns the condition of a control plane's etcd member, as reported by itself and by the others. */
+export async function observeEtcdMember(
+  options: HandlerOptions,
+  record: NodeRecord | null,
+  via: RequestOptions,
+): Promise<MemberCondition> {
+  if (record === null) return 'not known';
+  const { cluster, client, feed } = options;
+  const { address } = record;
+  const others = listOtherControlPlanes(options, address);
+  const [source = address] = others;
+  // The node is read separately, because one hanging node delays the response of all nodes in a call.
+  const groups = [[address], others].filter((group) => group.length > 0);
+  const [memberId, memberList, ...statuses] = await Promise.all([
+    client.readFact('etcdMemberId', [address], via),
+    client.readEtcdMembers(source, via),
+    ...groups.map((group) => client.readFact('etcdStatus', group, via)),
+  ]);
+  for (const { values } of statuses) feed.note('etcdStatus', values);
+  feed.note('etcdMemberId', memberId.values);
+  const list = memberList.values.get(source) ?? null;
+  if (list === null) return 'not known';
+  return getMemberCondition(
+    applyEtcdReadings(cluster.getState(), address, { statuses, memberId, list }),
+    address,
+    list,
+  );
+}

@@ -1,0 +1,60 @@
+import { talosctlLine } from '../../../domain/command-line.ts';
+import { isServiceDown } from '../../../domain/health.ts';
+import { getLastValue, loadingState } from '../../../domain/loaded.ts';
+import { getKubernetesVersion } from '../../../domain/node-facts.ts';
+import type { RunPlanNode } from '../../../domain/run/types.ts';
+import {
+  getConfiguredImage,
+  type KubernetesUpgrade,
+  withoutTagVariant,
+  withUpgradeRemedy,
+} from '../../../domain/upgrade-k8s/images.ts';
+import { type ControlPlaneStatus, findKubernetesStepBlockers } from '../../../domain/upgrade-k8s/step-blockers.ts';
+import { compareVersions } from '../../../domain/versions.ts';
+import { parseConfigDocuments } from '../../../talosctl/parse/configuration-documents.ts';
+import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
+
+const imagePullTimeoutMs = 15 * 60_000;
+
+/** Reports an unhealthy kubelet, which could not start anything new. An unknown state does not block. */
+function findKubeletBlockers(
+  { cluster }: HandlerOptions,
+  { address, name }: RunPlanNode,
+  { part, to }: KubernetesUpgrade,
+): readonly string[] {
+  const record = cluster.getState().nodes.byId[address];
+  const running = record && getKubernetesVersion(record);
+  // Going back to an older kubelet patch is allowed, because that is how a bad one is repaired.
+  if (part === 'kubelet' && running && compareVersions(withoutTagVariant(running), to) > 0) return [];
+  const services = getLastValue(record?.facts.services ?? loadingState);
+  const isUnhealthy = services?.some((service) => service.id === 'kubelet' && isServiceDown(service)) === true;
+  const remedy = `restart it first (${talosctlLine('-n', address, 'service', 'kubelet', 'restart')}), or reboot the node`;
+  return isUnhealthy ? [`the kubelet of ${name} is not healthy: ${remedy}`] : [];
+}
+
+/** The next image is blocked by other unhealthy API servers, an unhealthy kubelet or a failed pull. */
+export async function findImageUpgradeBlockers(
+  options: HandlerOptions,
+  upgrade: KubernetesUpgrade | undefined,
+  { node, all }: { readonly node: RunPlanNode; readonly all: readonly ControlPlaneStatus[] },
+  report: StatusReporter,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const { client, feed, configurations } = options;
+  const { address, name } = node;
+  const part = upgrade?.part;
+  if (!part) return [];
+  const blockers = [...findKubeletBlockers(options, node, upgrade), ...findKubernetesStepBlockers(upgrade, all, node)];
+  if (blockers.length > 0) return blockers;
+  const read = parseConfigDocuments(configurations.textFor(address) ?? '');
+  const image = 'documents' in read ? getConfiguredImage(read.documents, part) : null;
+  if (image === null) return [`the new image of ${part} is unknown`];
+  report(`pulling ${image} on ${name}`);
+  const namespace = part === 'kubelet' ? 'system' : 'cri';
+  const pulled = await feed.readFromNodes([address], (_, via) => client.pullImage(address, image, via, namespace), {
+    signal,
+    timeoutMs: imagePullTimeoutMs,
+  });
+  if (pulled.values.has(address)) return [];
+  return [withUpgradeRemedy(`${name} cannot pull ${image}: ${pulled.errors.get(address)?.message ?? 'no response'}`)];
+}

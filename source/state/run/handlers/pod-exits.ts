@@ -1,0 +1,84 @@
+import type { Container, StaticPod } from '../../../domain/tabs/containers.ts';
+import {
+  describeProcessExit,
+  findKubernetesPartForPod,
+  getStaticPodName,
+} from '../../../domain/upgrade-k8s/serving.ts';
+import type { PartRequest } from '../../../talosctl/tabs/parts.ts';
+import type { HandlerOptions } from '../effect-handlers.ts';
+
+const readTimeoutMs = 10_000;
+
+type PodReadOptions = Pick<HandlerOptions, 'client' | 'feed'>;
+
+/** Returns an empty list on error, because the data only serves to explain a failure. */
+async function readPartList<T>(
+  { client, feed }: PodReadOptions,
+  request: PartRequest,
+  address: string,
+  signal: AbortSignal,
+): Promise<readonly T[]> {
+  const { values } = await feed.readFromNodes([address], (addresses, via) => client.readPart(request, addresses, via), {
+    signal,
+    timeoutMs: readTimeoutMs,
+  });
+  return (values.get(address) ?? []) as readonly T[];
+}
+
+const readContainers = (options: PodReadOptions, address: string, signal: AbortSignal) =>
+  readPartList<Container>(options, { part: 'pods', words: [] }, address, signal);
+
+/** Lists the containers that exist before a step, so that their exits are not blamed on the step. */
+export async function listExistingContainers(
+  options: PodReadOptions,
+  address: string,
+  pods: readonly StaticPod[],
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const containers = await readContainers(options, address, signal);
+  return new Set([
+    ...containers.map(({ id }) => id),
+    ...pods.flatMap(({ running, lastExit }) => [running?.container ?? [], lastExit?.container ?? []].flat()),
+  ]);
+}
+
+/**
+ * Explains why static pods have exited since the step started, by pod. The container list works even when the kubelet
+ * reports nothing because no API server is left to authorise Talos. Logs of the user's own pods are not read, because
+ * they may hold secrets.
+ */
+export async function readPodExits(
+  options: PodReadOptions,
+  address: string,
+  { pods, before }: { readonly pods: readonly StaticPod[]; readonly before: ReadonlySet<string> },
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, { readonly words: string; readonly hasLog: boolean }>> {
+  const failed = pods.filter(({ lastExit }) => lastExit && lastExit.code !== 0 && !before.has(lastExit.container));
+  const exits = new Map(
+    failed.map((pod) => [
+      pod.id,
+      { words: describeProcessExit(getStaticPodName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
+    ]),
+  );
+  for (const { id, status } of await readContainers(options, address, signal)) {
+    const pod = { id: id.split(':', 1)[0] ?? id };
+    if (status !== 'CONTAINER_EXITED' || before.has(id) || !findKubernetesPartForPod(pod)) continue;
+    const log = await readPartList<string>(options, { part: 'containerLogEnd', words: [id] }, address, signal);
+    const code = failed.find((one) => one.id === pod.id)?.lastExit?.code ?? null;
+    exits.set(pod.id, {
+      words: describeProcessExit(getStaticPodName(pod), code, log.at(-1) ?? null),
+      hasLog: log.length > 0,
+    });
+  }
+  return exits;
+}
+
+/** Explains an unhealthy kubelet with the last line of its log. */
+export async function readKubeletFailure(
+  options: PodReadOptions,
+  address: string,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const line = (await readPartList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
+  return line === undefined ? null : describeProcessExit('kubelet', null, line);
+}

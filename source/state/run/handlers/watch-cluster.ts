@@ -1,0 +1,163 @@
+import { type ClusterObservation, listDisturbances, observeCluster } from '../../../domain/run/disturbances.ts';
+import { isQuorumLossAccepted } from '../../../domain/run/etcd.ts';
+import { isDownAfterTask } from '../../../domain/run/kinds.ts';
+import { getTaskAt } from '../../../domain/run/transitions.ts';
+import type { RunState } from '../../../domain/run/types.ts';
+import type { ClusterState } from '../../cluster.ts';
+import { selectEtcd, selectNodes } from '../../selectors.ts';
+import type { HandlerOptions } from '../effect-handlers.ts';
+
+type ObservedNodeState = ClusterObservation['nodes'][string];
+
+const emptyObservation: ClusterObservation = { nodes: {}, voters: null };
+
+function withLastKnownValues(before: ObservedNodeState | undefined, now: ObservedNodeState): ObservedNodeState {
+  return {
+    ...now,
+    stage: now.stage ?? before?.stage ?? null,
+    bootMarker: now.bootMarker ?? before?.bootMarker ?? null,
+    cordoned: now.cordoned ?? before?.cordoned ?? null,
+  };
+}
+
+/**
+ * A value that disturbs the run keeps its old baseline, so that it is reported until it recovers. Every other value
+ * becomes the new baseline. `activeAddress` is the node that the run is working on, or null.
+ */
+function getNextBaseline(
+  baseline: ClusterObservation,
+  now: ClusterObservation,
+  activeAddress: string | null,
+): ClusterObservation {
+  const disturbs = (before: ClusterObservation, after: ClusterObservation): boolean =>
+    listDisturbances({ ...emptyObservation, ...before }, { ...emptyObservation, ...after }, activeAddress).length > 0;
+  const nodes = Object.entries(now.nodes).map(([address, node]) => {
+    const before = baseline.nodes[address];
+    const isDisturbed =
+      before !== undefined &&
+      disturbs(
+        { ...emptyObservation, nodes: { [address]: before } },
+        { ...emptyObservation, nodes: { [address]: node } },
+      );
+    return [address, isDisturbed ? before : withLastKnownValues(before, node)] as const;
+  });
+  const isQuorumDisturbed = disturbs(
+    { ...emptyObservation, voters: baseline.voters },
+    { ...emptyObservation, voters: now.voters },
+  );
+  return {
+    nodes: Object.fromEntries(nodes),
+    voters: isQuorumDisturbed ? baseline.voters : (now.voters ?? baseline.voters),
+  };
+}
+
+/** Resets the baseline of a node that the run has finished with to its current state. */
+function withNodeBaseline(baseline: ClusterObservation, now: ClusterObservation, address: string): ClusterObservation {
+  const node = now.nodes[address];
+  return node ? { ...baseline, nodes: { ...baseline.nodes, [address]: node } } : baseline;
+}
+
+const debounceMs = 250;
+
+/** After no node could be reached, evaluation waits this long so that every node has been read again. */
+const reconnectGraceMs = 30_000;
+
+/** This happens if the only endpoint is the active node, and then says nothing about the other nodes. */
+function isClusterUnreachable({ nodes, trouble }: ClusterState): boolean {
+  return trouble !== null || selectNodes(nodes).every(({ contact }) => contact.state !== 'answering');
+}
+
+/** Returns the node that the run is working on, or null. Changes on that node are never disturbances. */
+function getActiveNodeAddress({ phase, at, plan, action }: RunState): string | null {
+  // A configuration on trial may cut the node off at any time.
+  const isActive = phase === 'working' || phase === 'failed' || action === 'keep';
+  return isActive ? (plan.nodes[at]?.address ?? null) : null;
+}
+
+/** Lists the nodes that the run has shut down or wiped. Their state does not matter. */
+function listNodesTakenOffline({ plan, nodes }: RunState): readonly string[] {
+  const touched = plan.nodes.flatMap(({ address }, index) =>
+    (nodes[index]?.starts ?? 0) > 0 ? [[address, isDownAfterTask(getTaskAt(plan, index))] as const] : [],
+  );
+  // If a node has several steps, the last one counts.
+  return [...new Map(touched)].flatMap(([address, isAway]) => (isAway ? [address] : []));
+}
+
+/** Lists a node's boot markers from before and after each of its steps. */
+function listRunBootMarkers({ plan, nodes }: RunState, address: string): readonly (string | null)[] {
+  const own = nodes.filter((_, index) => plan.nodes[index]?.address === address);
+  return own.flatMap(({ before, seen }) => [before?.bootMarker ?? null, seen?.bootMarker ?? null]);
+}
+
+/**
+ * Masks what the run does on purpose. Nodes that it took offline always count as silent, and its own reboots do not
+ * count as reboots, even if they are noticed late.
+ */
+function withoutExpectedChanges(observation: ClusterObservation, run: RunState): ClusterObservation {
+  const away = listNodesTakenOffline(run);
+  const voters = isQuorumLossAccepted(run) ? null : observation.voters;
+  const nodes = Object.entries(observation.nodes).map(([address, { bootMarker, ...node }]) => {
+    const isOwnBoot = bootMarker !== null && listRunBootMarkers(run, address).includes(bootMarker);
+    const expected = { ...node, bootMarker: isOwnBoot ? 'of the run' : bootMarker };
+    return [address, away.includes(address) ? { ...expected, isSilent: true, stage: null } : expected] as const;
+  });
+  return { ...observation, nodes: Object.fromEntries(nodes), voters };
+}
+
+/**
+ * Reports each disturbance once, until it has gone away. Changes on the active node do not count, nor does an
+ * unreachable cluster during its step. Continuing after a pause accepts the cluster as it is. Returns a function that
+ * ends the watch.
+ */
+export function watchForDisturbances(
+  { cluster }: Pick<HandlerOptions, 'cluster'>,
+  current: () => RunState,
+  onDisturbed: (reasons: readonly string[]) => void,
+): () => void {
+  const observation = (): ClusterObservation => {
+    const state = cluster.getState();
+    return withoutExpectedChanges(observeCluster(selectNodes(state.nodes), selectEtcd(state)), current());
+  };
+  let baseline = observation();
+  let reported: ReadonlySet<string> = new Set();
+  let isPaused = current().phase === 'paused';
+  let lastActive = getActiveNodeAddress(current());
+  let timer: NodeJS.Timeout | null = null;
+  let unreachableAt = Number.NEGATIVE_INFINITY;
+
+  /** Returns how long to wait before observations of the other nodes can be trusted. */
+  function getRemainingGraceMs(): number {
+    if (getActiveNodeAddress(current()) === null) return 0;
+    if (isClusterUnreachable(cluster.getState())) unreachableAt = Date.now();
+    return Math.max(0, unreachableAt + reconnectGraceMs - Date.now());
+  }
+
+  function evaluate(): void {
+    const wait = getRemainingGraceMs();
+    timer = wait > 0 ? setTimeout(evaluate, wait) : null;
+    if (wait > 0) return;
+    const now = observation();
+    const state = current();
+    const active = getActiveNodeAddress(state);
+    const isContinued = isPaused && state.phase !== 'paused';
+    if (isContinued) baseline = now;
+    else if (lastActive !== null && lastActive !== active) baseline = withNodeBaseline(baseline, now, lastActive);
+    isPaused = state.phase === 'paused';
+    lastActive = active;
+    baseline = withoutExpectedChanges(baseline, state);
+    const reasons = listDisturbances(baseline, now, active);
+    baseline = getNextBaseline(baseline, now, active);
+    const fresh = reasons.filter((reason) => !reported.has(reason));
+    reported = new Set(reasons);
+    if (fresh.length > 0) onDisturbed(fresh);
+  }
+
+  const unsubscribe = cluster.subscribe((_, before) => {
+    if (isClusterUnreachable(before)) unreachableAt = Date.now();
+    timer ??= setTimeout(evaluate, debounceMs);
+  });
+  return () => {
+    unsubscribe();
+    clearTimeout(timer ?? undefined);
+  };
+}

@@ -1,0 +1,76 @@
+import { isDeepStrictEqual } from 'node:util';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
+import type { RunNodeObservation, RunState } from '../../domain/run/types.ts';
+import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
+
+/** Watches the node of the current step. */
+interface RunNodeWatcher {
+  /** Observes the node at once and then periodically. An observation in progress is discarded as outdated. */
+  readonly begin: (effect: EffectOfType<'watch'>, before: RunState) => void;
+  /** Observes the node at once, unless an observation is already in progress. */
+  readonly nudge: () => void;
+}
+
+export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
+  const { tools, tasks, state, answer, isStuck } = context;
+  const { handlers, limits, now } = tools;
+  /** The wait starts when this process starts watching, so that unobserved time does not count as silence. */
+  let waited = { ticket: -1, since: now() };
+  let changedAt = now();
+  let wake = (): void => undefined;
+
+  /** An observation that cannot be recorded now is dropped, because the next one will repeat it. */
+  function recordObservation(observation: RunNodeObservation, { address, ticket }: EffectOfType<'watch'>): void {
+    context.onObservation(observation);
+    const previous = getCurrentStep(state())?.own.seen ?? null;
+    if (isStuck() || isDeepStrictEqual(observation, previous)) return;
+    answer({ type: 'observed', address, ticket, observation });
+    changedAt = now();
+  }
+
+  function isTimeUp({ answers }: RunNodeObservation): boolean {
+    if (isStuck() || state().phase !== 'working') return false;
+    const [at, { since }] = [now(), waited];
+    const silentSince = Math.max(since, context.answeredAt() ?? since);
+    if (at - since >= limits.longest || at - silentSince >= limits.silence) return true;
+    // The `quiet` limit applies only to a responding node, because silence has its own limit.
+    const hasEnded = (state().step?.end ?? null) !== null;
+    return hasEnded && answers && at - changedAt >= limits.quiet;
+  }
+
+  function waitForNextPoll(signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        clearTimeout(timer);
+        signal.removeEventListener('abort', end);
+        wake = () => undefined;
+        resolve();
+      };
+      const timer = setTimeout(end, state().phase === 'working' ? limits.look : limits.slowLook);
+      signal.addEventListener('abort', end);
+      wake = end;
+    });
+  }
+
+  return {
+    begin(effect, before) {
+      const { address, ticket } = effect;
+      // A node that is watched again after it has failed gets the full time limit again.
+      const isSameWait = waited.ticket === ticket && before.phase === 'working';
+      if (!isSameWait) waited = { ticket, since: now() };
+      changedAt = now();
+      const node = getCurrentRunNode(state(), address);
+      const isNeeded = (run: RunState): boolean => isStepActive(run, ticket);
+      tasks.begin('watch', isNeeded, async (signal) => {
+        while (!signal.aborted) {
+          const observation = await handlers.observe(state(), node, signal);
+          if (signal.aborted) return;
+          recordObservation(observation, effect);
+          if (isTimeUp(observation)) answer({ type: 'time is up', address, ticket });
+          if (!signal.aborted) await waitForNextPoll(signal);
+        }
+      });
+    },
+    nudge: () => wake(),
+  };
+}

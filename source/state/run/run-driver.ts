@@ -1,0 +1,173 @@
+import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
+import type { RunEvent, RunPlan, RunUserChoice } from '../../domain/run/types.ts';
+import type { AuditLog } from '../audit.ts';
+import {
+  type CurrentRun,
+  type CurrentRunContext,
+  findNewRunBlocker,
+  resumeOrWatchRun,
+  startNewRun,
+  toRunView,
+} from './current-run.ts';
+import type { EffectHandlers } from './effect-handlers.ts';
+import { describeUnfinishedRun } from './find-run.ts';
+import {
+  defaultRunTimings,
+  type RunDependencies,
+  type RunTimings,
+  type StepSupervisorApi,
+  stepSupervisorApi,
+} from './run-tools.ts';
+import type { RunView, RunViewPublisher } from './run-view.ts';
+import type { RunSession } from './session.ts';
+
+function createPublisher(view: () => RunView, intervalMs: number): RunViewPublisher {
+  const listeners = new Set<() => void>();
+  let state: RunView = { kind: 'looking' };
+  let isStopped = false;
+  let timer: NodeJS.Timeout | undefined;
+  const now = (): void => {
+    clearTimeout(timer);
+    timer = undefined;
+    state = view();
+    for (const listener of listeners) listener();
+  };
+  return {
+    getState: () => state,
+    subscribe(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    now,
+    soon() {
+      if (isStopped) return;
+      timer ??= setTimeout(now, intervalMs);
+    },
+    stop() {
+      isStopped = true;
+      clearTimeout(timer);
+      listeners.clear();
+    },
+  };
+}
+
+interface RunDriverOptions {
+  /** This folder holds the journals, locks and reports. */
+  readonly stateFolder: string;
+  readonly handlers: EffectHandlers;
+  readonly stepCommandOf: RunDependencies['stepCommandOf'];
+  readonly audit: AuditLog;
+  /** In read-only mode, nothing is started and unfinished runs are only shown. */
+  readonly isReadOnly: boolean;
+  /** Returns the time in ms since the epoch. */
+  readonly now: () => number;
+  readonly limits?: Partial<RunTimings>;
+  readonly steps?: StepSupervisorApi;
+}
+
+/** Starts, resumes or watches the run of one cluster. */
+export interface RunDriver {
+  getState(): RunView;
+  subscribe(listener: () => void): () => void;
+  /** Resumes the unfinished run of this cluster, or only shows it if another talos-tui holds the lock. */
+  open(clusterId: string): void;
+  /** Returns the reason the run cannot start, or null if it started. */
+  begin(plan: RunPlan): string | null;
+  /** Returns true if the typed text confirms the question with this ticket. */
+  confirm(ticket: number, typed: string): boolean;
+  choose(choice: RunUserChoice): void;
+  pause(): void;
+  resume(): void;
+  /** Returns a sentence that says where the support bundle is, or why there is none. */
+  collectSupport(): Promise<string>;
+  /** Closes an ended run. */
+  dismiss(): void;
+  /** Returns one sentence for each thing that would continue on its own if the program exited now. */
+  leftRunning(): readonly string[];
+  /** Describes this cluster's unfinished run, or returns null. It matches by name while the ID is unknown. */
+  unfinished(clusterName: string, clusterId: string | null): string | null;
+  /** Signals that a node has changed, so that it is observed at once if it is the current node. */
+  nudge(address: string): void;
+  /** Stops watching. Steps that are running on nodes continue on their own. */
+  close(): Promise<void>;
+}
+
+export function createRunDriver(options: RunDriverOptions): RunDriver {
+  const { stateFolder } = options;
+  const limits = { ...defaultRunTimings, ...options.limits };
+  const tools: RunDependencies = { ...options, steps: options.steps ?? stepSupervisorApi, limits };
+  let current: CurrentRun = { kind: 'looking' };
+  const publisher = createPublisher(() => toRunView(current), limits.publish);
+  const support = new AbortController();
+  const hold = (next: CurrentRun): void => {
+    current = next;
+    publisher.now();
+  };
+  const { isReadOnly } = options;
+  const context: CurrentRunContext = { tools, stateFolder, publisher, hold, isReadOnly };
+  const ownSession = (): RunSession | null => (current.kind === 'ours' ? current.session : null);
+
+  /** Dispatches an event for the current node. Returns false if there is no such node. */
+  function dispatchForNode(event: (address: string) => RunEvent): boolean {
+    const session = ownSession();
+    const address = session ? getCurrentStep(session.state())?.node.address : undefined;
+    return session !== null && address !== undefined && session.say(event(address));
+  }
+
+  return {
+    getState: publisher.getState,
+    subscribe: publisher.subscribe,
+    open(clusterId) {
+      if (current.kind !== 'ours' && current.kind !== 'theirs') resumeOrWatchRun(context, clusterId);
+    },
+    begin(plan) {
+      const blocker = isReadOnly ? 'read only: nothing is changed' : findNewRunBlocker(current);
+      if (blocker !== null) return blocker;
+      const before = current;
+      const problem = startNewRun(context, plan);
+      if (problem !== null) {
+        // The run that is in the way is loaded, so that the user can see it.
+        if (before.kind !== 'ours' && before.kind !== 'theirs') resumeOrWatchRun(context, plan.clusterId);
+        return problem;
+      }
+      closeEndedRun(before);
+      return null;
+    },
+    confirm(ticket, typed) {
+      const state = ownSession()?.state();
+      if (state?.phase !== 'confirming' || state.ticket !== ticket) return false;
+      return dispatchForNode((address) => ({ type: 'confirmed', ticket, address, typed }));
+    },
+    choose: (choice) => void dispatchForNode((address) => ({ type: 'chosen', address, choice })),
+    pause: () => void ownSession()?.say({ type: 'paused' }),
+    resume: () => void ownSession()?.say({ type: 'continued' }),
+    async collectSupport() {
+      const state = ownSession()?.state();
+      const node = state && (getCurrentStep(state)?.node ?? state.plan.nodes.at(-1));
+      return node ? options.handlers.collectSupport(node, support.signal) : 'No run yet.';
+    },
+    dismiss() {
+      if ((current.kind !== 'ours' && current.kind !== 'theirs') || findNewRunBlocker(current) !== null) return;
+      closeEndedRun(current);
+      hold({ kind: 'none' });
+    },
+    leftRunning() {
+      const state = ownSession()?.state();
+      return state ? describeRunLeftovers(state) : [];
+    },
+    unfinished: (clusterName, clusterId) => describeUnfinishedRun(stateFolder, clusterName, clusterId),
+    nudge: (address) => ownSession()?.nudge(address),
+    async close() {
+      publisher.stop();
+      support.abort();
+      if (current.kind === 'theirs') current.viewer.close();
+      await ownSession()?.close();
+    },
+  };
+}
+
+function closeEndedRun(current: CurrentRun): void {
+  if (current.kind === 'theirs') current.viewer.close();
+  if (current.kind === 'ours') void current.session.close();
+}

@@ -1,0 +1,270 @@
+import path from 'node:path';
+import { auditOutcomes } from '../../domain/history.ts';
+import { summarizeConfigChange } from '../../domain/run/change-summary.ts';
+import { inferInstalled, isInterruptedInDrain, type ReportedProgress } from '../../domain/run/progress.ts';
+import type { RunEvent, RunPlan, RunPlanNode, StepAttempt, TalosctlExit } from '../../domain/run/types.ts';
+import type { StepState } from '../../run-step/step-state.ts';
+import { openPrivateInput } from '../../talosctl/private-file.ts';
+import { explainError, explainErrorMessage } from '../../text/file-text.ts';
+import { abortableDelay } from '../pause.ts';
+import { followStepOutput, getStepFolder, type StepFollower } from './followed-step.ts';
+import type { RunDependencies } from './run-tools.ts';
+import type { FollowedStep } from './run-view.ts';
+
+interface StepAuditLog {
+  /** @throws AppError if the entry cannot be logged, in which case the step must not run */
+  readonly before: (target: StepTarget, outcome: string) => void;
+  /** Never throws, because the outcome has happened anyway and the journal records it too. */
+  readonly after: (target: StepTarget, outcome: string) => void;
+}
+
+const describeStepEnd = (end: TalosctlExit): string =>
+  end.kind === 'code' ? auditOutcomes.exited(end.code) : 'its result is unknown';
+
+function createStepAuditLog({ audit, handlers }: RunDependencies, plan: RunPlan): StepAuditLog {
+  const before: StepAuditLog['before'] = (target, outcome) => {
+    const { program, endpoint, node, command } = target.step.command;
+    const what = [program, '-e', endpoint, '-n', node, ...command];
+    const summary = summarizeConfigChange(target.node.task ?? plan.task, handlers.changedPaths(target.node));
+    audit.note({ cluster: plan.clusterName, node, what, ...(summary !== undefined && { summary }), outcome });
+  };
+  return {
+    before,
+    after(target, outcome) {
+      try {
+        before(target, outcome);
+      } catch {
+        // The journal records the outcome too.
+      }
+    },
+  };
+}
+
+/** Pairs a step of the run with the node that it acts on. */
+export interface StepTarget {
+  readonly step: StepAttempt;
+  readonly node: RunPlanNode;
+  /** This is when the step started, in ms, or null if it is about to start. */
+  readonly startedAt: number | null;
+  /** Reverts the preparations for a step that never starts. Returns an error message, or null on success. */
+  readonly undo?: () => Promise<string | null>;
+}
+
+/** Controls the single talosctl process that changes a node. */
+export interface StepHandler {
+  /** Starts talosctl under a supervisor. It is called once per ticket, after the confirmation is recorded. */
+  readonly start: (target: StepTarget, signal: AbortSignal) => Promise<void>;
+  /** Records that the step must not start after all. */
+  readonly refuse: (target: StepTarget, reason: string, isDrainFailed?: boolean) => Promise<void>;
+  /** Reattaches to a step of an earlier talos-tui. It never starts anything. */
+  readonly attach: (target: StepTarget, signal: AbortSignal) => Promise<void>;
+  /** Only shows the output of a step that is already known to have ended. */
+  readonly show: (target: StepTarget) => void;
+  /** Stops talosctl at the user's request. Returns an error message, or null on success. */
+  readonly end: (target: StepTarget) => Promise<string | null>;
+  readonly followed: () => FollowedStep | null;
+  /** Returns true if the talosctl of this ticket was found to be running. */
+  readonly isRunning: (ticket: number) => boolean;
+  /** Stops following the output. The step itself continues. */
+  readonly close: () => void;
+}
+
+export interface StepHandlerOptions {
+  readonly tools: RunDependencies;
+  /** This is the path of the journal file. */
+  readonly journal: string;
+  readonly plan: RunPlan;
+  readonly answer: (event: RunEvent) => void;
+  readonly onChange: () => void;
+  /** This is called with the reason the step's state cannot be read, and with null once it can. */
+  readonly onFailure: (message: string | null) => void;
+}
+
+/** If a step ended longer ago than this, its exit was not noticed as it happened. */
+const lateExitThresholdMs = 2000;
+
+/** Reports 'sequence done' once per step, because talosctl may wait on for a node that will never return. */
+function createSequenceReporter(answer: StepHandlerOptions['answer']) {
+  let told: number | null = null;
+  return ({ step: { ticket }, node: { address } }: StepTarget, { isSequenceDone }: ReportedProgress): void => {
+    if (!isSequenceDone || told === ticket) return;
+    told = ticket;
+    answer({ type: 'sequence done', address, ticket });
+  };
+}
+
+/** Follows the output of one step at a time. */
+function createOutputFollower(
+  { tools, journal, onChange }: StepHandlerOptions,
+  reportSequence: ReturnType<typeof createSequenceReporter>,
+) {
+  const { steps, now } = tools;
+  let following: StepFollower | null = null;
+  return {
+    follow(target: StepTarget, onExit: (state: StepState, told: ReportedProgress) => void): void {
+      following?.stop();
+      const { step, node } = target;
+      following = followStepOutput({
+        folder: getStepFolder(journal, step.ticket),
+        step,
+        address: node.address,
+        startedAt: target.startedAt ?? now(),
+        follow: steps.followStep,
+        now,
+        onChange() {
+          const told = following?.step().told;
+          if (told) reportSequence(target, told);
+          onChange();
+        },
+        onExit,
+      });
+      onChange();
+    },
+    followed: (): FollowedStep | null => following?.step() ?? null,
+    stop: (): void => following?.stop(),
+  };
+}
+
+/** A file error names the folder, because "the disk is full" could be mistaken for the node's disk. */
+function explainStartFailure(error: unknown, journal: string): string {
+  const { code, syscall } = error as NodeJS.ErrnoException;
+  const isFileError = typeof code === 'string' && syscall?.startsWith('spawn') !== true;
+  return isFileError ? `${path.dirname(journal)} cannot be written: ${explainError(error)}` : explainError(error);
+}
+
+/** A trial counts from talosctl's exit, which may have happened while no talos-tui was running. */
+function getTimeSinceExit({ steps, now }: RunDependencies, folder: string): { readonly ago?: number } {
+  const endedAt = steps.endOfStep(folder);
+  const ago = endedAt === null ? 0 : Math.round(now() - endedAt);
+  return ago > lateExitThresholdMs ? { ago } : {};
+}
+
+/** @throws Error if the configuration to be sent is not available */
+async function launchStep(
+  { stepCommandOf, steps, handlers }: RunDependencies,
+  target: StepTarget,
+  folder: string,
+): Promise<StepState> {
+  const command = stepCommandOf(target.step.command);
+  if (!command.hasInput) return steps.startStep(folder, command);
+  const text = handlers.configurationFor(target.node);
+  const input = text === null ? null : openPrivateInput(text);
+  if (input === null) throw new Error('the new configuration could not be handed to talosctl');
+  try {
+    return await steps.startStep(folder, command, input.descriptor);
+  } finally {
+    input.close();
+  }
+}
+
+export function createStepHandler(options: StepHandlerOptions): StepHandler {
+  const { tools, journal, plan, answer } = options;
+  const { steps, limits } = tools;
+  const auditLog = createStepAuditLog(tools, plan);
+  let running: number | null = null;
+  const reportSequence = createSequenceReporter(answer);
+  const output = createOutputFollower(options, reportSequence);
+  let isClosed = false;
+
+  const getFolder = ({ step }: StepTarget): string => getStepFolder(journal, step.ticket);
+
+  /** The undo comes first, so that a resumed run repeats it if the program is killed meanwhile. */
+  async function notStarted(target: StepTarget, cause: string, isDrainFailed = false): Promise<void> {
+    const undoError = target.undo ? await target.undo() : null;
+    if (target.undo && isClosed) return;
+    const reason = undoError === null ? cause : `${cause}; ${undoError}`;
+    auditLog.after(target, auditOutcomes.notStarted(reason));
+    const about = { address: target.node.address, ticket: target.step.ticket };
+    answer({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
+  }
+
+  function ended(target: StepTarget, end: TalosctlExit, told: ReportedProgress): void {
+    reportSequence(target, told);
+    auditLog.after(target, describeStepEnd(end));
+    const { ticket, action, command } = target.step;
+    const isLost = isInterruptedInDrain(told, end) && !tools.stepCommandOf(command).isElsewhere;
+    // Errors of other commands may quote a machine configuration.
+    const errors = action === 'upgrade' ? told.problems.map(({ message }) => message) : [];
+    answer({
+      type: 'step ended',
+      address: target.node.address,
+      ticket,
+      end,
+      installed: inferInstalled(told, action, end),
+      ...(isLost && { isLostInDrain: true }),
+      ...(errors.length > 0 && { errors }),
+      ...getTimeSinceExit(tools, getFolder(target)),
+    });
+  }
+
+  /** `isStarted` means the start is in the journal, so the step can no longer count as never started. */
+  function followToEnd(target: StepTarget, isStarted: boolean): void {
+    output.follow(target, (state, told) => {
+      if (state.kind === 'ended') ended(target, state.end, told);
+      else if (state.kind === 'not started' && !isStarted) void notStarted(target, explainErrorMessage(state.reason));
+      else ended(target, { kind: 'unknown' }, told);
+    });
+  }
+
+  /** `isNew` is true if this process has just handed the step to its supervisor. */
+  function adoptStep(target: StepTarget, state: StepState, isNew: boolean): void {
+    if (isClosed) return;
+    const { ticket, isStarted } = target.step;
+    if (state.kind === 'not started' && !isStarted) {
+      void notStarted(target, explainErrorMessage(state.reason));
+      return;
+    }
+    if (state.kind === 'running') running = ticket;
+    const isSure = isNew || (state.kind === 'running' && state.child !== null);
+    if (isSure && !isStarted) answer({ type: 'started', address: target.node.address, ticket });
+    followToEnd(target, isStarted || isSure);
+  }
+
+  /** Retries until the step's state can be read. */
+  async function settle(target: StepTarget, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        adoptStep(target, steps.settleStep(getFolder(target)), false);
+        return options.onFailure(null);
+      } catch (error) {
+        options.onFailure(`cannot read the state of talosctl: ${explainError(error)}`);
+        await abortableDelay(limits.retry, signal);
+      }
+    }
+  }
+
+  return {
+    async start(target, signal) {
+      let state: StepState;
+      try {
+        auditLog.before(target, auditOutcomes.begun);
+        state = await launchStep(tools, target, getFolder(target));
+      } catch (error) {
+        // If the step's folder exists, some process has already handed the step to a supervisor.
+        const isHandedOver = (error as NodeJS.ErrnoException).code === 'EEXIST';
+        if (!isHandedOver) return notStarted(target, explainStartFailure(error, journal));
+        return settle(target, signal);
+      }
+      adoptStep(target, state, true);
+    },
+    refuse: notStarted,
+    attach: settle,
+    show: (target) => output.follow(target, () => undefined),
+    async end(target) {
+      try {
+        auditLog.before(target, 'to be ended, as chosen');
+        const state = await steps.endStep(getFolder(target));
+        const isLeft = state.kind === 'running' || state.kind === 'waiting';
+        return isLeft ? 'talosctl could not be stopped: its process cannot be reached from here' : null;
+      } catch (error) {
+        return `talosctl was not stopped: ${explainError(error)}`;
+      }
+    },
+    followed: output.followed,
+    isRunning: (ticket) => running === ticket,
+    close() {
+      isClosed = true;
+      output.stop();
+    },
+  };
+}

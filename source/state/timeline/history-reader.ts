@@ -1,0 +1,252 @@
+import pLimit from 'p-limit';
+import { formatNameList } from '../../domain/count-text.ts';
+import { getLastValue, getLoadError } from '../../domain/loaded.ts';
+import { isContainerNode, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { findPermissionBlocker, type SessionPermissions } from '../../domain/roles.ts';
+import { parseDmesg } from '../../domain/timeline/boots.ts';
+import {
+  createLogNote,
+  findNewConfigChange,
+  findNewMemoryKills,
+  findPastServiceFailures,
+  findPodNameByUid,
+  listChangedServices,
+  type MachineHistoryContext,
+} from '../../domain/timeline/machine-history.ts';
+import { filterNotesByKind, groupNotesByMachine, type TimelineNote } from '../../domain/timeline/notes.ts';
+import { getCurrentBootNote } from '../../domain/timeline/observe.ts';
+import type { MemoryKill } from '../../domain/timeline/types.ts';
+import type { PartName } from '../../talosctl/tabs/parts.ts';
+import { noSavedLogProblem, savedKernelLogFile } from '../logs/saved-kernel-log.ts';
+import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
+import { emptyTabsState, getPartReading } from '../tabs/tab-store.ts';
+import type { TimelineNoteStore } from './note-store.ts';
+import { canRetainBootLogs, type readBootHistory } from './read-boots.ts';
+
+export interface HistoryReaderOptions extends Omit<ReadTabsOptions, 'signal'> {
+  readonly readBoots: (
+    address: string,
+    options: Parameters<typeof readBootHistory>[2],
+  ) => ReturnType<typeof readBootHistory>;
+}
+
+/** Reads the history that machines keep of themselves, and records it as timeline notes. */
+export interface HistoryReader {
+  /** Returns true if the log file of any of these nodes should be read now. */
+  isLogDue(nodes: readonly NodeRecord[]): boolean;
+  /** Reads the log files that are due. Machines that booted before `bootedSince` are skipped. */
+  readLogs(nodes: readonly NodeRecord[], signal: AbortSignal, bootedSince?: number): Promise<void>;
+  /** Reads what happened in the current boot, on the addresses in `only`, or on all nodes if it is null. */
+  readRecent(
+    nodes: readonly NodeRecord[],
+    only: ReadonlySet<string> | null,
+    allowed: SessionPermissions,
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Describes what could not be read, and why. */
+  missing(nodes: readonly NodeRecord[]): readonly string[];
+}
+
+/** In a larger cluster, logs are read only from machines that have rebooted or changed. */
+const maxSmallClusterNodes = 30;
+/** Talos buffers its log for 15 s, so a boot more recent than this is not in the file yet. */
+const logFlushDelayMs = 20_000;
+const retryDelayMs = 60_000;
+const maxLogReadAttempts = 3;
+/** This is limited because each service costs a process. */
+const maxServiceHistories = 6;
+
+interface ReadRoundContext extends ReadTabsOptions {
+  readonly book: TimelineNoteStore;
+  readonly since: number;
+  /** These maps hold the reason that a read failed, by address. */
+  readonly problems: Readonly<Record<'log' | 'dmesg' | 'config', Map<string, string>>>;
+}
+
+async function readFromMachines<K extends PartName>(
+  targets: readonly MachineHistoryContext[],
+  part: K,
+  words: readonly string[],
+  round: ReadRoundContext,
+) {
+  const nodes = targets.map(({ node }) => node);
+  const states = await readTabs(nodes, [{ part, words }], round);
+  return (round.signal.aborted ? [] : targets).map((one) => {
+    const { loaded } = getPartReading(states.get(one.node.address) ?? emptyTabsState, part, words);
+    return { one, value: getLastValue(loaded), error: getLoadError(loaded) };
+  });
+}
+
+/** The kubelet has a log directory for each pod, so the pod's name can be found without a kubeconfig. */
+async function recordMemoryKills(
+  one: MachineHistoryContext,
+  kills: readonly MemoryKill[],
+  round: ReadRoundContext,
+): Promise<void> {
+  const fresh = findNewMemoryKills(one, kills);
+  const [pods] = fresh.some(({ podUid }) => podUid !== null)
+    ? await readFromMachines([one], 'list', ['/var/log/pods'], round)
+    : [];
+  const directories = pods?.value?.entries.map(({ name }) => name) ?? [];
+  round.book.add(fresh.map((kill) => ({ ...kill, pod: findPodNameByUid(directories, kill.podUid) })));
+}
+
+/** One directory listing covers all machines, whereas reading the log takes two calls for each. */
+async function findMachinesWithoutLog(
+  targets: readonly MachineHistoryContext[],
+  round: ReadRoundContext,
+): Promise<readonly MachineHistoryContext[]> {
+  const candidates = targets.filter(({ boot }) => canRetainBootLogs(boot.version));
+  if (candidates.length < 2) return [];
+  return (await readFromMachines(candidates, 'list', [savedKernelLogFile.directory], round)).flatMap(
+    ({ one, value }) =>
+      value && !value.mayBeIncomplete && !value.entries.some(({ name }) => name.startsWith(savedKernelLogFile.name))
+        ? one
+        : [],
+  );
+}
+
+async function readDmesg(targets: readonly MachineHistoryContext[], round: ReadRoundContext): Promise<void> {
+  for (const { one, value, error } of await readFromMachines(targets, 'kernelLog', [], round)) {
+    if (error) round.problems.dmesg.set(one.node.address, `recent memory kills are unknown: ${error.message}`);
+    else round.problems.dmesg.delete(one.node.address);
+    const current = parseDmesg(value ?? []);
+    const { machine, at } = one.boot;
+    const reset: readonly TimelineNote[] = current.hardware
+      ? [{ kind: 'reset', machine, at, hardware: current.hardware }]
+      : [];
+    round.book.add(reset);
+    await recordMemoryKills(one, current.memoryKills, round);
+  }
+}
+
+async function readConfigChanges(
+  targets: readonly MachineHistoryContext[],
+  allowed: SessionPermissions,
+  round: ReadRoundContext,
+): Promise<void> {
+  const unknown = 'configuration changes made elsewhere are unknown';
+  const refusal = findPermissionBlocker(allowed, 'read secrets');
+  for (const { node } of targets) round.problems.config.delete(node.address);
+  if (refusal !== null) {
+    for (const { node } of targets) round.problems.config.set(node.address, `${unknown}: ${refusal}`);
+    return;
+  }
+  for (const { one, value, error } of await readFromMachines(targets, 'configurationAt', [], round)) {
+    if (error) round.problems.config.set(one.node.address, `${unknown}: ${error.message}`);
+    round.book.add(findNewConfigChange(one, value));
+  }
+}
+
+async function readServiceFailures(targets: readonly MachineHistoryContext[], round: ReadRoundContext): Promise<void> {
+  const changed = targets.flatMap((one) => listChangedServices(one, round.since).map((id) => ({ one, id })));
+  for (const [id, some] of [...Map.groupBy(changed, ({ id }) => id)].slice(0, maxServiceHistories)) {
+    const histories = await readFromMachines(
+      some.map(({ one }) => one),
+      'serviceHistory',
+      [id],
+      round,
+    );
+    for (const { one, value } of histories) round.book.add(findPastServiceFailures(one, id, value?.events ?? []));
+  }
+}
+
+function describeReadProblems(problems: ReadRoundContext['problems'], nodes: readonly NodeRecord[]): readonly string[] {
+  const all = Object.values(problems).flatMap((some) =>
+    nodes.flatMap((node) => (some.has(node.address) ? [{ node, problem: some.get(node.address) }] : [])),
+  );
+  const lines = [...Map.groupBy(all, ({ problem }) => problem)].map(([problem, some]) =>
+    some.length === nodes.length
+      ? `${problem}`
+      : `${formatNameList(some.map(({ node }) => nodeName(node)))}: ${problem}`,
+  );
+  const large = `with more than ${maxSmallClusterNodes} nodes, kernel logs are only read from machines that rebooted or changed`;
+  return nodes.length > maxSmallClusterNodes ? [...lines, large] : lines;
+}
+
+/** `since` is when a live view last watched. Service failures before that are already recorded. */
+export function createHistoryReader(
+  book: TimelineNoteStore,
+  options: HistoryReaderOptions,
+  since: number,
+): HistoryReader {
+  const { now } = options;
+  /** This counts the failed reads of log files, by address and boot. */
+  const tries = new Map<string, { readonly count: number; readonly at: number }>();
+  const problems = {
+    log: new Map<string, string>(),
+    dmesg: new Map<string, string>(),
+    config: new Map<string, string>(),
+  };
+  const createRound = (signal: AbortSignal): ReadRoundContext => ({ ...options, book, since, problems, signal });
+  const tryKey = ({ node, boot }: MachineHistoryContext): string => `${node.address} ${boot.marker}`;
+
+  function listReadable(nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] {
+    const { of } = groupNotesByMachine(book.all(), nodes);
+    return nodes.flatMap((node) => {
+      const notes = of(node);
+      const boot = getCurrentBootNote(node, notes, now());
+      return boot === null ? [] : [{ node, boot, notes, now: now() }];
+    });
+  }
+
+  const hasRebooted = ({ boot, notes }: MachineHistoryContext): boolean =>
+    filterNotesByKind(notes, 'boot').some(({ marker }) => marker !== boot.marker);
+
+  const dueLogs = (nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] =>
+    listReadable(nodes).filter((one) => {
+      const { count = 0, at = 0 } = tries.get(tryKey(one)) ?? {};
+      const isRead = filterNotesByKind(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
+      const shouldRead = !isContainerNode(one.node) && (nodes.length <= maxSmallClusterNodes || hasRebooted(one));
+      return (
+        shouldRead &&
+        !isRead &&
+        count < maxLogReadAttempts &&
+        now() - at >= retryDelayMs &&
+        Math.abs(now() - one.boot.at) >= logFlushDelayMs
+      );
+    });
+
+  async function readLog(one: MachineHistoryContext, isMissing: boolean, signal: AbortSignal): Promise<void> {
+    const { address } = one.node;
+    if (signal.aborted) return;
+    const before = filterNotesByKind(one.notes, 'log').at(-1)?.at;
+    const request = { talosVersion: one.boot.version, signal, ...(before && { since: before }) };
+    const result = isMissing ? noSavedLogProblem : await options.readBoots(address, request);
+    if (signal.aborted) return;
+    if ('problem' in result) {
+      const count = result.kind === 'failed' ? (tries.get(tryKey(one))?.count ?? 0) + 1 : maxLogReadAttempts;
+      tries.set(tryKey(one), { count, at: now() });
+      problems.log.set(address, result.problem);
+      return;
+    }
+    problems.log.delete(address);
+    book.add([createLogNote(one, result.boots)]);
+    await recordMemoryKills(
+      one,
+      result.boots.flatMap(({ memoryKills }) => memoryKills),
+      createRound(signal),
+    );
+  }
+
+  return {
+    isLogDue: (nodes) => dueLogs(nodes).length > 0,
+    async readLogs(nodes, signal, bootedSince = -Infinity) {
+      const due = dueLogs(nodes).filter(({ boot }) => boot.at >= bootedSince);
+      const missing = await findMachinesWithoutLog(due, createRound(signal));
+      await pLimit(2).map(due, (one) => readLog(one, missing.includes(one), signal));
+    },
+    async readRecent(nodes, only, allowed, signal) {
+      const targets = listReadable(nodes).filter(({ node }) => only?.has(node.address) ?? true);
+      const isFew = targets.length <= maxSmallClusterNodes;
+      // A container has the kernel log of its host.
+      const logged = targets.filter(
+        (one) => !isContainerNode(one.node) && (isFew || (hasRebooted(one) && one.boot.at > since)),
+      );
+      await readDmesg(logged.slice(0, maxSmallClusterNodes), createRound(signal));
+      await readConfigChanges(targets, allowed, createRound(signal));
+      await readServiceFailures(targets, createRound(signal));
+    },
+    missing: (nodes) => describeReadProblems(problems, nodes),
+  };
+}

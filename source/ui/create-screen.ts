@@ -1,0 +1,347 @@
+import { type CustomKeysByAction, setCustomKeys, withCustomKeys } from '../domain/custom-keys.ts';
+import { getLastValue } from '../domain/loaded.ts';
+import type { LogArchive } from '../domain/logs/archive.ts';
+import type { LogSource } from '../domain/logs/source.ts';
+import type { ClusterState } from '../state/cluster.ts';
+import { selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
+import { tryOpenActionConfirm } from './actions/commands.ts';
+import { pruneNodeMarks } from './actions/marks.ts';
+import { certificateExpiryNotice, withRenewKeyHint } from './certificate/certificate-page.ts';
+import { noticeLines, pickClusterNotice } from './components/notice.tsx';
+import type { PageSources } from './core/data-sources.ts';
+import { deployPageNames } from './core/page-names.ts';
+import type {
+  ContainerReader,
+  DeploySession,
+  LineExporter,
+  PracticeFaults,
+  Screen,
+  UpgradeSource,
+} from './core/screen.ts';
+import { sortServicesForPane } from './core/services.ts';
+import type { ClusterSource, LogsSource } from './core/stores.tsx';
+import {
+  createViewStore,
+  getCursorIndex,
+  getFocus,
+  type KeyboardFocus,
+  type ViewState,
+  type ViewStore,
+} from './core/view-state.ts';
+import { createDeployAskingPage } from './deploy/commands.ts';
+import { getDialogTextHeight, type LayoutWithInput, layoutScreen, type ScreenLayoutInput } from './format/layout.ts';
+import { countDesiredTableRows, selectNodeAddresses, selectVisibleNodes } from './format/node-rows.ts';
+import { defaultBindings, findBinding } from './keys/keymap.ts';
+import { seekFirstMatch } from './logs/fields.ts';
+import { selectedLineDetailLines } from './logs/log-line.tsx';
+import { filterLogChoices, listLogChoices } from './logs/picker.ts';
+import { createLogReader } from './logs/reader.ts';
+import { createLogSync } from './logs/sync-followed-logs.ts';
+import { buildLogFormat, getLogWindowSize } from './logs/window.ts';
+import { createProblemFollower } from './overview/follow-problems.ts';
+import { isExplainedByOutage, selectPlannedOutage } from './overview/planned-outage.ts';
+import { openPage } from './pages/commands.ts';
+import { createKeyHold } from './pages/key-hold.ts';
+import { getActiveRunNode } from './pages/run-view.ts';
+import { createPlanReader, goToWizardPage } from './pages/upgrade-view.ts';
+import { getRestoreNotice, subscribeToRecovery } from './recovery/commands.ts';
+import { openFaultPicker } from './rehearsal/bindings.ts';
+import { pageDefinitionsByName } from './router/registry.ts';
+import { openNodeConfirmIfReady } from './run/commands.ts';
+import { createUnfinishedNotice, getSoleControlPlaneNotice } from './run/notices.ts';
+import { createPromptGuard, type PromptGuard } from './run/prompt-guard.ts';
+import { quitDialogLines } from './run/quit.ts';
+import { helpDialogLines } from './screens/help.tsx';
+import { buildTabReadRequest } from './tabs/tab-state.ts';
+import { openWizardFromArgs } from './upgrade/commands.ts';
+import { recheckBlockers } from './upgrade/recheck-blockers.ts';
+
+/** Keeps a node selected, marked and open, and its chosen logs followed, when its address changes. */
+function remapMovedAddresses(screen: Screen): void {
+  const { moved, nodes } = screen.cluster();
+  const { selected, marked, node, log } = screen.view.getState();
+  const { picked } = log;
+  const hasMoved = (address: string | null): boolean =>
+    address !== null && nodes.byId[address] === undefined && moved[address] !== undefined;
+  const logAddresses = picked?.map(({ address }) => address) ?? [];
+  if (![selected, node.address, ...marked, ...logAddresses].some(hasMoved)) return;
+  const now = (address: string): string => (hasMoved(address) ? (moved[address] ?? address) : address);
+  screen.view.setState({
+    selected: selected === null ? null : now(selected),
+    marked: marked.map(now),
+    node: node.address === null ? node : { ...node, address: now(node.address) },
+    log: {
+      ...log,
+      picked: picked?.map((source) => ({ ...source, address: now(source.address) })) ?? null,
+    },
+  });
+}
+
+/** A note replaces the key hints in the footer for this long. */
+const getNoteDurationMs = (note: string): number => 4000 + 50 * note.length;
+
+/** Hides each note after a while. A key press hides it earlier. */
+function autoHideNotes({ view, later }: Pick<Screen, 'view' | 'later'>): void {
+  let cancel = (): void => {};
+  view.subscribe(({ note }, before) => {
+    if (note === before.note) return;
+    cancel();
+    cancel = note === null ? () => {} : later(getNoteDurationMs(note), () => view.setState({ note: null }));
+  });
+}
+
+export interface ScreenOptions {
+  readonly cluster: ClusterSource;
+  readonly log: LogsSource;
+  readonly archive: LogArchive;
+  /** This is called when the screen needs different logs. */
+  readonly showLogs: (sources: readonly LogSource[]) => void;
+  readonly readContainers: ContainerReader;
+  readonly exporter: LineExporter;
+  readonly faults: PracticeFaults | null;
+  readonly upgrade: UpgradeSource;
+  readonly sources: PageSources;
+  readonly warnings: readonly string[];
+  /** If this is set, the screen shows a deployment instead of a cluster. */
+  readonly deploy?: DeploySession | null;
+  /** These are the user's custom keys, by action. */
+  readonly keys?: CustomKeysByAction;
+  /** This is the view state saved from the previous session. */
+  readonly start?: Partial<ViewState>;
+  readonly size: () => { readonly columns: number; readonly rows: number };
+  /** Returns the current time in ms since the epoch. */
+  readonly now: () => number;
+  /** Runs a callback once after a delay, and returns a function that cancels it. */
+  readonly later: Screen['later'];
+  readonly refresh: () => void;
+  readonly quit: () => void;
+  readonly suspend: () => void;
+  readonly repaint: () => void;
+  readonly nextTheme: () => string;
+}
+
+/** The callback runs after pending key presses and timers. */
+function scheduleImmediate(callback: () => void): () => void {
+  const immediate = setImmediate(callback);
+  return () => clearImmediate(immediate);
+}
+
+/** The typed text may have a match now that the search has advanced. */
+function handleSearchProgress(screen: Screen): void {
+  screen.view.setState(({ log }) => ({ log: { ...log, scanRevision: log.scanRevision + 1 } }));
+  seekFirstMatch(screen);
+}
+
+function countDialogLines(screen: Screen, columns: number): number {
+  const { dialog } = screen.view.getState();
+  if (dialog === 'help') return helpDialogLines(screen, columns).length;
+  if (dialog === 'line') return selectedLineDetailLines(screen, columns).length;
+  if (dialog === 'quit') return quitDialogLines(screen, columns).length;
+  return 0;
+}
+
+interface LayoutReaderOptions extends Pick<ScreenOptions, 'cluster' | 'size'> {
+  readonly view: ViewStore;
+  readonly notice: (state: ClusterState) => string | null;
+}
+
+function createLayoutReader({ cluster, size, view, notice }: LayoutReaderOptions): () => LayoutWithInput {
+  return () => {
+    const { columns, rows } = size();
+    const state = cluster.getState();
+    const { tableShare, pane, log, filter, sort, filterField } = view.getState();
+    const needs: ScreenLayoutInput = {
+      columns,
+      rows,
+      noticeLines: noticeLines(notice(state), columns).length,
+      nodes: countDesiredTableRows(state.nodes, { filter, sort }, filterField !== null),
+      tableShare,
+      pane,
+      isLogFull: log.isFull,
+    };
+    return { ...layoutScreen(needs), needs };
+  };
+}
+
+/** Opens the page that the command line asked for, if any. */
+function openInitialPage(screen: Screen): void {
+  const { commandLine } = screen.upgrade;
+  if (!commandLine) return;
+  openWizardFromArgs(screen, commandLine);
+  // A practice upgrade starts with the list of faults.
+  openFaultPicker(screen);
+}
+
+/** Updates the prompt guard, the marks and the followed logs after every change. */
+function subscribeToChanges(screen: Screen, { cluster, upgrade, sources, later }: ScreenOptions): PromptGuard {
+  const { view, syncLogs } = screen;
+  const guard = createPromptGuard({
+    view,
+    run: upgrade.run,
+    actions: sources.actions,
+    later,
+    onFound: () => goToWizardPage(screen, 'run'),
+    openField: { run: () => openNodeConfirmIfReady(screen), action: () => tryOpenActionConfirm(screen) },
+  });
+  const follow = () => {
+    guard.sync();
+    syncLogs();
+    sources.tabs.want(buildTabReadRequest(screen));
+  };
+  view.subscribe(follow);
+  upgrade.run.subscribe(follow);
+  sources.actions.subscribe(follow);
+  cluster.subscribe(() => {
+    remapMovedAddresses(screen);
+    pruneNodeMarks(screen);
+    syncLogs();
+  });
+  syncLogs();
+  return guard;
+}
+
+/** Applies the user's custom keys, and keeps the bindings for either the deployment or the cluster screen. */
+function buildKeyBindings(keys: CustomKeysByAction, isDeploy: boolean): Pick<Screen, 'bindings' | 'bindingOf'> {
+  setCustomKeys(keys);
+  const own = withCustomKeys(defaultBindings, keys);
+  // The help dialog opens on both screens.
+  const isOnThisScreen = (focusName: KeyboardFocus): boolean =>
+    focusName === 'dialog' || deployPageNames.some((page) => page === focusName) === isDeploy;
+  return {
+    bindings: own.filter(({ focus }) => focus.some(isOnThisScreen)),
+    bindingOf(key, focus) {
+      const defaultBinding = findBinding(key, focus);
+      return defaultBinding && own[defaultBindings.indexOf(defaultBinding)];
+    },
+  };
+}
+
+/** Redraws the screen whenever the deployment changes, and opens the page for its current stage. */
+function followDeployment(screen: Screen, { source: { store } }: DeploySession): ReturnType<typeof createKeyHold> {
+  const questions = createKeyHold(createDeployAskingPage(screen), screen.later);
+  screen.view.subscribe(questions.settle);
+  store.subscribe(() => screen.view.setState({}));
+  openPage(screen, store.getState().record === null ? 'deploy-machines' : 'deploy-run');
+  return questions;
+}
+
+const listMatchingLogChoices = (
+  { nodes }: ClusterState,
+  selected: string | null,
+  { picker, marked }: Pick<ViewState, 'picker' | 'marked'>,
+) => filterLogChoices(listLogChoices(selectNodes(nodes), selected, picker.containers, marked), picker.query.text);
+
+/** The reader returns the most important notice to show above the nodes. */
+function createNoticeReader(
+  { warnings, upgrade, sources }: ScreenOptions,
+  view: Screen['view'],
+  unfinished: ReturnType<typeof createUnfinishedNotice>,
+): LayoutReaderOptions['notice'] {
+  return (state) => {
+    const focus = getFocus(view.getState());
+    const expiring = certificateExpiryNotice(state, focus);
+    const all = expiring === null ? warnings : [expiring, ...warnings];
+    const outageText =
+      getSoleControlPlaneNotice(upgrade.run.getState(), state) ?? getRestoreNotice(sources.recovery.getState().session);
+    const { sort, filter } = view.getState();
+    const byOrder = sort.column === 'health' && !sort.reversed ? null : 'order';
+    const hiddenBy = focus !== 'table' ? null : filter === '' ? byOrder : 'filter';
+    const isPlanned = isExplainedByOutage(state, selectPlannedOutage(upgrade.run.getState()));
+    return pickClusterNotice(withRenewKeyHint(state, focus), all, unfinished(state), outageText, hiddenBy, isPlanned);
+  };
+}
+
+/** Builds the object that the key handlers act on. */
+export function createScreen(options: ScreenOptions): Screen {
+  const { cluster, log, archive, faults, upgrade, size, readContainers, exporter, now, later } = options;
+  const { keys = {}, start = {}, deploy = null } = options;
+  const view = createViewStore();
+  view.setState((state) => ({ ...start, upgrade: { ...state.upgrade, choices: upgrade.defaults } }));
+  const getPlan = createPlanReader(cluster, upgrade);
+  const unfinished = createUnfinishedNotice({
+    run: upgrade.run,
+    clusterId: () => getLastValue(upgrade.survey.getState().cluster.clusterId),
+    hasKey: () => getFocus(view.getState()) === 'table',
+    now,
+  });
+  const notice = deploy ? () => null : createNoticeReader(options, view, unfinished);
+  const shown = () => selectVisibleNodes(cluster.getState().nodes, view.getState());
+  const shownIds = () => selectNodeAddresses(shown());
+  const selectedNode = () => shown()[getCursorIndex(shownIds(), view.getState().selected)];
+
+  function shownServices() {
+    const node = selectedNode();
+    const services = node ? getLastValue(node.facts.services) : null;
+    return services ? sortServicesForPane(services) : [];
+  }
+
+  const layout = createLayoutReader({ cluster, view, size, notice });
+  const problems = createProblemFollower(view, cluster.getState);
+  cluster.subscribe(problems.follow);
+  const syncLogs = createLogSync({
+    view,
+    otherLog: problems.otherLog,
+    isLogShown: () => layout().log > 0,
+    selectedNode,
+    shownServices,
+    runNode: () => {
+      const focus = getFocus(view.getState());
+      return focus === 'run' ? (getActiveRunNode(upgrade.run.getState())?.address ?? null) : null;
+    },
+    showLogs: options.showLogs,
+  });
+  const nodeName = (address: string) => selectNodeNameLookup(cluster.getState())(address);
+
+  function logSize() {
+    const { log: rows, needs } = layout();
+    const { log: logView } = view.getState();
+    const names = { nodeNames: nodeName, clock: cluster.getState().clock };
+    return getLogWindowSize(buildLogFormat(log.getState(), logView, { columns: needs.columns, rows }, names));
+  }
+
+  const screen: Screen = {
+    view,
+    faults,
+    deploy,
+    shownIds,
+    selectedId: () => selectedNode()?.address ?? null,
+    shownServices,
+    log: log.getState,
+    reader: createLogReader({
+      archive,
+      now: () => performance.now(),
+      later: scheduleImmediate,
+      onObserved: () => handleSearchProgress(screen),
+    }),
+    logSize,
+    choices: () => listMatchingLogChoices(cluster.getState(), selectedNode()?.address ?? null, view.getState()),
+    readContainers,
+    exporter,
+    nodeName,
+    ...buildKeyBindings(keys, deploy !== null),
+    cluster: cluster.getState,
+    upgrade,
+    sources: options.sources,
+    plan: () => getPlan(view.getState().upgrade),
+    notice,
+    now,
+    later,
+    shouldDropKey: () => guard.drops() || questions.drops(),
+    onPageClosed: (page) => pageDefinitionsByName[page].onClose?.(screen),
+    showNote: (note) => view.setState({ note }),
+    layout,
+    dialogOverflow: () => Math.max(0, countDialogLines(screen, size().columns) - getDialogTextHeight(layout().page)),
+    syncLogs,
+    refresh: options.refresh,
+    quit: options.quit,
+    suspend: options.suspend,
+    repaint: options.repaint,
+    nextTheme: options.nextTheme,
+  };
+  autoHideNotes(screen);
+  recheckBlockers(screen);
+  const guard = subscribeToChanges(screen, options);
+  const questions = deploy ? followDeployment(screen, deploy) : subscribeToRecovery(screen);
+  openInitialPage(screen);
+  return screen;
+}

@@ -1,0 +1,160 @@
+import { parseBootTime } from '../../domain/age.ts';
+import { getHealthSeverity } from '../../domain/health.ts';
+import type { NodeInventory } from '../../domain/inventory.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import { getBootMarker, getHostname, getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { compareNames, sortByKey } from '../../domain/order.ts';
+import { getMemoryPercent } from '../../domain/smoothing.ts';
+import { compareVersions } from '../../domain/versions.ts';
+import { memoize, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
+import { healthText, roleText } from './cells.ts';
+
+/** The table sorts by one of these columns. `listed` is the order of the inventory. */
+export type SortColumn = 'listed' | 'health' | 'name' | 'talos' | 'cpu' | 'memory' | 'uptime';
+
+export interface NodeSort {
+  readonly column: SortColumn;
+  /** This is true for the opposite of the column's default direction. */
+  readonly reversed: boolean;
+}
+
+export const inventoryOrderSort: NodeSort = { column: 'listed', reversed: false };
+
+interface SortRule {
+  /** This is the label, e.g. "by health". */
+  readonly words: string;
+  /** This is true if the largest (or most severe) value comes first by default. */
+  readonly largestFirst: boolean;
+  readonly order: (nodes: readonly NodeRecord[], descending: boolean) => readonly NodeRecord[];
+}
+
+function createSortRule<K>(
+  words: string,
+  first: 'largest' | 'smallest',
+  keyOf: (node: NodeRecord) => K | null,
+  compare: (a: K, b: K) => number,
+): SortRule {
+  return {
+    words,
+    largestFirst: first === 'largest',
+    order: (nodes, descending) => sortByKey(nodes, keyOf, compare, descending),
+  };
+}
+
+const compareNumbers = (a: number, b: number): number => a - b;
+
+function getUptimeSortKey(node: NodeRecord): number | null {
+  const booted = parseBootTime(getBootMarker(node));
+  return booted === null ? null : -booted;
+}
+
+/** The sort key cycles through these in order. Loads are compared as displayed, so that rows do not keep moving. */
+const sortRulesByColumn: Readonly<Record<SortColumn, SortRule>> = {
+  listed: {
+    words: 'as listed',
+    largestFirst: false,
+    order: (nodes, descending) => (descending ? nodes.toReversed() : nodes),
+  },
+  health: createSortRule(
+    'by health',
+    'largest',
+    (node) => getHealthSeverity(selectNodeVerdict(node).health),
+    compareNumbers,
+  ),
+  name: createSortRule('by name', 'smallest', (node) => getHostname(node) ?? node.address, compareNames),
+  talos: createSortRule(
+    'by Talos version',
+    'smallest',
+    (node) => getLastValue(node.facts.version)?.talosVersion ?? null,
+    compareVersions,
+  ),
+  cpu: createSortRule('by CPU', 'largest', (node) => node.shown.cpuPercent, compareNumbers),
+  memory: createSortRule(
+    'by memory',
+    'largest',
+    ({ shown }) => (shown.memory === null ? null : getMemoryPercent(shown.memory)),
+    compareNumbers,
+  ),
+  // Recently booted nodes come first, because users look for those.
+  uptime: createSortRule('by uptime', 'smallest', getUptimeSortKey, compareNumbers),
+};
+
+const sortColumns = Object.keys(sortRulesByColumn) as readonly SortColumn[];
+
+export function isNodeSort(value: unknown): value is NodeSort {
+  const { column, reversed } = (value ?? {}) as Partial<Record<keyof NodeSort, unknown>>;
+  return sortColumns.some((name) => name === column) && typeof reversed === 'boolean';
+}
+
+export function cycleSortColumn({ column }: NodeSort): NodeSort {
+  const next = sortColumns[(sortColumns.indexOf(column) + 1) % sortColumns.length] ?? 'listed';
+  return { column: next, reversed: false };
+}
+
+export function reverseSort({ column, reversed }: NodeSort): NodeSort {
+  return { column, reversed: !reversed };
+}
+
+/** Returns e.g. "by health, reversed", or null for the order of the inventory. */
+export function describeSort({ column, reversed }: NodeSort): string | null {
+  if (column === 'listed' && !reversed) return null;
+  return `${sortRulesByColumn[column].words}${reversed ? ', reversed' : ''}`;
+}
+
+/** The arrow follows the heading of the sort column: ▼ for largest first, ▲ for smallest first. */
+export function getSortArrow({ column, reversed }: NodeSort): string {
+  return sortRulesByColumn[column].largestFirst !== reversed ? '▼' : '▲';
+}
+
+export function sortNodes(nodes: readonly NodeRecord[], { column, reversed }: NodeSort): readonly NodeRecord[] {
+  const { order, largestFirst } = sortRulesByColumn[column];
+  return order(nodes, largestFirst !== reversed);
+}
+
+export interface FilterAndSort {
+  readonly filter: string;
+  readonly sort: NodeSort;
+}
+
+const getSearchableText = memoize((node: NodeRecord): string => {
+  const { health, reasons } = selectNodeVerdict(node);
+  const name = getHostname(node) ?? '';
+  const words = [name, node.address, roleText(getNodeRole(node)), health, healthText(node), ...reasons];
+  return words.join(' ').toLowerCase();
+});
+
+function filterNodes(nodes: readonly NodeRecord[], filter: string): readonly NodeRecord[] {
+  const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
+  if (words.length === 0) return nodes;
+  return nodes.filter((node) => {
+    const text = getSearchableText(node);
+    return words.every((word) => text.includes(word));
+  });
+}
+
+/** The last result is cached because every key press reads it again, usually unchanged. */
+const visibleNodesCache = new WeakMap<NodeInventory, FilterAndSort & { readonly shown: readonly NodeRecord[] }>();
+
+/** Returns the table's nodes in order. A node's text must contain every word of the filter. */
+export function selectVisibleNodes(nodes: NodeInventory, { filter, sort }: FilterAndSort): readonly NodeRecord[] {
+  const last = visibleNodesCache.get(nodes);
+  if (last?.filter === filter && last.sort === sort) return last.shown;
+  const shown = sortNodes(filterNodes(selectNodes(nodes), filter), sort);
+  visibleNodesCache.set(nodes, { filter, sort, shown });
+  return shown;
+}
+
+/** A filtered table grows by this many rows at once, so that the panes seldom move when a node starts to match. */
+const tableGrowthStep = 5;
+
+/** While the user types a filter, the table keeps space for all nodes. */
+export function countDesiredTableRows(nodes: NodeInventory, choice: FilterAndSort, isTyping: boolean): number {
+  if (choice.filter === '' || isTyping) return nodes.ids.length;
+  const steps = Math.max(1, Math.ceil(selectVisibleNodes(nodes, choice).length / tableGrowthStep));
+  return Math.min(nodes.ids.length, steps * tableGrowthStep);
+}
+
+/** Returns the same array for the same list of nodes. */
+export const selectNodeAddresses = memoize((shown: readonly NodeRecord[]): readonly string[] =>
+  shown.map(({ address }) => address),
+);

@@ -1,0 +1,118 @@
+import { listAvailableChoices } from '../../domain/run/choices.ts';
+import type { RunView } from '../../state/run/run-view.ts';
+import { createActionAskingPage } from '../actions/action-view.ts';
+import type { ActionsSource } from '../core/data-sources.ts';
+import { isWizardPage } from '../core/page-names.ts';
+import { initialPageViewState, type PageField, type RunPageState } from '../core/page-states.ts';
+import type { RunSource } from '../core/screen.ts';
+import { getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
+import { createKeyHold, type PromptPageAdapter } from '../pages/key-hold.ts';
+import { getRunPageName, hasRun, isConfirmedChoice } from '../pages/run-view.ts';
+
+export interface PromptGuardOptions {
+  readonly view: ViewStore;
+  readonly run: Pick<RunSource, 'getState'>;
+  readonly actions: Pick<ActionsSource, 'getState'>;
+  /** Runs a callback once after a delay, and returns a function that cancels it. */
+  readonly later: (ms: number, callback: () => void) => () => void;
+  /** This is called to show the run page if a run appears while the wizard is open. */
+  readonly onFound: () => void;
+  /** Each function opens the confirmation field, if the prompt can be answered from here. */
+  readonly openField: Readonly<Record<'run' | 'action', () => void>>;
+}
+
+/** Protects prompts from keys that were typed before the prompt appeared. */
+export interface PromptGuard {
+  /** Call this after every change to the view, the run or an action. */
+  sync(): void;
+  /** Returns true if the current key must be dropped. Each dropped key restarts the waiting time. */
+  drops(): boolean;
+}
+
+function getVisiblePromptTicket(state: ViewState, view: RunView): number | null {
+  if (getFocus(state) !== 'run' || view.kind !== 'ours') return null;
+  const { phase, asked, ticket } = view.run.state;
+  return phase === 'confirming' && asked !== null ? ticket : null;
+}
+
+function isFieldStillRelevant({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
+  if (view.kind !== 'ours') return false;
+  return isConfirmedChoice(kind) ? listAvailableChoices(view.run.state).includes(kind) : ticket === question;
+}
+
+/** Returns true if the wizard is open and the user is neither typing nor reading a sheet there. */
+function isWizardIdle({ pages, pageViews }: ViewState): boolean {
+  const open = pages.filter(isWizardPage);
+  return open.length === 1 && open.every((page) => !pageViews[page]?.field);
+}
+
+/** Adapts the run page to the interface that `createKeyHold` needs. */
+function createRunPromptAdapter(
+  view: ViewStore,
+  run: Pick<RunSource, 'getState'>,
+  openField: () => void,
+): PromptPageAdapter {
+  const getRunView = (): RunPageState => view.getState().upgrade.run;
+
+  return {
+    question: () => getVisiblePromptTicket(view.getState(), run.getState()),
+    asked: () => ({ question: getRunView().question, isHeld: getRunView().isHeld }),
+    isFieldObsolete: (question) => {
+      const field = view.getState().pageViews.run?.field ?? null;
+      return field !== null && !isFieldStillRelevant(field, run.getState(), question);
+    },
+    isHere: () => ['run', 'report'].includes(getFocus(view.getState())),
+    change: (asked) => view.setState(({ upgrade }) => ({ upgrade: { ...upgrade, run: { ...upgrade.run, ...asked } } })),
+    dropField: () =>
+      view.setState(({ pageViews }) => ({
+        note: 'the run has moved on; the question is no longer open',
+        pageViews: { ...pageViews, run: initialPageViewState },
+      })),
+    openField,
+  };
+}
+
+export function createPromptGuard({ view, run, actions, later, onFound, openField }: PromptGuardOptions): PromptGuard {
+  const silences = [
+    createKeyHold(createRunPromptAdapter(view, run, openField.run), later),
+    createKeyHold(createActionAskingPage(view, actions, openField.action), later),
+  ];
+  let hadRun = hasRun(run.getState());
+
+  /** Swaps the run page for the report page once the run has ended, or back for a new run. */
+  function settleReport(runView: RunView): void {
+    const expectedPage = getRunPageName(runView);
+    const other = expectedPage === 'run' ? 'report' : 'run';
+    const { pages, pageViews } = view.getState();
+    if (!pages.includes(other)) return;
+    view.setState({
+      pages: pages.map((page) => (page === other ? expectedPage : page)),
+      pageViews: { ...pageViews, report: initialPageViewState },
+    });
+  }
+
+  function settle(runView: RunView): void {
+    for (const silence of silences) silence.settle();
+    settleReport(runView);
+    const hasRunAppeared = hasRun(runView) && !hadRun;
+    hadRun = hasRun(runView);
+    if (!hasRunAppeared || !isWizardIdle(view.getState())) return;
+    onFound();
+    settle(runView);
+  }
+
+  let isSettling = false;
+  return {
+    sync: () => {
+      // The guard's own changes to the view also trigger this function.
+      if (isSettling) return;
+      isSettling = true;
+      try {
+        settle(run.getState());
+      } finally {
+        isSettling = false;
+      }
+    },
+    drops: () => silences.some((silence) => silence.drops()),
+  };
+}

@@ -1,0 +1,99 @@
+import { formatNameList } from '../../domain/count-text.ts';
+import { displayWidth } from '../../text/width.ts';
+import { blankLine, type Line, span, toLine, wrapHanging } from './lines.ts';
+
+/** Matches the flags that are the same in every command, with their values, which may be quoted. */
+const connectionFlagPattern = / --(?:talosconfig|context) (?:'[^']*'|[^\s'])+/g;
+const hashPattern = /\b[0-9a-f]{64}\b/g;
+const dimmedPartPattern = new RegExp(`(${connectionFlagPattern.source}|${hashPattern.source})`);
+
+/** Connection flags and hashes are dimmed because nobody needs to read them twice. */
+export const dimFlagsAndHashes = (line: Line): Line =>
+  line.flatMap(({ text, tone }) =>
+    text.split(dimmedPartPattern).flatMap((part, index) => (part ? span(part, index % 2 === 1 ? 'dim' : tone) : [])),
+  );
+
+const [first, further] = [3, 7];
+
+/** Wraps the whole command. A flag stays on one line with its value if both fit. */
+export function fullCommandLines(command: string, columns: number): readonly Line[] {
+  const rows: string[] = [];
+  const parts = command
+    .split(/ (?=--)/)
+    .flatMap((part) => (further + displayWidth(part) < columns ? part : part.split(/ (?=-e \S+ -n \S+$)/)));
+  for (const part of parts) {
+    const joined = `${rows.at(-1)} ${part}`;
+    if (rows.length > 0 && further + displayWidth(joined) < columns) rows[rows.length - 1] = joined;
+    else rows.push(part);
+  }
+  return rows
+    .flatMap((row, index) => wrapHanging(' '.repeat(index === 0 ? first : further), row, columns, 'plain', further))
+    .map(dimFlagsAndHashes);
+}
+
+export interface PlannedStepText {
+  readonly title: string;
+  readonly notes?: readonly string[];
+  readonly commands: readonly string[];
+}
+
+/**
+ * Returns the connection flags that all commands share. In an ssh command they are part of a quoted script and must
+ * stay.
+ */
+function findSharedFlags(commands: readonly string[]): readonly string[] {
+  if (commands.length < 2 || commands.some((command) => command.startsWith('ssh '))) return [];
+  const [own = [], ...others] = commands.map(
+    (command): readonly string[] => command.match(connectionFlagPattern) ?? [],
+  );
+  return own.filter((flag) => others.every((flags) => flags.includes(flag)));
+}
+
+const shortenHash = (whole: string): string => `${whole.slice(0, 8)}…`;
+
+const nodeFlagPattern = / -n ([\w.:-]+)/;
+/** If at least this many commands differ only in their node, one is shown, followed by a list of the other nodes. */
+const minCommandsToGroup = 4;
+
+function groupedCommandLines(commands: readonly string[], columns: number): readonly Line[] {
+  const groups: string[][] = [];
+  for (const command of commands) {
+    const last = groups.at(-1);
+    if (last?.[0]?.replace(nodeFlagPattern, '') === command.replace(nodeFlagPattern, '')) last.push(command);
+    else groups.push([command]);
+  }
+  return groups.flatMap(([command = '', ...others]) => {
+    const nodes = others.flatMap((one) => nodeFlagPattern.exec(one)?.[1] ?? []);
+    if (nodes.length + 1 < minCommandsToGroup)
+      return [command, ...others].flatMap((one) => fullCommandLines(one, columns));
+    const same = `the same command for ${formatNameList(nodes)}`;
+    return [...fullCommandLines(command, columns), ...wrapHanging(' '.repeat(first), same, columns, 'dim', further)];
+  });
+}
+
+/** Shows steps with their commands. Flags and hashes that would repeat on every line are listed once, at the end. */
+export function plannedStepLines(steps: readonly PlannedStepText[], columns: number): readonly Line[] {
+  const all = steps.flatMap(({ commands }) => commands);
+  const flags = findSharedFlags(all);
+  const allHashes = [...new Set(all.flatMap((command) => command.match(hashPattern) ?? []))];
+  // Hashes are not shortened if two have the same prefix, because they would look identical.
+  const hashes = new Set(allHashes.map(shortenHash)).size === allHashes.length ? allHashes : [];
+  const shorten = (command: string): string =>
+    command
+      .replace(connectionFlagPattern, (flag) => (flags.includes(flag) ? '' : flag))
+      .replace(hashPattern, (one) => (hashes.includes(one) ? shortenHash(one) : one));
+  const legend = [
+    ...(flags.length === 0 ? [] : [`Every command also has${flags.join('')}`]),
+    ...hashes.map((one) => `${shortenHash(one)} is ${one}`),
+  ];
+  return [
+    ...steps.flatMap(({ title, notes = [], commands }) => [
+      ...wrapHanging(' ', title, columns, 'bold'),
+      ...notes.flatMap((note) => wrapHanging('   ', note, columns, 'dim')),
+      ...groupedCommandLines(commands.map(shorten), columns),
+      blankLine,
+    ]),
+    ...(legend.length === 0 ? [] : [toLine(' Shortened above:', 'dim')]),
+    ...legend.flatMap((text) => wrapHanging(' ', text, columns, 'dim')),
+  ];
+}

@@ -1,0 +1,40 @@
+import { formatNameList } from '../../domain/count-text.ts';
+import { dayMs, minuteMs } from '../../domain/duration.ts';
+import { formatLogDateTime } from '../../domain/logs/times.ts';
+import type { TimelineEntry } from '../../domain/timeline/types.ts';
+
+const weekdayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
+
+/** Formats the time in the local time zone, e.g. "2026-11-23 04:58". */
+export const formatDateAndTime = (at: number): string => formatLogDateTime(at, 'local').slice(0, 16);
+
+/** Returns "04:58" for today, "Mon 04:58" for the last six days, and "11-23 04:58" before that. */
+export function formatDayAndTime(at: number, now: number): string {
+  const text = formatDateAndTime(at);
+  if (text.slice(0, 10) === formatDateAndTime(now).slice(0, 10)) return text.slice(11);
+  return now - at < 6 * dayMs ? `${weekdayNames[new Date(at).getDay()]} ${text.slice(11)}` : text.slice(5);
+}
+
+/** Returns "04:58" for the last 24 hours, "Mon" for the last six days, and "11-23" before that. */
+export function formatDayOrTime(at: number, now: number): string {
+  const text = formatDayAndTime(at, now);
+  return now - at < dayMs ? text.slice(-5) : text.replace(/ .*/, '');
+}
+
+/** Adds "by" if the event may have happened much earlier, while the cluster was not being watched. */
+export const formatEntryTime = ({ at, notBefore = at }: TimelineEntry, format: (at: number) => string): string =>
+  `${at - notBefore > 10 * minuteMs ? 'by ' : ''}${format(at)}`;
+
+export const timelineEntryGlyph = ({ kind, gravity }: TimelineEntry): string =>
+  kind === 'unwatched' ? '·' : { bad: '✖', warning: '▲', calm: '●' }[gravity];
+
+/** Names the entry's nodes. The text is empty if the entry is about the whole cluster. */
+export const entrySubjectText = ({ nodes }: TimelineEntry): string =>
+  nodes.length > 2 ? `${nodes.length} nodes` : formatNameList(nodes.map(({ name }) => name));
+
+export const timelineEntryText = ({ text, isOngoing, kind }: TimelineEntry): string =>
+  isOngoing && kind !== 'unwatched' ? `${text} (ongoing)` : text;
+
+/** Returns true if the entry is ongoing or extends past this time. */
+export const isActiveSince = ({ at, endedAt, isOngoing }: TimelineEntry, since: number): boolean =>
+  isOngoing || (endedAt ?? at) > since;

@@ -1,0 +1,115 @@
+import { describe, expect, it } from 'vitest';
+import { readArguments } from '../../../source/commands/arguments.ts';
+import type { LogsRequest } from '../../../source/commands/logs/command.ts';
+import { type LogsQuery, parseLogsQuery, shouldHideApiRequests } from '../../../source/commands/logs/query.ts';
+import { matchesSearch } from '../../../source/domain/logs/filter.ts';
+import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { AppError } from '../../../source/text/errors.ts';
+
+const now = Date.UTC(2026, 10, 23, 4, 48, 21);
+
+function wanted(...argv: readonly string[]): LogsQuery {
+  return parseLogsQuery(readArguments(['logs', ...argv]).request as LogsRequest, now);
+}
+
+describe('what is to be printed', () => {
+  it('is everything that was chosen, each once', () => {
+    expect(wanted('-s', 'etcd,kubelet', '-s', 'etcd', '--dmesg', '--events', '-k', 'kube-system/x')).toMatchObject({
+      services: ['etcd', 'kubelet'],
+      containers: ['kube-system/x'],
+      kernel: true,
+      events: true,
+      since: null,
+      tail: null,
+      follow: false,
+    });
+  });
+
+  it('is only the previous boot with --previous', () => {
+    expect(wanted('--dmesg', '--previous')).toMatchObject({ kernel: false, previous: true });
+    expect(() => wanted('--previous', '-f')).toThrow('--follow');
+    expect(() => wanted('--previous', '-s', 'etcd')).toThrow('only kernel messages');
+  });
+
+  it('is the container of a static pod that was taken for a service', () => {
+    expect(wanted('-s', 'etcd,kube-apiserver')).toMatchObject({
+      services: ['etcd'],
+      containers: ['kube-apiserver'],
+    });
+  });
+
+  it.each([
+    ['10m', now - 600_000],
+    ['-10m', now - 600_000],
+    ['10min', now - 600_000],
+    ['2 hours30mins', now - 9_000_000],
+    ['1 Day', now - 86_400_000],
+    ['2026-11-23T04:00Z', Date.UTC(2026, 10, 23, 4)],
+  ])('--since %s is a time', (text, since) => {
+    expect(wanted('--since', text).since).toBe(since);
+    expect(wanted('--until', text)).toMatchObject({ since: null, until: since });
+  });
+
+  it.each([
+    ['debug', 1],
+    ['info', 2],
+    ['warn', 3],
+    ['warning', 3],
+    ['error', 4],
+    ['fatal', 5],
+    ['d', 1],
+    ['I', 2],
+    ['w', 3],
+    ['E', 4],
+    ['f', 5],
+  ])('--level %s keeps from %i on', (text, level) => {
+    expect(wanted('--level', text).test.level).toBe(level);
+  });
+
+  it('--grep is a regular expression whose small letters match capitals', () => {
+    const { scan } = wanted('--grep', 'time(d)? out|/var/').test;
+    if (!scan) throw new Error('nothing is looked for');
+    expect(['Timed OUT', 'in /var/lib', 'timed in'].map((line) => matchesSearch(scan, line))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+
+  it.each([
+    [['--grep', '('], '--grep: invalid regular expression: unterminated group'],
+    [['--grep', '(?=a)'], '--grep: look-around and back-references'],
+    [['--level', 'loud'], '--level "loud"; use debug, info, warning, error, fatal'],
+    [['--level', ' '], '--level ""; use debug'],
+    [
+      ['--since', '10moons'],
+      '--since: "10moons" is not a time; use e.g. 10m, 2h30m, 1d (ago), 04:20, 2026-11-23 04:20',
+    ],
+    [['--until', ''], '--until: "" is not a time'],
+    [['--since', '1h', '--until', '2h'], '--since must be earlier than --until'],
+    [['--until', '2h', '-f'], '--until does not work with --follow'],
+    [['--tail', 'all'], '--tail needs a number of lines'],
+    [['--tail', '0'], '--tail 0 prints nothing without --follow'],
+    [['--tail=-1'], '--tail needs a number of lines'],
+    [['-s', ''], '"" is not a service'],
+    [['--service=-x'], '"-x" is not a service'],
+    [['-k', 'a b'], '"a b" is not a container'],
+    [['\u001b]0;x\u0007'], '"" is not a node'],
+  ])('%j is wrong usage', (argv, message) => {
+    expect(() => wanted(...argv)).toThrow(AppError);
+    expect(() => wanted(...argv)).toThrow(message);
+  });
+});
+
+it('requests to the API of machined are hidden in a terminal, unless somebody looks for them', () => {
+  const [machined, kubelet] = ['machined', 'kubelet'].map((name) => serviceLogSource('192.0.2.1', name)) as [
+    ReturnType<typeof serviceLogSource>,
+    ReturnType<typeof serviceLogSource>,
+  ];
+  const plain = wanted('-s', 'machined');
+  expect(shouldHideApiRequests('columns', plain, [kubelet, machined])).toBe(true);
+  expect(shouldHideApiRequests('columns', plain, [kubelet])).toBe(false);
+  expect(shouldHideApiRequests('raw', plain, [machined])).toBe(false);
+  expect(shouldHideApiRequests('json', plain, [machined])).toBe(false);
+  expect(shouldHideApiRequests('columns', wanted('-s', 'machined', '--grep', 'Version'), [machined])).toBe(false);
+});

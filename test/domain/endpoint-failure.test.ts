@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest';
+import { attributeNodeFailure, explainEndpointFailure } from '../../source/domain/endpoint-failure.ts';
+import type { Failure } from '../../source/domain/failure.ts';
+import type { NodeSource } from '../../source/domain/node.ts';
+
+const refused: Failure = { kind: 'refused', message: 'connection refused', hint: null };
+const untrusted: Failure = { kind: 'certificate', message: 'x509: unknown authority', hint: 'compare them' };
+
+describe('when no endpoint can be used', () => {
+  it.each([
+    [refused, ['10.0.0.9'], 'endpoint 10.0.0.9 not reachable: connection refused', /^check the endpoint: /],
+    [refused, ['a', 'b'], 'no endpoint reachable (2 tried): connection refused', /config endpoint/],
+    [untrusted, ['a'], 'endpoint a not reachable: x509: unknown authority', /^compare them$/],
+    [
+      untrusted,
+      ['https://10.0.0.3:6443'],
+      'endpoint https://10.0.0.3:6443 is the Kubernetes API, not the Talos API: x509: unknown authority',
+      /^set it to 10\.0\.0\.3, without a port/,
+    ],
+  ])('%o of %j is explained', (failure, tried, message, hint) => {
+    expect(explainEndpointFailure(failure, tried, [{ sources: ['talosconfig'] }])).toEqual({
+      kind: failure.kind,
+      message,
+      hint: expect.stringMatching(hint),
+    });
+  });
+
+  it('says that no nodes are named: a load balancer is none', () => {
+    const { message, hint } = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: ['endpoint'] }]);
+    expect(message).toBe('endpoint 10.0.0.9 not reachable, and no nodes are set: connection refused');
+    expect(hint).toContain('set the nodes: --nodes ADDRESS');
+  });
+
+  it('leaves alone what is not about one endpoint', () => {
+    const expired: Failure = { kind: 'certificate-expired', message: 'expired', hint: null };
+    expect(explainEndpointFailure(expired, ['a', 'b'], [])).toBe(expired);
+  });
+
+  it.each<[string, NodeSource, boolean]>([
+    ['10.0.0.1', 'talosconfig', true],
+    ['10.0.0.9', 'endpoint', true],
+    ['10.0.0.9', 'talosconfig', false],
+  ])('%s from %s is unknown: %s', (address, source, isUnknown) => {
+    const trouble = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: [source] }]);
+    const state = { trouble, endpoints: ['10.0.0.9:50000'] };
+    const expected = isUnknown ? { ...trouble, kind: 'endpoint' } : refused;
+    expect(attributeNodeFailure(state, { address, sources: [source] }, refused)).toEqual(expected);
+    expect(attributeNodeFailure({ ...state, trouble: null }, { address, sources: [source] }, refused)).toBe(refused);
+  });
+});

@@ -1,0 +1,141 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, describe, expect, it } from 'vitest';
+import { createRemoteRunner } from '../../source/jump/remote-runner.ts';
+import { workerCommand } from '../../source/jump/scripts.ts';
+import { createWorkerPool, type RemoteWorkerPool } from '../../source/jump/workers.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
+const target = { endpoint: 'e', nodes: ['n'], timeoutMs: 20_000 };
+const opened: RemoteWorkerPool[] = [];
+afterEach(() => {
+  for (const workers of opened.splice(0)) workers.close();
+});
+
+/** As over a connection: a shell that greets, and then runs what ssh sends. A call's command is run there as it is. */
+function openThere(shell = 'sh', kept = 4) {
+  const logins = path.join(mkdtempSync(path.join(folder, 'at-')), 'logins');
+  writeFileSync(logins, '');
+  const workers = createWorkerPool(() => {
+    appendFileSync(logins, '.');
+    return spawn(shell, ['-c', `echo Welcome; ${workerCommand}`], { detached: true });
+  }, kept);
+  opened.push(workers);
+  const runner = createRemoteRunner(workers, ({ command }) => command);
+  return { runner, logins: () => readFileSync(logins, 'utf8').length };
+}
+
+const isAlive = (pid: number): boolean =>
+  /^[^Z]/.test(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout);
+
+describe.each(['sh', 'bash', 'zsh', 'fish', 'csh'])('programs behind a login shell: %s', (shell) => {
+  it.skipIf(spawnSync(shell, ['-c', 'exit 0']).status !== 0)('share one login', async () => {
+    const { runner, logins } = openThere(shell);
+    const words = ["it's", '$HOME\n\n`id`', '\\n', '!', '', 'é漢', '\u001e'];
+    const script = 'for w; do printf "%s|" "$w"; done; echo no >&2; exit 3';
+    for (let times = 0; times < 3; times++) {
+      const answer = await runner.run({ ...target, command: ['sh', '-c', script, 'sh', ...words] });
+      expect(answer).toMatchObject({
+        stdout: `${words.join('|')}|`,
+        stderr: 'no\n',
+        exitCode: 3,
+        failure: null,
+      });
+    }
+    expect(logins()).toBe(1);
+  });
+});
+
+it('what is printed arrives whole, however long it is, also without a line end', async () => {
+  const { runner } = openThere();
+  const command = ['sh', '-c', 'head -c 3000000 /dev/zero | tr "\\0" "\\036"; printf end'];
+  expect((await runner.run({ ...target, command })).stdout).toBe(`${'\u001e'.repeat(3_000_000)}end`);
+});
+
+it('one that takes too long or is not wanted ends with all it has started, and the next runs', async () => {
+  const { runner, logins } = openThere();
+  const command = ['sh', '-c', 'trap "" TERM; sleep 1000 & echo $!; wait; wait'];
+  const late = await runner.run({ ...target, command, timeoutMs: 300 });
+  expect(late.failure?.message).toBe('no response within 0.3 s');
+  expect(isAlive(Number(late.stdout))).toBe(false);
+  const abort = new AbortController();
+  const pieces: string[] = [];
+  const end = await runner.follow({
+    ...target,
+    command,
+    signal: abort.signal,
+    onBytes(piece) {
+      pieces.push(piece.toString());
+      abort.abort();
+    },
+  });
+  expect(end.failure?.kind).toBe('cancelled');
+  expect(isAlive(Number(pieces[0]))).toBe(false);
+  expect((await runner.run({ ...target, command: ['echo', 'next'] })).stdout).toBe('next\n');
+  expect(logins()).toBe(1);
+});
+
+it('one that is not there says so, and one that floods is cut', async () => {
+  const { runner } = openThere();
+  const missing = await runner.run({ ...target, command: ['/no/such/talosctl'] });
+  expect(missing).toMatchObject({ exitCode: 127, failure: null });
+  expect(missing.stderr).toContain('not found');
+  const flood = await runner.run({ ...target, command: ['yes'] });
+  expect(flood.failure?.kind).toBe('output-limit');
+});
+
+it('a program ends with the connection', async () => {
+  const session = spawn('sh', ['-c', workerCommand]);
+  const mark = '0'.repeat(32);
+  session.stdin.write(`${mark} sh -c 'echo $$; exec sleep 1000'\n`);
+  let text = '';
+  for await (const piece of session.stdout) {
+    text += piece;
+    if (/\d+\n$/.test(text)) break;
+  }
+  const pid = Number(/(\d+)\n$/.exec(text)?.[1]);
+  expect(isAlive(pid)).toBe(true);
+  session.stdin.end();
+  await once(session, 'exit');
+  expect(isAlive(pid)).toBe(false);
+});
+
+it('a login that is refused is told by what ssh says', async () => {
+  const workers = createWorkerPool(() => spawn('sh', ['-c', 'echo "Permission denied" >&2; exit 255']), 4);
+  const runner = createRemoteRunner(workers, ({ command }) => command);
+  const answer = await runner.run({ ...target, command: ['true'] });
+  expect(answer).toMatchObject({ exitCode: 255, stderr: 'Permission denied\n', failure: null });
+});
+
+it('as many run at once as are asked for, and only some sessions are kept', async () => {
+  const { runner, logins } = openThere('sh', 2);
+  const gate = path.join(folder, 'gate');
+  const command = ['sh', '-c', `while [ ! -e ${gate} ]; do sleep 0.05; done`];
+  const running = Array.from({ length: 4 }, () => runner.run({ ...target, command }));
+  await expect.poll(logins).toBe(4);
+  writeFileSync(gate, '');
+  await Promise.all(running);
+  await Promise.all([1, 2].map(() => runner.run({ ...target, command: ['true'] })));
+  expect(logins()).toBe(4);
+});
+
+it('what is no longer wanted when a session becomes free does not start', async () => {
+  const abort = new AbortController();
+  const worker = { run: () => Promise.reject(new Error('started')), interrupt() {}, close() {}, kill() {} };
+  const free: unknown[] = [];
+  const workers: RemoteWorkerPool = {
+    async take() {
+      abort.abort();
+      return worker;
+    },
+    giveBack: (one) => void free.push(one),
+    close() {},
+  };
+  const runner = createRemoteRunner(workers, ({ command }) => command);
+  const end = await runner.follow({ ...target, command: ['logs'], signal: abort.signal, onBytes() {} });
+  expect(end.failure?.kind).toBe('cancelled');
+  expect(free).toEqual([worker]);
+});

@@ -1,0 +1,60 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { initRunState } from '../../../source/domain/run/state-machine.ts';
+import type { RunPhase, RunState } from '../../../source/domain/run/types.ts';
+import { reportUnansweredQuestions } from '../../../source/state/changes/report-questions.ts';
+import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
+
+beforeEach(() => vi.useFakeTimers({ now: 1_000_000 }));
+afterEach(() => vi.useRealTimers());
+
+function openLab() {
+  const { store } = fakeRun();
+  const reported: string[] = [];
+  let typedAt = 0;
+  reportUnansweredQuestions({
+    run: store,
+    awayMs: () => Date.now() - typedAt,
+    timeoutMs: 10_000,
+    notify: (words) => reported.push(words),
+  });
+  const { state } = initRunState(homelabPlan);
+  return {
+    told: reported,
+    show: (phase: RunPhase, patch: Partial<RunState> = {}) =>
+      store.setState({ kind: 'ours', run: progressOf({ ...state, phase, ...patch }) }, true),
+    type() {
+      typedAt = Date.now();
+    },
+  };
+}
+
+it('tells once that a question waits', () => {
+  const { show, told: reported } = openLab();
+  show('confirming');
+  vi.advanceTimersByTime(9000);
+  show('confirming', { ticket: 7 });
+  expect(reported).toEqual([]);
+  vi.advanceTimersByTime(600_000);
+  expect(reported).toEqual(['upgrade of m1mac waits for your confirmation']);
+});
+
+it('does not disturb the user who is just answering', () => {
+  const { show, told: reported, type } = openLab();
+  show('confirming');
+  vi.advanceTimersByTime(8000);
+  type();
+  vi.advanceTimersByTime(9000);
+  expect(reported).toEqual([]);
+  show('working');
+  vi.advanceTimersByTime(600_000);
+  expect(reported).toEqual([]);
+});
+
+it('tells it once the user has left in the middle of the answer', () => {
+  const { show, told: reported, type } = openLab();
+  show('failed');
+  vi.advanceTimersByTime(8000);
+  type();
+  vi.advanceTimersByTime(10_000);
+  expect(reported).toEqual(['upgrade of m1mac failed; choose what to do next']);
+});

@@ -1,0 +1,292 @@
+import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
+import { createZipArchive } from '../../../../source/simulator/checksums.ts';
+import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
+import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
+import { updateStore } from '../../../../source/state/store.ts';
+import { AppError } from '../../../../source/text/errors.ts';
+import { beforeTry } from '../../../domain/run/recheck-lab.ts';
+import { answer } from '../../../helpers/fake-runner.ts';
+import { type HandsLab, nodeNamed, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
+
+beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
+afterEach(() => vi.useRealTimers());
+
+const never = new AbortController().signal;
+const intel = '192.168.1.102';
+
+describe('a cordon', () => {
+  const setCordon = (lab: HandsLab, cordoned: boolean) =>
+    passUntil(lab.handlers.setCordon(nodeNamed(lab.begin(), 'intel'), cordoned, never));
+
+  it('is set and lifted by the name in Kubernetes, and noted', async () => {
+    const lab = await startHandsLab();
+    expect(await setCordon(lab, true)).toBeNull();
+    expect(await setCordon(lab, false)).toBeNull();
+    expect(lab.setCordon.mock.calls.map(([kubeconfig, ...rest]) => [kubeconfig, ...rest.slice(0, 2)])).toEqual([
+      ['kind: Config\n', 'intel', true],
+      ['kind: Config\n', 'intel', false],
+    ]);
+    const what = ['PATCH', '/api/v1/nodes/intel', expect.stringContaining('"spec":{"unschedulable":true}')];
+    expect(lab.notes.slice(0, 2)).toEqual([
+      { node: intel, what, outcome: 'begun' },
+      { node: intel, what, outcome: 'done' },
+    ]);
+    const asked = lab.calls.find(({ text }) => text.startsWith('kubeconfig'))?.text;
+    expect(asked).not.toContain(`-n ${intel} `);
+  });
+
+  it('is found on every node that has one, asked now', async () => {
+    const lab = await startHandsLab();
+    expect(await passUntil(lab.handlers.listCordons(never))).toEqual([]);
+    lab.runner.fault({ name: 'cordoned', node: intel });
+    expect(await passUntil(lab.handlers.listCordons(never))).toEqual([{ address: intel, name: 'intel' }]);
+  });
+
+  it('that is not taken is told with the command to do it by hand', async () => {
+    const lab = await startHandsLab();
+    lab.setCordon.mockRejectedValueOnce(new AppError('permission', 'the API does not allow changes to it'));
+    expect(await setCordon(lab, false)).toBe(
+      'intel could not be uncordoned: the API does not allow changes to it; by hand: kubectl uncordon intel',
+    );
+    expect(lab.notes.at(-1)?.outcome).toBe('the API does not allow changes to it');
+  });
+
+  it('is not asked for when it cannot be noted', async () => {
+    const note = () => {
+      throw new AppError('other', 'the audit log cannot be written');
+    };
+    const lab = await startHandsLab({ note });
+    expect(await setCordon(lab, true)).toMatch(/audit log cannot be written; by hand: kubectl cordon intel$/);
+    expect(lab.setCordon).not.toHaveBeenCalled();
+  });
+
+  it('is not asked for without a kubeconfig, a name, or the right to change anything', async () => {
+    const lab = await startHandsLab();
+    const state = lab.begin();
+    const node = nodeNamed(state, 'intel');
+    const attempt = () => passUntil(lab.handlers.setCordon(node, false, never));
+    lab.intercept = ({ command }) =>
+      command[0] === 'kubeconfig'
+        ? Promise.resolve(answer({ exitCode: 1, stderr: 'rpc error: code = PermissionDenied desc = no\n' }))
+        : undefined;
+    expect(await attempt()).toMatch(/^intel could not be uncordoned: no kubeconfig: /);
+    lab.intercept = () => undefined;
+    updateStore(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
+    expect(await attempt()).toContain('read-only');
+    const nameless = {
+      ...lab.node(intel),
+      facts: { ...lab.node(intel).facts, kubernetes: { status: 'loading' as const } },
+    };
+    updateStore(lab.store, (cluster) => ({
+      ...cluster,
+      readOnly: false,
+      nodes: { ...cluster.nodes, byId: { ...cluster.nodes.byId, [intel]: nameless } },
+    }));
+    expect(await attempt()).toBeNull();
+    updateSurvey(lab.surveyStore, (survey) => ({
+      ...survey,
+      cluster: { ...survey.cluster, kubernetes: { status: 'loading' } },
+    }));
+    expect(await attempt()).toContain('its name in Kubernetes is unknown');
+    expect(lab.setCordon).toHaveBeenCalledTimes(1);
+  });
+});
+
+it('the configuration is compared on the machine that the command goes to, wherever its address leads now', async () => {
+  const digests = vi.fn(async () => ({ active: 'theirs', disk: 'theirs' }));
+  const configurations = { digests } as unknown as HandlerOptions['configurations'];
+  const lab = await startHandsLab({ configurations });
+  const state = lab.begin();
+  const configuration = { method: 'trial', from: 'old', to: 'new' } as const;
+  const command = { program: 'talosctl', command: ['apply-config'], endpoint: intel, node: '192.168.1.202' };
+  const prior = { step: null, node: state.nodes[0] as RunNodeState };
+  const run: RunState = {
+    ...state,
+    nodes: state.nodes.map((own) => ({ ...own, before: { ...beforeTry, configuration } })),
+    step: {
+      ticket: 1,
+      action: 'apply',
+      command,
+      isStarted: false,
+      end: null,
+      installed: 'not known',
+      isSequenceDone: false,
+      prior,
+    },
+  };
+  const node = nodeNamed(run, 'intel');
+  expect(await lab.handlers.findConfigMismatch(run, node, 'apply', never)).not.toBeNull();
+  expect(digests.mock.calls[0]).toEqual(['192.168.1.202', configuration, never]);
+});
+
+it('what runs in an older version than Talos brings is found on any node', async () => {
+  const lab = await startHandsLab();
+  const image = 'registry.k8s.io/coredns/coredns';
+  lab.intercept = ({ command, nodes }) => {
+    if (command[1] === 'bootstrapmanifestsconfigs') {
+      const spec = { coreDNSEnabled: true, coreDNSImage: `${image}:v1.14.6`, flannelEnabled: false };
+      const all = nodes.map((node) => JSON.stringify({ metadata: { id: 'manifests', version: 1 }, node, spec }));
+      return Promise.resolve(answer({ stdout: all.join('\n') }));
+    }
+    if (command[0] !== 'containers') return undefined;
+    const pod = 'kube-system/coredns-7859998f6-hr8kw';
+    const rows = [
+      'NODE            NAMESPACE   ID                                                     IMAGE                                     PID    STATUS',
+      `${intel}   k8s.io      ${pod}                    registry.k8s.io/pause:3.10                3000   SANDBOX_READY`,
+      `${intel}   k8s.io      └─ ${pod}:coredns:8e86    ${image}:v1.12.4   3001   CONTAINER_RUNNING`,
+    ];
+    return Promise.resolve(answer({ stdout: `${rows.join('\n')}\n` }));
+  };
+  expect(await passUntil(lab.handlers.manifestsLeft(never))).toEqual([
+    'this Talos has newer manifests (CoreDNS v1.12.4 → v1.14.6); to update them, run: talos-tui upgrade-k8s --to 1.34.1',
+  ]);
+});
+
+describe('the gate', () => {
+  const command = ['make', 'smoke-test'];
+  async function gate(lab: HandsLab, plan: { soak?: number; gateCommand?: readonly string[] | null }) {
+    const state = lab.begin(plan);
+    const at = Date.now();
+    const reason = await passUntil(lab.handlers.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, never));
+    return { why: reason, seconds: (Date.now() - at) / 1000 };
+  }
+
+  it('is a time to wait', async () => {
+    const lab = await startHandsLab();
+    const { why: reason, seconds } = await gate(lab, { soak: 120 });
+    expect(reason).toBeNull();
+    expect(seconds).toBeCloseTo(120, 0);
+    expect(lab.told).toEqual([expect.stringMatching(/^soaking until \d\d:\d\d:\d\d$/)]);
+    expect(lab.gateCalls).toEqual([]);
+  });
+
+  it('is a command that has passed', async () => {
+    const lab = await startHandsLab();
+    expect((await gate(lab, { gateCommand: command })).why).toBeNull();
+    expect(lab.gateCalls).toMatchObject([
+      {
+        command,
+        options: {
+          environment: {
+            TALOSCONFIG: '/home/me/.talos/config',
+            TALOS_TUI_NEXT_NODE: intel,
+            TALOS_TUI_NEXT_NAME: 'intel',
+          },
+          timeoutMs: 600_000,
+        },
+      },
+    ]);
+  });
+
+  it('is tried again, and then it is over', async () => {
+    const lab = await startHandsLab();
+    const failed = { kind: 'code', code: 1, signal: null, lastOutput: 'one\n\u001b[31mnot yet\n' } as const;
+    lab.gateEnds.push(failed, { kind: 'too long', lastOutput: '' }, { ...failed, code: null, signal: 'SIGKILL' });
+    const { why: reason } = await gate(lab, { gateCommand: command });
+    expect(reason).toBe('the gate command failed 3 times: killed by SIGKILL: not yet');
+    expect(lab.told).toEqual([
+      'gate command: try 1 of 3',
+      'gate command: try 2 of 3: exit code 1: not yet',
+      'gate command: try 3 of 3: not finished within 10 min',
+    ]);
+    const [first, second, third] = lab.gateCalls.map(({ at }) => at);
+    expect([(second ?? 0) - (first ?? 0), (third ?? 0) - (second ?? 0)]).toEqual([15_000, 15_000]);
+  });
+
+  it('is passed at a later try', async () => {
+    const lab = await startHandsLab();
+    lab.gateEnds.push({ kind: 'code', code: 7, signal: null, lastOutput: '' });
+    expect((await gate(lab, { gateCommand: command })).why).toBeNull();
+    expect(lab.gateCalls).toHaveLength(2);
+  });
+
+  it('that cannot be started is not tried again', async () => {
+    const lab = await startHandsLab();
+    lab.gateEnds.push({ kind: 'not started', reason: 'spawn make ENOENT' });
+    expect((await gate(lab, { gateCommand: command })).why).toBe(
+      'the gate command cannot be started: make: no such file or directory',
+    );
+    expect(lab.gateCalls).toHaveLength(1);
+  });
+
+  it('has never passed when it was aborted', async () => {
+    const lab = await startHandsLab();
+    const state = lab.begin({ soak: 3600, gateCommand: command });
+    const abort = new AbortController();
+    const work = lab.handlers.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, abort.signal);
+    await vi.advanceTimersByTimeAsync(1000);
+    abort.abort();
+    expect(await work).not.toBeNull();
+    expect(lab.gateCalls).toEqual([]);
+  });
+});
+
+const archive = createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
+
+describe('a support bundle', () => {
+  const collect = (lab: HandsLab) =>
+    passUntil(lab.handlers.collectSupport({ ...nodeNamed(lab.begin(), 'intel'), name: '../in tel' }, never));
+  const files = (lab: HandsLab) => readdirSync(path.join(lab.folder, 'support'));
+
+  it('is a private file', async () => {
+    const lab = await startHandsLab();
+    lab.intercept = ({ command }) => {
+      if (command[0] !== 'support') return undefined;
+      expect(command).not.toContain('--no-encryption');
+      writeFileSync(command[2] ?? '', 'PK');
+      return Promise.resolve(answer({}));
+    };
+    const words = await collect(lab);
+    const [file = ''] = files(lab);
+    expect(file).toMatch(/^support-..-in-tel-2026-11-23T05-.*Z\.zip$/);
+    expect(words).toBe(`the support bundle of ../in tel is in ${path.join(lab.folder, 'support', file)}`);
+    expect(statSync(path.join(lab.folder, 'support', file)).mode & 0o777).toBe(0o600);
+    expect(lab.calls.find(({ text }) => text.startsWith('support'))?.timeoutMs).toBe(600_000);
+  });
+
+  it('is encrypted for nobody, and told where something may be missing', async () => {
+    const lab = await startHandsLab();
+    updateSurvey(lab.surveyStore, (survey) => ({
+      ...survey,
+      cluster: {
+        ...survey.cluster,
+        programs: [{ path: 'talosctl', minor: null, version: { status: 'ok', value: 'v1.14.0', at: 0 } }],
+      },
+    }));
+    lab.intercept = ({ command }) => {
+      if (command[0] !== 'support') return undefined;
+      expect(command).toContain('--no-encryption');
+      writeFileSync(command[2] ?? '', archive);
+      return Promise.resolve(answer({ exitCode: 1, stderr: 'error: one of them is away\n' }));
+    };
+    const node = { ...lab.begin().plan.nodes[0], name: 'intel', address: intel };
+    const words = await passUntil(lab.handlers.collectSupport(node as never, never));
+    expect(words).toMatch(/is in .*; it may be incomplete: .*one of them is away/);
+  });
+
+  it('is none where nothing was written', async () => {
+    const lab = await startHandsLab();
+    lab.intercept = ({ command }) =>
+      command[0] === 'support' ? Promise.resolve(answer({ exitCode: 1, stderr: 'error: full\n' })) : undefined;
+    expect(await collect(lab)).toMatch(/^no support bundle from .*full/);
+    expect(files(lab)).toEqual([]);
+  });
+});
+
+describe('the images of the configurations', () => {
+  it('are read again, of the nodes that answer', async () => {
+    const lab = await startHandsLab();
+    const { plan } = lab.begin();
+    lab.runner.fault({ name: 'node-down', node: intel });
+    await vi.advanceTimersByTimeAsync(60_000);
+    lab.calls.splice(0);
+    const images = await passUntil(lab.handlers.installImages(plan, never));
+    expect(Object.keys(images).sort()).toEqual(['192.168.1.101', '192.168.1.103']);
+    const named = { image: expect.stringMatching(/installer.*:v1\.13\.1$/), document: '.machine.install' };
+    expect(Object.values(images)).toEqual([named, named]);
+    expect(lab.calls).toHaveLength(1);
+  });
+});

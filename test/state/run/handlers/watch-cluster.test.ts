@@ -1,0 +1,319 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { NodeRecord } from '../../../../source/domain/node.ts';
+import type { PowerOverride } from '../../../../source/domain/power/types.ts';
+import { initRunState } from '../../../../source/domain/run/state-machine.ts';
+import type { RunPhase, RunState, RunTask } from '../../../../source/domain/run/types.ts';
+import { watchForDisturbances } from '../../../../source/state/run/handlers/watch-cluster.ts';
+import { createClusterStore, updateStore } from '../../../../source/state/store.ts';
+import { before, nodesOfLab, runPlan, unchanged } from '../../../domain/run/run-lab.ts';
+import { clusterOf } from '../../../helpers/cluster.ts';
+import { type FactOverrides, failingContact, homelabNode } from '../../../helpers/nodes.ts';
+
+beforeEach(() => vi.useFakeTimers());
+afterEach(() => vi.useRealTimers());
+
+const names = ['ryzen', 'intel', 'm1mac'] as const;
+type Name = (typeof names)[number];
+const addressOf = (name: Name): string => `192.168.1.10${names.indexOf(name) + 1}`;
+
+const cordoned = (name: Name): FactOverrides => ({ kubernetes: { name, ready: true, cordoned: true } });
+const failedStatus = {
+  status: 'failed',
+  at: 0,
+  error: { kind: 'other', message: 'broken', hint: null },
+} as const;
+const booted = (bootMarker: string): FactOverrides => ({
+  machineStatus: { stage: 'running', ready: true, unmetConditions: [], bootMarker },
+});
+
+/** A run of intel, then m1mac, and what the watch says of it. */
+function startWatch(phase: RunPhase = 'checking', task: RunTask = { kind: 'upgrade' }) {
+  const [first, second] = nodesOfLab;
+  if (!first || !second) throw new Error('no nodes');
+  const plan = runPlan({
+    task,
+    nodes: [
+      { ...first, name: 'intel', address: addressOf('intel') },
+      { ...second, name: 'm1mac', address: addressOf('m1mac') },
+    ],
+  });
+  let state: RunState = { ...initRunState(plan).state, phase };
+  let nodes: Record<Name, NodeRecord> = {
+    ryzen: homelabNode('ryzen'),
+    intel: homelabNode('intel'),
+    m1mac: homelabNode('m1mac'),
+  };
+  const store = createClusterStore(clusterOf(Object.values(nodes)));
+  const reported: string[] = [];
+  const stop = watchForDisturbances(
+    { cluster: store },
+    () => state,
+    (reasons) => void reported.push(...reasons),
+  );
+  return {
+    told: reported,
+    stop,
+    go(next: RunPhase, at = state.at) {
+      state = { ...state, phase: next, at };
+    },
+    /** The user is asked whether it keeps its new configuration. */
+    onTrial() {
+      state = { ...state, phase: 'confirming', action: 'keep' };
+    },
+    /** This node of the run was confirmed. */
+    started(index: number) {
+      const nodes = state.nodes.map((own, at) => (at === index ? { ...own, starts: 1 } : own));
+      state = { ...state, nodes };
+    },
+    /** Its step was between these boots. */
+    rebooted(index: number, from: string, to: string) {
+      const was = { before: { ...before, bootMarker: from }, seen: { ...unchanged, bootMarker: to } };
+      const nodes = state.nodes.map((own, at) => (at === index ? { ...own, ...was } : own));
+      state = { ...state, nodes };
+    },
+    set(name: Name, facts: FactOverrides = {}, rest: Partial<NodeRecord> = {}) {
+      nodes = { ...nodes, [name]: homelabNode(name, facts, rest) };
+      updateStore(store, (cluster) => ({ ...cluster, nodes: clusterOf(Object.values(nodes)).nodes }));
+    },
+    pass: () => vi.advanceTimersByTime(250),
+  };
+}
+
+describe('where the one endpoint is the node at work', () => {
+  it('nobody can be asked, which says nothing of the others until they are asked again', () => {
+    const watch = startWatch('working');
+    for (const name of names) watch.set(name, {}, { contact: failingContact(3) });
+    vi.advanceTimersByTime(60_000);
+    watch.set('ryzen');
+    vi.advanceTimersByTime(20_000);
+    expect(watch.told).toEqual([]);
+    for (const name of names) watch.set(name);
+    vi.advanceTimersByTime(60_000);
+    expect(watch.told).toEqual([]);
+    watch.stop();
+  });
+
+  it('one that stays away is told of all the same', () => {
+    const watch = startWatch('working');
+    for (const name of names) watch.set(name, {}, { contact: failingContact(3) });
+    vi.advanceTimersByTime(10_000);
+    watch.set('ryzen');
+    vi.advanceTimersByTime(60_000);
+    expect(watch.told.join()).toContain('m1mac');
+    watch.stop();
+  });
+
+  it('before a node goes down it pauses the run', () => {
+    const watch = startWatch('confirming');
+    for (const name of names) watch.set(name, {}, { contact: failingContact(3) });
+    watch.pass();
+    expect(watch.told).not.toEqual([]);
+    watch.stop();
+  });
+});
+
+describe('what disturbs a run', () => {
+  it('is not a node that its configuration on trial has cut off', () => {
+    const watch = startWatch();
+    watch.onTrial();
+    watch.set('intel', {}, { contact: failingContact(3) });
+    watch.pass();
+    expect(watch.told).toEqual([]);
+    watch.set('ryzen', {}, { contact: failingContact(3) });
+    watch.pass();
+    expect(watch.told).toContain('ryzen stopped responding');
+    watch.stop();
+  });
+
+  it('is told once, until it has gone away', () => {
+    const { told: reported, set, pass } = startWatch();
+    set('ryzen', cordoned('ryzen'));
+    expect(reported).toEqual([]);
+    pass();
+    expect(reported).toEqual([expect.stringContaining('ryzen was cordoned')]);
+    set('ryzen', { ...cordoned('ryzen'), ...booted('2026-11-21T01:00:00Z') });
+    pass();
+    expect(reported).toHaveLength(1);
+    set('ryzen');
+    pass();
+    set('ryzen', cordoned('ryzen'));
+    pass();
+    expect(reported).toHaveLength(2);
+  });
+
+  it('is looked at once for many changes', () => {
+    const { told: reported, set, pass } = startWatch();
+    set('ryzen', cordoned('ryzen'));
+    set('ryzen');
+    pass();
+    expect(reported).toEqual([]);
+  });
+
+  it('is nothing that happens to the node at work', () => {
+    const { told: reported, set, pass, go } = startWatch('working');
+    set('intel', cordoned('intel'));
+    pass();
+    set('intel', {}, { contact: failingContact(4) });
+    pass();
+    set('intel', booted('after'));
+    pass();
+    go('failed');
+    set('intel', cordoned('intel'));
+    pass();
+    expect(reported).toEqual([]);
+    set('m1mac', booted('after'));
+    pass();
+    expect(reported).toEqual([expect.stringContaining('m1mac has rebooted')]);
+  });
+
+  it('is nothing that has happened to it before it was done, and all after that', () => {
+    const { told: reported, set, pass, go } = startWatch('working');
+    // Its last news comes together with its verdict.
+    set('intel', { ...booted('after'), ...cordoned('intel') });
+    go('checking', 1);
+    pass();
+    expect(reported).toEqual([]);
+    go('working', 1);
+    set('intel', booted('again'));
+    pass();
+    expect(reported).toEqual([expect.stringContaining('intel has rebooted')]);
+  });
+
+  it('is no reboot by the run, also where its whole turn has passed before anybody looked', () => {
+    const { told: reported, set, pass, go, rebooted } = startWatch('working');
+    set('intel', booted('first'));
+    go('checking', 1);
+    pass();
+    rebooted(0, 'first', 'second');
+    set('intel', booted('second'));
+    pass();
+    expect(reported).toEqual([]);
+    set('intel', booted('third'));
+    pass();
+    expect(reported).toEqual([expect.stringContaining('intel has rebooted')]);
+  });
+
+  it('is still seen where it came together with the verdict of the node at work', () => {
+    const { told: reported, set, pass, go } = startWatch('working');
+    set('intel', booted('after'));
+    set('ryzen', cordoned('ryzen'));
+    go('checking', 1);
+    pass();
+    expect(reported).toEqual([expect.stringContaining('ryzen was cordoned')]);
+  });
+
+  it('is nothing that was there when a pause was continued', () => {
+    const { told: reported, set, pass, go } = startWatch();
+    set('ryzen', cordoned('ryzen'));
+    pass();
+    go('paused');
+    set('m1mac', cordoned('m1mac'));
+    pass();
+    expect(reported).toHaveLength(2);
+    go('checking');
+    set('m1mac', { ...cordoned('m1mac'), hostname: 'm1mac' });
+    pass();
+    expect(reported).toHaveLength(2);
+    set('ryzen', { ...cordoned('ryzen'), ...booted('after') });
+    pass();
+    expect(reported.at(-1)).toContain('ryzen has rebooted');
+  });
+
+  it('is a node that was silent in the beginning, came back, and is silent again', () => {
+    const { told: reported, set, pass } = startWatch('paused');
+    set('ryzen', {}, { contact: failingContact(4) });
+    pass();
+    set('ryzen');
+    pass();
+    reported.splice(0);
+    set('ryzen', {}, { contact: failingContact(4) });
+    pass();
+    expect(reported.join()).toContain('ryzen stopped responding');
+  });
+
+  it('is a cordon of a node whose cordon was not known in the beginning', () => {
+    const { told: reported, set, pass } = startWatch();
+    set('ryzen', { kubernetes: { status: 'loading' } });
+    pass();
+    set('ryzen');
+    pass();
+    set('ryzen', cordoned('ryzen'));
+    pass();
+    expect(reported).toEqual([expect.stringContaining('ryzen was cordoned')]);
+  });
+
+  it('is the quorum, when members beside the node at work are lost', () => {
+    const { told: reported, set, pass } = startWatch('working');
+    const lost = { contact: failingContact(4) };
+    set('intel', {}, lost);
+    pass();
+    expect(reported).toEqual([]);
+    set('ryzen', {}, lost);
+    pass();
+    expect(reported).toEqual(
+      expect.arrayContaining([
+        expect.stringMatching(/etcd has lost its quorum|etcd members could be read/),
+        expect.stringContaining('ryzen stopped responding'),
+      ]),
+    );
+  });
+});
+
+it('nothing is told any more after the end', () => {
+  const { told: reported, set, stop, pass } = startWatch();
+  set('ryzen', cordoned('ryzen'));
+  stop();
+  pass();
+  set('m1mac', cordoned('m1mac'));
+  pass();
+  expect(reported).toEqual([]);
+});
+
+describe('a run that switches nodes off', () => {
+  const off = { contact: failingContact(3) };
+  const task = (overrides: readonly PowerOverride[] = []) => ({ kind: 'shutdown', force: false, overrides }) as const;
+
+  it('misses nothing that it has taken away, and all else', () => {
+    const watch = startWatch('working', task());
+    watch.started(0);
+    watch.set('intel', {}, off);
+    watch.pass();
+    watch.go('checking', 1);
+    watch.pass();
+    watch.set('intel', booted('another boot'));
+    watch.pass();
+    expect(watch.told).toEqual([]);
+    watch.set('ryzen', cordoned('ryzen'));
+    watch.pass();
+    expect(watch.told).toEqual(['ryzen was cordoned: somebody else may be about to upgrade it']);
+  });
+
+  it('is told of a node that it is still to take away', () => {
+    const watch = startWatch('working', task());
+    watch.started(0);
+    watch.set('intel', {}, off);
+    watch.pass();
+    watch.go('confirming', 1);
+    watch.set('m1mac', {}, off);
+    watch.pass();
+    expect(watch.told.join()).toContain('m1mac');
+  });
+
+  it('is told of a quorum that is lost otherwise, but where that was typed', () => {
+    for (const [overrides, count] of [
+      [[], 1],
+      [[{ check: 'quorum', address: addressOf('m1mac') }], 0],
+    ] as const) {
+      const watch = startWatch('working', task(overrides));
+      watch.started(0);
+      watch.set('intel', { etcdStatus: failedStatus }, off);
+      watch.pass();
+      watch.go('checking', 1);
+      watch.pass();
+      watch.set('ryzen', { etcdStatus: failedStatus });
+      watch.pass();
+      expect(watch.told.filter((words) => /quorum|could be read/.test(words))).toHaveLength(count);
+      watch.stop();
+    }
+  });
+});

@@ -1,0 +1,50 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+
+const guard = path.resolve('source/talosctl/cleanup-guard.ts');
+
+/** Three children in groups of their own: one that goes on, one that is deaf to TERM, one that was let go; and a folder. */
+const parent = (folder: string) => `
+  import { spawn } from 'node:child_process';
+  import { guardFolder, guardGroup } from ${JSON.stringify(guard)};
+  const start = (script) => spawn('/bin/sh', ['-c', 'PATH=/usr/bin:/bin; ' + script], { detached: true, stdio: 'ignore' }).pid;
+  const left = start('sleep 1000 & sleep 1000');
+  const deaf = start('trap "" TERM; while :; do sleep 1; done');
+  const released = start('sleep 1000; :');
+  guardGroup(left);
+  guardGroup(deaf);
+  guardGroup(released)();
+  guardFolder(${JSON.stringify(folder)});
+  console.log(JSON.stringify([left, deaf, released]));
+  setInterval(() => {}, 1000);`;
+
+const isAlive = (pid: number): boolean => {
+  try {
+    return !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ');
+  } catch {
+    return false;
+  }
+};
+
+it.runIf(process.platform === 'linux')(
+  'what a killed talos-tui leaves behind ends at once: children with their own, and folders',
+  async () => {
+    const folder = mkdtempSync(path.join(tmpdir(), "talos-tui it's "));
+    const killed = spawn(process.execPath, ['--input-type=module', '-e', parent(folder)], {
+      // Whoever has little in his PATH is no exception.
+      env: { PATH: '/nowhere' },
+    });
+    const [reported] = await once(killed.stdout, 'data');
+    const [left, deaf, released] = JSON.parse(String(reported));
+    expect([left, deaf, released].map(isAlive)).toEqual([true, true, true]);
+    killed.kill('SIGKILL');
+    await expect.poll(() => [left, deaf].some(isAlive), { timeout: 60_000 }).toBe(false);
+    expect(existsSync(folder)).toBe(false);
+    expect(isAlive(released)).toBe(true);
+    process.kill(-released, 'SIGKILL');
+  },
+);
