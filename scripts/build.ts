@@ -44,10 +44,10 @@ const lateStringWidth: Plugin = {
     onLoad({ filter: /.*/, namespace: 'late' }, () => ({
       resolveDir: import.meta.dirname,
       contents: `
-        import { plainWidth } from '../source/text/plain.ts';
+        import { tryMeasureWidth } from '../source/text/plain.ts';
         let whole;
         export default (text, options) =>
-          plainWidth(text, options) ?? (whole ??= require('string-width').default)(text, options);`,
+          tryMeasureWidth(text, options) ?? (whole ??= require('string-width').default)(text, options);`,
     }));
   },
 };

@@ -243,10 +243,8 @@ export function startEngine(options: EngineOptions): Engine {
     feed,
     readKubeconfig,
     async listMachines(kubeconfig, limits) {
-      const machines = await (await importKubernetesReader()).listKubernetesMachines(
-        kubeconfig,
-        withDialer(transport, limits),
-      );
+      const { listKubernetesMachines } = await importKubernetesReader();
+      const machines = await listKubernetesMachines(kubeconfig, withDialer(transport, limits));
       readStorage(kubeconfig);
       return machines;
     },

@@ -214,10 +214,8 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     for (let isFirst = true; !signal.aborted; isFirst = false) {
       const isResponding = await readAll(requested, isRefresh && isFirst, signal);
       if (everyMs === null || signal.aborted) return;
-      await abortableDelay(
-        isResponding ? (getEarlyReadDelayMs(requested, isFirst) ?? everyMs) : Math.max(everyMs, silentNodeIntervalMs),
-        signal,
-      );
+      const delayMs = isResponding ? getEarlyReadDelayMs(requested, isFirst) : Math.max(everyMs, silentNodeIntervalMs);
+      await abortableDelay(delayMs ?? everyMs, signal);
     }
   }
 

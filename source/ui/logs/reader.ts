@@ -113,8 +113,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
     if (!pause) return { places: followWindow.places(order, size), cursor: null, unseen: 0 };
     followWindow.leave();
     const { places, cursor } = getViewport(order, pause, size) ?? { places: [], cursor: null };
-    const arrived = arrivedSince(order, pause.seen);
-    return { places, cursor, unseen: countUnseenLines(order, arrived, places.at(-1)) };
+    return { places, cursor, unseen: countUnseenLines(order, arrivedSince(order, pause.seen), places.at(-1)) };
   }
 
   function getTopLine({ pause }: LogView, order: LogSequence, size: LogWindowSize): LogLinePosition | undefined {
