@@ -22,7 +22,6 @@ export interface ParsedArguments {
   readonly command: AnyCommand;
   /** The help page of the typed command, or null for the program's main help. */
   readonly page: HelpPage | null;
-  /** The result of the command's own argument parsing. */
   readonly request: unknown;
   readonly program: ProgramOptions;
   /** Names the output to print instead of running the command. If it is null, the command runs. */

@@ -30,14 +30,12 @@ type OptionValue<T extends OptionSpec> = T['type'] extends 'boolean'
 
 export type OptionValues<T extends OptionSpecs> = { readonly [K in keyof T]?: OptionValue<T[K]> | undefined };
 
-/** The values of the shared options, which every command may read. */
 export interface SharedValues {
   readonly nodes?: readonly string[] | undefined;
   readonly json?: boolean | undefined;
   readonly once?: boolean | undefined;
 }
 
-/** The help lists commands under these groups. */
 export type CommandGroup = 'cluster' | 'change' | 'machine' | 'setup';
 
 /** The content of `--help` for one command. The examples are in examples.ts. */
@@ -75,7 +73,6 @@ export interface Command<T extends OptionSpecs, Request> extends HelpPage<T> {
   run(program: ProgramOptions, request: Request, shutdown: Shutdown): Promise<void>;
 }
 
-/** A command with its option and request types erased. */
 export type AnyCommand = Command<OptionSpecs, unknown>;
 
 /** Type-checks a command against its own options, then erases those types. */
@@ -85,7 +82,6 @@ export function defineCommand<const T extends OptionSpecs, Request>(command: Com
 
 export const withSubcommands = (page: HelpPage): readonly HelpPage[] => [page, ...(page.subcommands ?? [])];
 
-/** Returns the page's options, except those that belong to a subcommand. */
 export function getOwnOptions({ options, subcommands = [] }: HelpPage): OptionSpecs {
   const isOwn = (name: string): boolean => !subcommands.some((one) => Object.hasOwn(one.options, name));
   return Object.fromEntries(Object.entries(options).filter(([name]) => isOwn(name)));

@@ -1,6 +1,5 @@
 export type HelpExample = readonly [purpose: string, line: string];
 
-/** Builds the examples for a command that lists something on every node. */
 const buildListingExamples = (name: string, subject: string): readonly HelpExample[] => [
   [`Show the ${subject} of one node`, `talos-tui ${name} ryzen`],
   ['Print them for all nodes, as JSON', `talos-tui ${name} --json`],

@@ -6,7 +6,6 @@ import { allCommands } from './all.ts';
 import type { OptionSpec, OptionSpecs, OptionValues } from './command.ts';
 import { createUsageError } from './usage.ts';
 
-/** Every command accepts these options. */
 export const sharedOptions = {
   nodes: {
     type: 'string',

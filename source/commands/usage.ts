@@ -45,7 +45,6 @@ export function parseOptionChoice<T extends string>(
   return match;
 }
 
-/** Returns true if a user can answer questions. */
 export const hasTerminal = (): boolean => process.stdin.isTTY === true && process.stdout.isTTY === true;
 
 /** A dumb terminal cannot move its cursor, so it gets the same output as a pipe. */

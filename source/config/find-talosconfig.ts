@@ -21,7 +21,6 @@ export const formatSearchedLocation = ({ place, found }: SearchedLocation): stri
 export interface TalosconfigSearchResult {
   /** The path is absolute. `file` is null if no talosconfig was found. */
   readonly file: { readonly path: string; readonly text: string } | null;
-  /** The locations that were searched, in order, for the screen that lists them. */
   readonly searched: readonly SearchedLocation[];
 }
 

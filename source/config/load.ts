@@ -19,7 +19,6 @@ export function isTalosTuiSchema(value: unknown): boolean {
   return value === localSchemaPath || value === schemaUrlSuffix || value.endsWith(`/${schemaUrlSuffix}`);
 }
 
-/** A config.json that has been found and validated. */
 export interface ConfigFile {
   /** The path is absolute. */
   readonly path: string;

@@ -39,7 +39,6 @@ function getSubjectOrganizations({ subject }: X509Certificate): string[] {
 /** The parts of a talosconfig that talos-tui needs. The client key is never included. */
 export interface Talosconfig {
   readonly path: string;
-  /** The name of the context in use. */
   readonly contextName: string;
   /** All context names, in file order. They are not sanitised, so sanitise them before showing them. */
   readonly contextNames: readonly string[];

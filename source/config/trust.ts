@@ -9,7 +9,6 @@ import { getStateFolder, type HostEnvironment } from './paths.ts';
 import { makePrivateFolder, replaceFileAtomically } from './private-file.ts';
 import { readConfigurationFile } from './read-file.ts';
 
-/** A file that records what the user trusts in each folder. */
 interface TrustListFile {
   /** The file name within the state folder. */
   readonly file: string;
@@ -107,7 +106,6 @@ export async function getConfigTrustStatus(
 export const trustConfigFile = (host: HostEnvironment, folder: string, text: string): Promise<void> =>
   saveTrustedTexts(host, trustedFoldersFile, folder, [text]);
 
-/** This file records the command that is allowed to run in each folder. */
 const trustedCommandsFile = { file: 'trusted-commands.json', what: 'list of trusted commands' } as const;
 
 /** SOPS decryption is trusted per file, so that a file stays allowed if the command lists other files too. */

@@ -81,7 +81,6 @@ export interface DiskVolume {
 }
 
 export interface DiskView extends Disk {
-  /** Talos is installed on this disk. */
   readonly isSystem: boolean;
   /** This is null if the read failed, or if Talos does not report volumes (before 1.8). */
   readonly volumes: readonly DiskVolume[] | null;

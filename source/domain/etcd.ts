@@ -209,7 +209,6 @@ function resolveMembers(
 const getJumpHostFailure = (node: NodeRecord | undefined): Failure | null =>
   node && isUnresponsive(node) && node.contact.error?.kind === 'jump-host' ? node.contact.error : null;
 
-/** Summarises etcd from the nodes' own statuses and the member list. */
 export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[]>): EtcdSummary {
   const list = getLastValue(listed);
   const nodesByMember = new Map(nodes.map((node) => [getMemberKey(node, list), node]));

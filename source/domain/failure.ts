@@ -7,13 +7,11 @@ export type FailureKind =
   | 'talosctl-missing'
   /** There was no response within the time limit, or the connection attempt timed out. */
   | 'timeout'
-  /** The port refused the connection. */
   | 'refused'
   /** There is no route to the machine ("no route", "network unreachable" or "host is down"). */
   | 'no-route'
   /** A host name did not resolve. */
   | 'name'
-  /** The client certificate in the talosconfig has expired. */
   | 'certificate-expired'
   /** The TLS handshake failed for another reason, such as an unknown authority or a wrong name. */
   | 'certificate'

@@ -27,7 +27,6 @@ export type AuditedOperation =
       readonly kind: 'reboot' | 'shutdown' | 'rollback' | 'install' | 'manifests' | 'restore' | 'other';
     };
 
-/** One change that was made with this program, from its audit log. */
 export type PastChange = AuditedOperation & {
   /** The start and the end are in epoch milliseconds. The end is null if none was recorded. */
   readonly at: number;
@@ -45,7 +44,6 @@ export type PastChange = AuditedOperation & {
   readonly what: string;
 };
 
-/** One line of the audit log. */
 export interface AuditLine {
   readonly at: number;
   /** The name of the context or of the cluster. Several clusters may share it. */

@@ -3,7 +3,6 @@ import type { EtcdMember } from './etcd.ts';
 import { getLastValue } from './loaded.ts';
 import { getHostname, type NodeRecord, type NodeRole } from './node.ts';
 
-/** A machine as Kubernetes knows it. */
 export interface KubernetesMachine {
   readonly name: string;
   readonly role: NodeRole;

@@ -1,4 +1,3 @@
-/** A JSON object or a YAML mapping. */
 export type PlainObject = Readonly<Record<string, unknown>>;
 
 export const isPlainObject = (value: unknown): value is PlainObject =>

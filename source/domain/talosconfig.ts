@@ -31,7 +31,6 @@ export const expiredTalosconfigRemedy = (): string =>
 
 export interface SecretsFile {
   readonly path: string;
-  /** This is true if the file is encrypted with SOPS. */
   readonly isEncrypted: boolean;
   /** This is true for a control plane configuration, and false for the output of `talosctl gen secrets`. */
   readonly isConfiguration: boolean;

@@ -30,7 +30,6 @@ interface ClusterValuesResult {
   readonly mistakes: readonly FolderFileError[];
 }
 
-/** Reads the values from `cluster.yaml`, if the folder has that file. */
 export function readClusterValues(files: readonly FileReadResult[]): ClusterValuesResult {
   const file = files.find((one) => one.file === clusterValuesFileName);
   if (!file) return { file: null, values: {}, mistakes: [] };
@@ -51,7 +50,6 @@ export function readClusterValues(files: readonly FileReadResult[]): ClusterValu
   };
 }
 
-/** Returns the text of `cluster.yaml`. */
 export function formatClusterValues(inputs: ClusterValues): string {
   const values = Object.fromEntries(
     valueFieldNames.flatMap((field) => (inputs[field] ? [[field, inputs[field]]] : [])),
@@ -109,9 +107,7 @@ export interface PatchFolder {
   /** This is set if a patch cannot be read or has an unknown target, so that no configuration is complete. */
   readonly lost: FolderFileError | null;
   readonly mistakes: readonly FolderFileError[];
-  /** These are the cluster values that the folder defines. */
   readonly written: ClusterValues;
-  /** This is the file that defines those values, if there is one. */
   readonly valuesFile: ParsedFile | null;
   /** This says which nodes get which patch, and why. It is absent for the standard layout with secrets. */
   readonly assignments?: PatchAssignments;

@@ -32,7 +32,6 @@ export interface MachineImage extends DesiredImage {
   readonly machine: BareMachine;
   readonly hostname: string;
   readonly extensions: readonly string[];
-  /** This is the schematic ID. */
   readonly id: string;
 }
 
@@ -148,7 +147,6 @@ function withMissingValues(before: string | null, values: Required<ClusterValues
 export interface DeployFileOptions {
   /** This is the host of the Image Factory, e.g. "factory.talos.dev". */
   readonly factory: string;
-  /** This is the existing cluster that the machines may join. */
   readonly running: ClusterToJoin | null;
 }
 

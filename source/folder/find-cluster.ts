@@ -24,7 +24,6 @@ export interface DiscoveredCluster extends ClusterToJoin {
 
 const requestTimeoutMs = 10_000;
 
-/** Returns true if the folder holds the secrets of another cluster. */
 function isFolderOfOtherCluster(folder: string, documents: readonly ConfigurationDocument[]): boolean {
   const file = path.join(folder, 'secrets.yaml');
   if (!existsSync(file)) return false;

@@ -47,7 +47,6 @@ export interface FolderOptions {
   /** This is the talosctl on this computer. */
   readonly talosctl: TalosctlExecutable;
   readonly run: ProgramRunner;
-  /** Returns true if the program is installed on this computer. */
   isInstalled(file: string): boolean;
   /** This is true if the user is waiting, as for a CLI command. In a background read, no program may prompt. */
   readonly isWanted: boolean;

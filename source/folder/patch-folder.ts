@@ -113,7 +113,6 @@ export interface DecryptionTools {
   readonly renderer: Renderer;
   readonly run: ProgramRunner;
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
-  /** Returns true if the program is installed on this computer. */
   isInstalled(file: string): boolean;
 }
 

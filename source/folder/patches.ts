@@ -8,7 +8,6 @@ import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
 import type { ParsedFile } from './list-files.ts';
 import { hasRunningNodeName, type RunningNode } from './running-cluster.ts';
 
-/** Says which nodes a patch applies to. */
 export type PatchTarget = 'all' | 'controlplane' | 'worker' | { readonly node: string };
 
 export interface PatchFile extends ParsedFile {

@@ -68,7 +68,6 @@ export interface PatchRenderTools extends DecryptionTools {
 /** Holds the configurations and the values taken from the nodes for them (null if the nodes do not report them). */
 export interface PatchFolderEntries extends FolderEntries {
   readonly values: GenConfigInputs | null;
-  /** This is true if the folder lacks one of the cluster-wide values. */
   readonly lacksValues: boolean;
   readonly notes: readonly FolderNote[];
   /** This is the command that would decrypt the secrets, set until the user allows it. */

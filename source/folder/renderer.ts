@@ -44,7 +44,6 @@ export function withDecryptedFiles<T>(
   });
 }
 
-/** Describes one run of a program that prints a configuration. */
 interface RenderRequest {
   readonly program: Omit<LocalProgram, 'signal'>;
   /** This identifies the state of all inputs. The program is not run again while it stays the same. */
@@ -71,7 +70,6 @@ export interface Renderer {
   knows(key: string): boolean;
   /** Drops the cached results that have not been requested since the last call. */
   prune(): void;
-  /** Drops the failed results from the cache. */
   retryFailures(): void;
   forget(): void;
 }

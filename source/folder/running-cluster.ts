@@ -17,7 +17,6 @@ export interface NodeConfigReport {
   readonly kubernetes: string | null;
 }
 
-/** Represents the cluster that a folder is compared with. */
 export interface RunningCluster {
   readonly nodes: readonly RunningNode[];
   /** This value changes when the user asks for everything to be read again. */

@@ -5,7 +5,6 @@ import type { FolderLocation, PendingVersionEdits, VersionEdit } from '../domain
 import { parseVariables } from './forms/fill-template.ts';
 import { replaceFileContents } from './write.ts';
 
-/** Pairs a version in the folder with the version that is running. */
 export interface VersionUpdate {
   /** The location has the file's full path. */
   readonly place: FolderLocation;

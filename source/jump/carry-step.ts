@@ -45,7 +45,6 @@ function createJumpHostAccess(sshTarget: SshTarget) {
       if (livePath === null && isRefused) return null;
       return { ...sshTarget, controlPath: livePath ?? sshTarget.controlPath, isOnlyShared: isRefused };
     },
-    /** Records that ssh itself failed with this output. */
     failed(sshOutput: string): void {
       isRefused ||= !classifySshFailure(sshTarget.host.destination, sshOutput).isRetryable;
     },

@@ -29,7 +29,6 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
   whenUp(signal: AbortSignal): Promise<'up' | Failure | null>;
   /** Pings the jump host now, and resolves once the state reflects the result. */
   check(signal: AbortSignal): Promise<void>;
-  /** Retries now instead of waiting. */
   retry(): void;
   /** Writes this talosconfig to the folder on the jump host, now and after each reconnect. */
   sendTalosconfig(text: string): void;

@@ -40,7 +40,6 @@ export async function deleteNode(kubeconfig: string, name: string, limits: ApiRe
   await withKubernetesClient(kubeconfig, limits, (api) => api.remove(`/api/v1/nodes/${name}`, `the node ${name}`));
 }
 
-/** Describes a pod that is still on a node being drained. */
 interface RemainingPod {
   /** The format is `NAMESPACE/NAME`. */
   readonly pod: string;

@@ -14,7 +14,6 @@ export interface ClusterKubeconfig {
   readonly context: KubeconfigFields;
 }
 
-/** These are the fields of a kubeconfig entry, apart from its name. */
 export type KubeconfigFields = Readonly<Record<string, unknown>>;
 
 const fieldsSchema = z.record(z.string(), z.unknown());

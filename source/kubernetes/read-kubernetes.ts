@@ -12,7 +12,6 @@ import { responseTooLargeError, unreadableResponseError } from './failures.ts';
 import { budgetSchema, machineSchema, nodeSchema, podSchema } from './schemas.ts';
 import { discoverApiGroups, readDeclaredSystems, toDiscoveryFailure } from './storage-systems.ts';
 
-/** Describes how to list one kind of resource. */
 interface ListRequest<T extends z.ZodType> {
   /** The path has the form "/api/v1/pods". */
   readonly path: string;

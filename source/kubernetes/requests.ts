@@ -127,7 +127,6 @@ export interface ApiRequester {
    * @throws AppError or a Node.js error
    */
   readonly request: (method: string, path: string, body?: RequestBody) => Promise<ApiResponse>;
-  /** Closes the remaining connections. */
   readonly close: () => void;
 }
 

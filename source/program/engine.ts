@@ -141,7 +141,6 @@ function isLinkStateSimilar(before: LinkState | undefined, now: LinkState): bool
   return previous !== null && roundTrip !== null && Math.abs(previous - roundTrip) < Math.max(20, previous / 3);
 }
 
-/** Mirrors the state of the connection to the jump host into the cluster store. */
 function syncJumpHostState(store: ClusterStore, { getState, subscribe, sshTarget }: SshLink): () => void {
   const destination = sanitizeLine(sshTarget.host.destination);
   const show = (): void =>

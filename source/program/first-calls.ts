@@ -36,7 +36,6 @@ const getCallKey = ({ command, nodes, endpoint, timeoutMs }: RunnerCall): string
 export interface PrefetchedCalls {
   /** The first use of a prefetched call gets its response. Any other call runs as usual. */
   readonly runner: TalosctlRunner;
-  /** This is the response to the first call. */
   readonly firstAnswer: Promise<CallResult>;
 }
 

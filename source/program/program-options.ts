@@ -22,7 +22,6 @@ export interface ProgramOptions {
   /** These are the faults to inject into the practice cluster, as typed. */
   readonly faults: readonly string[];
   readonly debug: boolean;
-  /** The command creates the talosconfig if it is missing. */
   readonly createsTalosconfig?: true;
 }
 

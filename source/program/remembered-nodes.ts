@@ -5,7 +5,6 @@ import { sanitizeLine } from '../text/sanitize.ts';
 /** Holds the nodes' names from the last start, by address. Their status is never remembered. */
 export type RememberedNodes = Readonly<Record<string, CachedNodeInfo>>;
 
-/** This is the form in which `RememberedNodes` is saved to disk. */
 export interface SavedNodeNames {
   /** This is in ms since the epoch. */
   readonly at: number;

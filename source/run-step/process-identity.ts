@@ -36,7 +36,6 @@ function readStartTimeFromProc(pid: number): string | 'gone' | null {
   }
 }
 
-/** Parses the output of `ps -o stat= -o lstart=`. */
 export function parsePsStartTime(output: string): string | 'gone' {
   const [state, ...start] = output.trim().split(/\s+/);
   return !state || isZombie(state) || start.length === 0 ? 'gone' : start.join(' ');

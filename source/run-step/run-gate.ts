@@ -1,13 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 
-/** Describes one attempt of the gate command. */
 export type GateResult =
   | {
       readonly kind: 'code';
       /** 0 lets the run continue. A signal is reported in `signal`, never as 128 + n. */
       readonly code: number | null;
-      /** This is the signal that ended the command, if any. */
       readonly signal: string | null;
       /** This is the tail of the output. It is not yet sanitised. */
       readonly lastOutput: string;

@@ -22,7 +22,6 @@ export type StepExit =
   /** talosctl could not be started at all. */
   | { readonly kind: 'not started'; readonly reason: string };
 
-/** Each step has its own folder with these files. */
 export interface StepFiles {
   /**
    * Holds the command until it starts. The supervisor renames it to `begun`, and a cancellation renames it to

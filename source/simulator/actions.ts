@@ -12,7 +12,6 @@ export type ServiceVerb = 'start' | 'stop' | 'restart';
 /** Each action is one line of actions.jsonl. `at` is in ms since the epoch. */
 export type RecordedAction = FaultAction | NodeAction | SchematicAction;
 
-/** A schematic was posted to the Image Factory. */
 export interface SchematicAction {
   readonly at: number;
   readonly node: null;
@@ -104,7 +103,6 @@ export interface ForfeitLeaderAction {
   readonly forfeit: true;
 }
 
-/** A service was started, stopped or restarted. */
 export interface ServiceAction {
   readonly at: number;
   readonly node: string;
@@ -167,7 +165,6 @@ export interface EtcdMembership {
 export interface FaultPeriod {
   readonly at: number;
   readonly faults: readonly ActiveFault[];
-  /** The etcd membership of every control plane. */
   readonly members: readonly EtcdMembership[];
   /** The address of the machine whose etcd member gave up leadership at the start of this period. */
   readonly forfeit?: string;

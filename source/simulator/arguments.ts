@@ -1,6 +1,5 @@
 /** Only `reset` and `reboot` take these flags. */
 export interface PowerFlags {
-  /** This is the `--mode` of `reboot`. */
   readonly mode: string;
   readonly graceful: boolean;
   /** With `--reboot`, the machine boots after the reset instead of powering off. */
@@ -31,7 +30,6 @@ const powerSwitchKeysByFlag: Readonly<Record<string, string>> = {
   '--insecure': 'insecure',
 };
 
-/** @param values - the values of each flag, by key, in the order given */
 function parsePowerFlags(values: ReadonlyMap<string, readonly string[]>): PowerFlags {
   const list = (name: string) => (values.get(name) ?? []).flatMap((value) => value.split(','));
   return {
@@ -68,7 +66,6 @@ export interface CommandLine {
   readonly tail: number | null;
   /** `--merge=false` writes a separate kubeconfig. */
   readonly apart: boolean;
-  /** `--force` replaces an existing file. */
   readonly force: boolean;
   /** This is in ms. */
   readonly duration: number | null;
@@ -80,7 +77,6 @@ export interface CommandLine {
   readonly namespace: string | null;
   /** This is the file that `support` writes, or null if none was named. */
   readonly archive: string | null;
-  /** This is the installer image for `upgrade`. */
   readonly image: string | null;
   /** Says whether `upgrade` and `reboot` drain the node. It is null if not given. */
   readonly drain: boolean | null;

@@ -38,7 +38,6 @@ export function startProgressTracker(call: TalosctlCall, target: string, since: 
   };
 }
 
-/** Returns the node's state as it was when the call started. */
 export function getInitialNodeState({ world }: TalosctlCall, target: string): SimulatedNodeState {
   const state = world.byName.get(target);
   if (!state) throw new Error(`${target} was reached before`);

@@ -29,13 +29,11 @@ export interface ActionLogSnapshot {
   readonly now: number;
 }
 
-/** Holds the inputs and outputs of one invocation of the simulated talosctl. */
 export interface TalosctlCall {
   readonly world: World;
   readonly line: CommandLine;
   /** Without the talosconfig file, there are no endpoints and no certificate. */
   readonly hasTalosconfig: boolean;
-  /** This is the path of the talosconfig. */
   readonly talosconfig: string;
   /** A lone surrogate from U+DC80 to U+DCFF stands for a raw byte from 0x80 to 0xFF that is not valid UTF-8. */
   readonly stdout: (text: string) => void;
@@ -51,7 +49,6 @@ export interface TalosctlCall {
   readonly pause: (milliseconds: number) => Promise<boolean>;
   /** Forces exit code 1 whatever is printed, as talosctl does from 1.14 on if one of several nodes fails. */
   readonly failInPart: () => void;
-  /** Records a change that the call made to the cluster. */
   readonly record: (action: RecordedAction) => void;
 }
 
@@ -101,7 +98,6 @@ export function getTargetNodes(call: TalosctlCall): readonly string[] {
   return call.line.nodes.length > 0 ? call.line.nodes : call.world.scenario.nodes.map((node) => node.address);
 }
 
-/** Returns the error that stops talosctl from constructing its client, or null. */
 export function findClientError({ line, world, hasTalosconfig }: TalosctlCall): string | null {
   const reason = 'error constructing client: failed to';
   if (world.scenario.bare && !hasTalosconfig) {
@@ -318,7 +314,6 @@ export async function connectToSingleNode(
 export interface SimulatorEnvironment
   extends Omit<TalosctlCall, 'world' | 'line' | 'hasTalosconfig' | 'talosconfig' | 'failInPart'> {
   readonly scenario: Scenario;
-  /** Returns the path of the talosconfig that the command line selects. */
   readonly talosconfigOf: (line: CommandLine) => string;
   readonly hasTalosconfig: (line: CommandLine) => boolean;
 }

@@ -19,7 +19,6 @@ const initialConfigurationState: NodeConfigurationState = { at: 0, active: null,
 
 interface ConfigurationHistory {
   readonly configHistory: readonly [NodeConfigurationState, ...NodeConfigurationState[]];
-  /** This is the trial that is waiting to be reverted, if any. */
   readonly trial: RunningTrial | null;
 }
 

@@ -125,7 +125,6 @@ interface VolumeInfo {
   readonly id: string;
   readonly content: string;
   readonly bytes: number;
-  /** This is the file system's label, if it has one. */
   readonly label?: string;
 }
 

@@ -12,7 +12,6 @@ export interface SimulatedEtcdData {
   readonly cordoned: readonly string[];
   /** Lists the addresses of the machines whose Node objects were deleted. */
   readonly deleted: readonly string[];
-  /** Lists the host names of all nodes. */
   readonly hostnames: readonly string[];
 }
 
@@ -75,7 +74,6 @@ const pageBytes = 4096;
 /** `parts` is the page with the bucket names, and `changes` is the page with the newest change. */
 const boltPageIds = { parts: 14, changes: 15 } as const;
 
-/** Writes a bbolt page that has a single key. */
 function writeLeafPage(database: Buffer, id: number, key: Buffer, value: Buffer): void {
   const head = Buffer.alloc(32);
   head.writeUInt32LE(id);

@@ -33,7 +33,6 @@ export function checkEtcdWriteAccess(
   return role === 'os:admin' || (byOperator && role === 'os:operator') ? null : notAuthorizedError;
 }
 
-/** Describes one member as `etcd members` lists it. */
 interface MemberListEntry {
   readonly id: string;
   readonly state: SimulatedNodeState;

@@ -13,7 +13,6 @@ import {
 import { getStaticPodsReadyTime } from './world.ts';
 import type { ServiceEvent, ServiceTransition, SimulatedNodeState, World } from './world-state.ts';
 
-/** Describes one event of a machine, as `talosctl events` shows it. */
 export interface RuntimeEvent {
   /** This is in ms since the epoch. */
   readonly at: number;

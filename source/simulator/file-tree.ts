@@ -10,7 +10,6 @@ import { parseMinorVersion } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
-/** Describes a file, folder or link on a simulated machine. */
 export interface SimulatedFile {
   readonly name: string;
   /** This is in Go's format, such as "drwxr-xr-x". */
@@ -32,7 +31,6 @@ export interface SimulatedFile {
 interface FileTreeBuilder {
   folder(name: string, ...entries: readonly SimulatedFile[]): SimulatedFile;
   file(name: string, bytes: number, text?: () => string): SimulatedFile;
-  /** Creates a text file whose size follows from its content. */
   text(name: string, text: string): SimulatedFile;
   link(name: string, target: string): SimulatedFile;
 }

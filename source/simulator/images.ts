@@ -108,7 +108,6 @@ function isImagePublished(image: string): boolean {
   return Number(minor) <= newest && Number(patch) <= 30;
 }
 
-/** Simulates `image list` and `image pull IMAGE`, both with `--namespace`. */
 export async function simulateImage(call: TalosctlCall): Promise<number> {
   const [, subcommand = '', reference, ...rest] = call.line.words;
   const namespace = call.line.namespace ?? 'cri';

@@ -11,7 +11,6 @@ import { listCustomObjects, listStorageApis } from './storage/objects.ts';
 import { getWorldAt } from './world.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
-/** The simulated Kubernetes API runs inside this process. */
 export interface SimulatedKubernetesApi {
   /** Stops the API and deletes its kubeconfig from the folder. */
   readonly stop: () => void;
@@ -112,13 +111,11 @@ function buildKubeconfig(clusterName: string, server: string, token: string): st
   });
 }
 
-/** A pod takes this long to stop. */
 const evictionDelayMs = 1500;
 
 interface RequestContext {
   readonly world: World;
   readonly token: string;
-  /** Records a change to the cluster. */
   readonly record: (action: RecordedAction) => void;
 }
 

@@ -157,7 +157,6 @@ function getProtectedAppName({ node: { hostname } }: SimulatedNodeState): string
   return `database-${hostname}`;
 }
 
-/** This share of the web pods may be unavailable. */
 const maxUnavailableShare = 0.25;
 
 /** Returns how many web pods are healthy, and how many their budget requires. */

@@ -105,7 +105,6 @@ function generateKubeletLine(_: SimulatedNodeState, at: number, chance: number):
   );
 }
 
-/** Returns one JSON line in the format of the zap logger. */
 const formatZapLine = (level: string, at: number, caller: string, msg: string, rest: object) =>
   JSON.stringify({ level, ts: formatIsoMicroTime(at), caller, msg, ...rest });
 
@@ -256,7 +255,6 @@ export const logGeneratorsByService: Readonly<Record<string, LogGenerator>> = {
   },
 };
 
-/** This is used for every service that an extension provides. */
 export const extensionLogGenerator: LogGenerator = {
   every: 5 * minuteMs,
   spread: 3 * minuteMs,

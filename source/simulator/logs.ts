@@ -38,7 +38,6 @@ function serviceEventLogLines(world: World, state: SimulatedNodeState, service: 
     .flatMap(({ at, message }) => startOrExitLogLines(state, service, at, message));
 }
 
-/** Returns the line that a service itself logs when it exits or starts. */
 function startOrExitLogLines(
   { node }: SimulatedNodeState,
   service: string,
@@ -102,7 +101,6 @@ export function getSimulatedServiceLog(world: World, state: SimulatedNodeState, 
   ]);
 }
 
-/** This is the log that `dmesg` prints. */
 export function getSimulatedKernelLog(world: World, state: SimulatedNodeState): ServiceLog {
   const at = state.bootedAt + rebootHangDelayMs;
   // The wording is from runtime/v1alpha1/v1alpha1_controller.go.

@@ -3,7 +3,6 @@ import type { SimulatedInstallation } from './installation.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
-/** Holds the properties of a machine that appear in its configuration. */
 interface ConfigurableMachine
   extends Pick<SimulatedNode, 'role' | 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features' | 'components'> {
   /** This is null if several machines share one file. */

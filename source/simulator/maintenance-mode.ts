@@ -4,7 +4,6 @@ import type { SimulatedNode } from './scenario.ts';
 import { getWorldAt } from './world.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
-/** Holds a machine in maintenance mode, and the world from which its resources are built. */
 export interface MaintenanceMachine {
   readonly world: World;
   readonly state: SimulatedNodeState;

@@ -15,7 +15,6 @@ import type { CommandLine } from './arguments.ts';
 import type { ActionLogSnapshot, SimulatorEnvironment } from './call.ts';
 import type { Scenario } from './scenario.ts';
 
-/** This environment variable holds the path of the practice folder. */
 export const practiceFolderEnvName = 'TALOS_TUI_PRACTICE';
 
 /** All the files have mode 0600. */

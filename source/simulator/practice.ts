@@ -39,7 +39,6 @@ export interface PracticeCluster {
   readonly directory: string;
   /** The file does not exist until a machine belongs to a cluster. */
   readonly talosconfigPath: string;
-  /** The environment variables that the simulated talosctl needs. */
   readonly environment: Readonly<Record<string, string>>;
   /** Activates the fault. Throws AppError if the cluster has no such node. */
   readonly applyFault: (fault: Fault) => void;

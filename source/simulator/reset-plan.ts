@@ -46,15 +46,12 @@ export function findResetRejection(flags: PowerFlags, { node, installed }: Simul
   return `failed to get volume status with label ${JSON.stringify(unknownLabel)}: resource ${resource} doesn't exist`;
 }
 
-/** The outcome of a reset that the node has accepted. */
 interface ResetPlan {
   readonly course: ResetSequenceOptions;
   readonly reboots: boolean;
   /** The labels of the partitions that are empty afterwards. */
   readonly wiped: readonly string[];
-  /** Whether the node is removed from the etcd member list. */
   readonly leavesEtcd: boolean;
-  /** The task at which the reset fails, or null if it succeeds. */
   readonly failure: { readonly task: string; readonly reason: string } | null;
 }
 
@@ -95,7 +92,6 @@ interface ResetTiming {
   readonly returnPollIntervalMs: number | null;
 }
 
-/** Records all the actions that the machine performs during the reset. */
 export function recordReset(call: TalosctlCall, state: SimulatedNodeState, plan: ResetPlan): ResetTiming {
   const { address: node, etcdMemberId } = state.node;
   const { pace } = withCurrentWorld(call).world.scenario;

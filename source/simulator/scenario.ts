@@ -43,7 +43,6 @@ export interface SimulatedHardware {
 export interface SmbiosBoardInfo {
   readonly manufacturer: string;
   readonly productName: string;
-  /** This is the processor's product name. */
   readonly processor: string;
   readonly processorMaker: string;
   readonly cores: number;
@@ -60,7 +59,6 @@ export interface PciDevice {
   readonly subclass: string;
   readonly vendor: string;
   readonly product: string;
-  /** This is the kernel module for the device, if there is one. */
   readonly driver?: string;
 }
 
@@ -92,7 +90,6 @@ export interface AttachedPartition {
   /** This is the file system, or empty if Talos recognises none. */
   readonly content: string;
   readonly bytes: number;
-  /** This is the file system's label. */
   readonly label?: string;
   /** This is the name in the partition table. */
   readonly name?: string;

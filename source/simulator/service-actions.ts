@@ -2,7 +2,6 @@ import type { FaultAction, RecordedAction, ServiceAction, ServiceVerb } from './
 import { buildCrashEvent, buildTaskStartedEvent, healthyMessage } from './services.ts';
 import type { ServiceEvent, ServiceTransition } from './world-state.ts';
 
-/** A started service takes this long to become healthy or to fail. */
 export const serviceSettleTimesMs = { healthy: 3000, failed: 1000 } as const;
 
 function isServiceAction(action: RecordedAction): action is ServiceAction {

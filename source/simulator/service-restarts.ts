@@ -1,7 +1,6 @@
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import { pickBySeed, seededRandom } from './seeded-random.ts';
 
-/** Describes a service that exited by itself and was restarted by Talos. */
 export interface ServiceRestart {
   readonly address: string;
   readonly service: 'kubelet' | 'trustd';

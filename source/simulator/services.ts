@@ -7,7 +7,6 @@ export interface SimulatedService {
   readonly id: string;
   readonly state: string;
   readonly health: 'OK' | 'Fail' | '?';
-  /** The reason for a `Fail` health status. */
   readonly healthError: string | null;
   /** The newest event comes first. */
   readonly events: readonly ServiceEvent[];

@@ -67,7 +67,6 @@ export function listShutdownTasks({ drains }: { readonly drains: boolean }): rea
 
 export interface ResetSequenceOptions {
   readonly graceful: boolean;
-  /** If true, the machine leaves etcd. */
   readonly leaves: boolean;
   /** Selects whether the whole system disk, some of its partitions, or nothing on it is wiped. */
   readonly system: 'disk' | 'partitions' | null;

@@ -23,7 +23,6 @@ const authenticationConfigFlag =
   '--authentication-config=/system/config/kubernetes/kube-apiserver/authentication-config.yaml';
 const caRootsVolume = { name: 'ca-roots', path: '/etc/ssl/certs' };
 
-/** Returns the container that the node's configuration specifies. */
 function buildContainerSpec({ declared }: SimulatedNodeState, name: StaticPodName, { components = {} }: SimulatedNode) {
   const { image, extraArgs = {}, hasDocument } = components[configKeyByPod[name]] ?? {};
   const flags = Object.entries(extraArgs).map(([flag, value]) => `--${flag}=${value}`);

@@ -24,7 +24,6 @@ export interface NodeSubscription {
   readonly loss: { readonly at: number; readonly error: string } | null;
 }
 
-/** The callbacks that a stream invokes on each poll. */
 export interface StreamReader {
   /** Reads a healthy node's output after `from`, up to and including `to`. `world` dates from the last change. */
   readonly read: (subscription: NodeSubscription, world: World, from: number, to: number) => Promise<void> | void;

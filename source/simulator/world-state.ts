@@ -7,7 +7,6 @@ import type { Reachability } from './faults.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import type { ServiceRestart } from './service-restarts.ts';
 
-/** The Talos version, schematic and extensions that an installer image puts on a machine. */
 export type InstalledRelease = Pick<SimulatedNode, 'talosVersion' | 'schematic' | 'extensions'> & {
   /** The text of a schematic that was posted to the factory. */
   readonly contents?: string;
@@ -30,7 +29,6 @@ export interface ServiceEvent {
   readonly at: number;
 }
 
-/** A start, stop or restart of a service, with its outcome. */
 export interface ServiceTransition {
   readonly service: string;
   /** The time is in ms since the epoch. */
@@ -57,7 +55,6 @@ export interface SimulatedNodeState {
   readonly hostname: string;
   readonly reachability: Reachability;
   readonly booting: boolean;
-  /** Whether the machine is going down for a reboot. */
   readonly rebooting: boolean;
   /** This is set during a shutdown or reset, when the pods and services have already stopped. */
   readonly goingDown: 'shutting down' | 'resetting' | null;
@@ -102,7 +99,6 @@ export interface SimulatedNodeState {
   /** The number of raft entries by which this etcd member lags behind the others. */
   readonly raftLag: number;
   readonly installed: EffectiveInstallation;
-  /** Returns whether the fault is active on this machine. */
   readonly has: (fault: FaultName) => boolean;
   /** These two give metadata.version and metadata.updated of `machinestatus` and `nodestatus`. */
   readonly machineStatusChange: ResourceRevision;

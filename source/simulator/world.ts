@@ -88,7 +88,6 @@ export function getStaticPodsReadyTime(
 
 const rebootingFaults: readonly FaultName[] = ['rebooting', 'reboot-hangs'];
 
-/** With any of these faults, the kubelet reports its node as not ready. */
 const notReadyFaults: readonly FaultName[] = ['not-ready', 'booting', 'cni-missing', 'image-missing', 'reboot-hangs'];
 
 const unreachableFaults: readonly FaultName[] = ['node-down', 'node-refused', 'node-blackholed', 'powered-off'];

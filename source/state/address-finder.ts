@@ -28,11 +28,9 @@ export interface AddressFinder {
 export interface AddressFinderOptions {
   readonly store: ClusterStore;
   readonly channel: FailoverChannel;
-  /** The timeout of a request to one node. */
   readonly timeoutMs: number;
   /** Reads the cluster's member lists again, because a machine may have moved. */
   readonly readLists: () => Promise<void>;
-  /** This is called with the node's new address. */
   readonly onFound: (address: string) => void;
 }
 

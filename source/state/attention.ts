@@ -8,7 +8,6 @@ export interface Attention {
   isWatched(): boolean;
   /** Somebody has pressed a key. */
   wake(): void;
-  /** The terminal has gained or lost the focus. */
   setFocus(hasFocus: boolean): void;
   stop(): void;
 }

@@ -32,7 +32,6 @@ export interface FailoverChannel {
     read: (nodes: readonly string[], via: RequestOptions) => Promise<Reading<T>>,
     options: { readonly signal: AbortSignal; readonly timeoutMs?: number },
   ): Promise<Reading<T>>;
-  /** Opens a stream from these nodes through the current endpoint. */
   follow(nodes: readonly string[], stream: StreamRequest): Promise<StreamResult>;
 }
 
@@ -40,7 +39,6 @@ export interface FailoverChannel {
 export type StreamRequest = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 'onErrors'>;
 
 export interface ChannelCallbacks {
-  /** This is called whenever an endpoint responds. */
   onAnswer(): void;
   /** This is called if none of the tried endpoints responds. An empty list means that talosctl itself failed. */
   onFailure(failure: Failure, tried: readonly string[]): void;

@@ -23,7 +23,6 @@ export interface JumpHostConnection {
 
 /** The current data about the cluster. Derived values are in selectors.ts. */
 export interface ClusterState {
-  /** The talosconfig context in use. */
   readonly context: string;
   /** This key comes from the talosconfig's CA and distinguishes clusters of the same name. It is null without a CA. */
   readonly clusterKey: string | null;

@@ -26,7 +26,6 @@ export interface ContactTracker {
   probeUntilSlow(address: string): Promise<void>;
   /** Records the result of a batch read. Nodes that did not respond will be tried individually. */
   heard(addresses: readonly string[], reading: ProbeResult): void;
-  /** Returns whether the node responds, but slowly. */
   isSlow(address: string): boolean;
   /** Records how long a single-node batch took, which decides whether the node counts as slow. */
   recordSoloResponse(address: string, durationMs: number): void;

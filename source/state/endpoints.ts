@@ -8,7 +8,6 @@ import { toCanonicalHost } from '../domain/address.ts';
 export interface EndpointSelector {
   /** Returns the endpoint in use, or null until one has responded. */
   current(): string | null;
-  /** Returns the endpoint through which to read this node. */
   for(node: string): string;
   /** Returns the other endpoints to try for this node, in order, if `tried` fails. */
   alternatives(node: string, tried: string): readonly string[];
@@ -19,7 +18,6 @@ export interface EndpointSelector {
   failed(endpoint: string): void;
   /** Returns a preferred endpoint to try if the current one is not preferred, or null if there is none. */
   better(isPreferred: (endpoint: string) => boolean): string | null;
-  /** Switches to an endpoint that was tried and has responded. */
   use(endpoint: string): void;
   /** Avoids a failed endpoint for a while, and for longer after each failure. */
   distrust(endpoint: string): void;

@@ -72,7 +72,6 @@ async function readPageHeader({ handle, pageBytes, size, isThorough }: BoltDatab
   return header;
 }
 
-/** Reads the page together with its overflow pages. */
 async function readPage(database: BoltDatabase, id: number): Promise<Buffer> {
   const overflowPages = (await readPageHeader(database, id)).readUInt32LE(12);
   return readBytesAt(database.handle, id * database.pageBytes, database.pageBytes * (1 + overflowPages));

@@ -23,7 +23,6 @@ export interface SnapshotJob {
   /** The path is absolute. */
   readonly path: string;
   readonly signal: AbortSignal;
-  /** Saves a snapshot of that node to this path with talosctl. */
   take(path: string, limits: Pick<RequestOptions, 'timeoutMs' | 'signal'>): Promise<Reading<SavedSnapshot>>;
 }
 

@@ -109,7 +109,6 @@ function dropUncoveredNodes({ heard }: ActiveStream, state: ClusterState): void 
   }
 }
 
-/** Returns whether the stream may have missed events. */
 function hasPossibleGap({ isStale, endpoint, refreshed }: ActiveStream, state: ClusterState): boolean {
   const isElsewhere = state.endpoint !== null && endpoint !== null && state.endpoint !== endpoint;
   return isStale || isElsewhere || state.refreshed !== refreshed;
@@ -127,7 +126,6 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
   let coveredUntil = performance.now();
   let unsubscribe = (): void => {};
 
-  /** Returns whether a new stream is needed. */
   function isOutdated(): boolean {
     const state = store.getState();
     const nodes = listRespondingNodes(state);
@@ -147,7 +145,6 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     }, wait);
   }
 
-  /** Ends the current stream before its replacement starts. */
   function closeCurrentStream(): void {
     if (!open) return;
     const mayHaveMissed = hasPossibleGap(open, store.getState());

@@ -40,7 +40,6 @@ interface EventReadScheduler {
   stop(): void;
 }
 
-/** `read` reads one fact from the given nodes. */
 export function createEventReadScheduler(
   read: (fact: FactName, nodes: readonly string[]) => Promise<unknown>,
 ): EventReadScheduler {

@@ -41,13 +41,11 @@ export interface FeedOptions {
 
 /** Keeps the store up to date until it is stopped. */
 export interface ClusterFeed {
-  /** Reads everything once. */
   start(): void;
   /** Keeps the data up to date after `start`. */
   keepUpdated(): void;
   /** While nobody is looking, a machine that joins is found only by the poll of the members. */
   setWatched(isWatched: boolean): void;
-  /** Reads everything again immediately. */
   refresh(): void;
   /**
    * Freshly reads everything that a preflight needs from all nodes. Resolves when the data is in the store or the
@@ -80,7 +78,6 @@ interface FeedComponents {
   readonly opening: StartupReader;
   readonly events: EventFeed;
   readonly announcements: EventTimeTracker;
-  /** Probes the nodes that have just been discovered. */
   readonly probeNewNodes: () => void;
   readonly stop: () => void;
 }

@@ -3,9 +3,7 @@
  * durations are in ms.
  */
 export interface LatencyTracker {
-  /** Records the duration of a single request. */
   recordResponse(durationMs: number): void;
-  /** Records the duration of a completed batch of this kind and size. */
   recordBatch(kind: string, durationMs: number, nodes: number): void;
   /** Returns how long a single request may be pending before its node is marked as `waiting`. */
   slowRequestMs(): number;
@@ -59,7 +57,6 @@ function isGetCall(kind: string): boolean {
 export function createLatencyTracker(): LatencyTracker {
   const responseTimes = createRollingMedian();
   const batches = new Map<string, ReturnType<typeof createRollingMedian>>();
-  /** These are the most recent `get` batches. */
   const gets: { readonly durationMs: number; readonly nodes: number }[] = [];
   /**
    * Estimates a `get`'s time per node without the per-call overhead, or null without data. The overhead comes from few

@@ -16,7 +16,6 @@ const refusedRetryDelayMs = 600_000;
 interface MembersWatchOptions {
   readonly store: ClusterStore;
   readonly channel: Pick<FailoverChannel, 'follow'>;
-  /** This is called when the member list may have changed. */
   readonly onChange: () => void;
 }
 

@@ -1,4 +1,3 @@
-/** Resolves after `ms`, or as soon as the signal is aborted. */
 export function abortableDelay(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {

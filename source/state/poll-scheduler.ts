@@ -163,7 +163,6 @@ export interface PollIntervals {
   readonly etcd: number;
   readonly resources: number;
   readonly inventory: number;
-  /** The timeout of a request to a single node. */
   readonly probeTimeout: number;
 }
 
@@ -174,7 +173,6 @@ interface PollTaskOptions {
   readonly lists: ClusterListReader;
   readonly events: EventFeed;
   readonly announcements: EventTimeTracker;
-  /** Contacts the nodes that a list has just revealed. */
   readonly probeNewNodes: () => void;
 }
 

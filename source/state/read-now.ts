@@ -16,7 +16,6 @@ export interface ReadNowOptions {
   readonly contacts: ContactTracker;
   readonly facts: FactReader;
   readonly lists: ClusterListReader;
-  /** Probes the nodes that a list has just revealed. */
   readonly probeNewNodes: () => void;
 }
 

@@ -59,7 +59,6 @@ interface RetryScheduler {
   settled(address: string): void;
   /** Cancels the scheduled retries and returns their nodes, so that the caller can retry them now. */
   takeWaiting(): readonly string[];
-  /** Returns the parked nodes and clears the list. */
   takeParked(): readonly string[];
   stop(): void;
 }

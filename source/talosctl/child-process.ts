@@ -69,7 +69,6 @@ export interface ChildWatchdog {
   /** Returns the reason the child was stopped, or null if it exited normally. */
   ending(): TerminationReason | null;
   end(reason: TerminationReason): void;
-  /** Call this when the child has exited. */
   done(): void;
 }
 
@@ -168,7 +167,6 @@ export interface LocalProgram {
   readonly arguments: readonly string[];
   /** These variables are added to our own environment. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** This is the working directory. */
   readonly folder: string;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;

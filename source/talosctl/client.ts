@@ -146,7 +146,6 @@ function toRefusedResponse(error: unknown): CallResult {
   return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: error.toFailure() };
 }
 
-/** `programVersion` returns the talosctl version, if it is known. */
 export function createTalosClient(baseRunner: TalosctlRunner, programVersion?: () => string | undefined): TalosClient {
   const runner = withNamespaceFlagSupport(baseRunner, programVersion);
 

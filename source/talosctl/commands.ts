@@ -75,7 +75,6 @@ const localCommands: readonly (readonly string[])[] = [
 
 const containerCommands = ['containers', 'logs', 'restart', 'stats'];
 
-/** Returns true if the command targets Kubernetes containers with `-k`. */
 export const isKubernetesCommand = ([name = '', ...words]: readonly string[]): boolean =>
   containerCommands.includes(name) && words.includes('-k');
 

@@ -75,7 +75,6 @@ export function takeEarlyChild(file: string, args: readonly string[]): RunningCh
   return child;
 }
 
-/** Stops the early child if nobody has taken it. */
 export function stopEarlyChild(): void {
   const { pid } = earlyChild?.child ?? {};
   earlyChild = null;

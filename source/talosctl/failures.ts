@@ -245,7 +245,6 @@ function truncateMiddle(text: string): string {
     : `${text.slice(0, maxErrorLength / 2)} … ${text.slice(-maxErrorLength / 2)}`;
 }
 
-/** Classifies one talosctl error, which may span a few lines. */
 export function classifyFailure(errorText: string): ClassifiedFailure {
   const text = truncateMiddle(errorText);
   const rule = failureRules.find(({ pattern }) => pattern.test(text));

@@ -256,7 +256,6 @@ export const parseContainerRows: OutputParser<readonly Container[]> = createList
   (rows) => rows,
 );
 
-/** Parses `stats [-k]`. */
 export const parseContainerStats: OutputParser<readonly ContainerUsage[]> = createListParser(
   ['NAMESPACE'],
   parseContainerStatsRow,
@@ -325,7 +324,6 @@ export const parseVersion: OutputParser<VersionInfo> = (stdout, requested, hasRe
   return { values, unreadable, unnamed, garbage: garbage || stream.broken };
 };
 
-/** Parses plain `version` into one text per node. */
 export const parseVersionTextByNode: OutputParser<string> = (stdout, requested) => {
   const [, ...blocks] = stdout.split(/^\tNODE: +/m);
   const entries = blocks.map((block) => {

@@ -26,7 +26,6 @@ import {
 } from './reading.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
 
-/** The value type of each survey fact, without the `Loaded` wrapper. */
 export type SurveyValues = {
   readonly [K in NodeSurveyKey]: NodeSurvey[K] extends Loaded<infer T> ? T : never;
 };
@@ -129,7 +128,6 @@ export function isImageName(text: string): boolean {
   return /^[a-zA-Z0-9[][\w.:/@[\]-]*$/.test(text);
 }
 
-/** The client methods that an upgrade plan needs. */
 export interface SurveyClient {
   /** Reads one fact for an upgrade plan. A resource that a node's Talos is too old for counts as empty. */
   readSurvey<K extends NodeSurveyKey>(

@@ -21,7 +21,6 @@ export interface InkTerminal
   readonly paintIntervalMs: PaintThrottle['intervalMs'];
   /** The theme is `auto` until this is called. */
   setTheme(name: ThemeName): void;
-  /** Switches to the next theme and returns its name. */
   nextTheme(): ThemeName;
   /** Returns the time of the last key press in ms since the epoch, or 0 before the first. */
   readonly keyPressedAt: () => number;

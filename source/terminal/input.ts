@@ -4,7 +4,6 @@ import { disableMouseSequence, enableMouseSequence, type MouseEvent, parseMouseR
 import { type TerminalOutput, withOverrides } from './output.ts';
 import type { TerminalQueries } from './queries.ts';
 
-/** Handlers for the reports that the terminal sends between key presses. */
 interface ReportHandlers {
   /** Receives the response to OSC 11, e.g. "rgb:1e1e/1e1e/1e1e". */
   readonly background: (colour: string) => void;

@@ -1,10 +1,8 @@
-/** Decides when the next paint is due. */
 export interface PaintThrottle {
   /** Returns the time until the next paint is allowed, or 0 if it is allowed now. */
   waitMs(): number;
   /** Returns the current minimum time between two paints. */
   intervalMs(): number;
-  /** Records that a paint was written. */
   painted(): void;
   /** Records that the terminal accepted the last paint after a delay. */
   drained(): void;
@@ -48,7 +46,6 @@ export interface PaintConditions {
   readonly lateMs: number;
 }
 
-/** Returns the minimum time between two paints. */
 export function getPaintIntervalMs(conditions: PaintConditions): number {
   const { sinceKeyMs, isUserActive, restMs, framesPerSecond, lateMs } = conditions;
   if (sinceKeyMs < keyEchoWindowMs) return 0;

@@ -6,7 +6,6 @@ export interface TerminalQueries {
   next(): string;
   /** Returns the query to write after turning other reports off. Its response shows that none is in flight. */
   last(): string;
-  /** Records that the terminal has reported its status. */
   answered(): void;
   hasPendingQueries(): boolean;
   /** Returns how long the terminal took to respond, or 0 while that is unknown. */

@@ -50,7 +50,6 @@ const exitSignals: readonly ExitSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 /** This is EX_SOFTWARE in sysexits.h. */
 const bugExitCode = 70;
 
-/** The parts of Node's `process` that are used. */
 export interface ShutdownProcess {
   on(event: string, listener: (value: unknown) => void): unknown;
   exit(code: number): void;

@@ -7,7 +7,6 @@ export type SuspendTerminal = (callback: () => Promise<void>) => Promise<void>;
 export interface SuspensionEffects {
   /** Stops the whole process group. Returns when it continues, or immediately if it cannot be stopped. */
   stopGroup(): void;
-  /** Listens for SIGCONT, and returns a function that unsubscribes. */
   onContinued(listener: () => void): () => void;
   /** Reads the terminal's size again, because it may have changed while another program had the terminal. */
   readSize(): void;

@@ -1,4 +1,3 @@
-/** A zustand store satisfies this interface. */
 export interface SubscribableStore<S> {
   getState(): S;
   subscribe(listener: () => void): () => void;
@@ -7,7 +6,6 @@ export interface SubscribableStore<S> {
 export interface ThrottledStore<S> extends SubscribableStore<S> {
   /** Ends the current interval early and publishes any pending state. */
   hurry(): void;
-  /** Stops publishing and unsubscribes from the source. */
   close(): void;
 }
 

@@ -66,7 +66,6 @@ export function truncateMiddle(text: string, columns: number): string {
   return columns <= 0 ? '' : `${start}${ellipsis}${end}`;
 }
 
-/** Returns the leading parts that fit into `columns`. */
 function takeColumns(parts: readonly string[], columns: number): readonly string[] {
   let width = 0;
   const overflowIndex = parts.findIndex((part) => {
@@ -86,7 +85,6 @@ export function padStart(text: string, columns: number): string {
   return ' '.repeat(Math.max(0, columns - displayWidth(text))) + text;
 }
 
-/** Truncates or pads the text to exactly `columns` columns. */
 export function fitToWidth(text: string, columns: number, align: 'left' | 'right' = 'left'): string {
   const clipped = truncate(text, columns);
   return align === 'left' ? padEnd(clipped, columns) : padStart(clipped, columns);

@@ -94,7 +94,6 @@ export interface ScreenOptions {
   readonly cluster: ClusterSource;
   readonly log: LogsSource;
   readonly archive: LogArchive;
-  /** This is called when the screen needs different logs. */
   readonly showLogs: (sources: readonly LogSource[]) => void;
   readonly readContainers: ContainerReader;
   readonly exporter: LineExporter;
@@ -104,7 +103,6 @@ export interface ScreenOptions {
   readonly warnings: readonly string[];
   /** If this is set, the screen shows a deployment instead of a cluster. */
   readonly deploy?: DeploySession | null;
-  /** These are the user's custom keys, by action. */
   readonly keys?: CustomKeysByAction;
   /** This is the view state saved from the previous session. */
   readonly start?: Partial<ViewState>;
@@ -163,7 +161,6 @@ function createLayoutReader({ cluster, size, view, notice }: LayoutReaderOptions
   };
 }
 
-/** Opens the page that the command line asked for, if any. */
 function openInitialPage(screen: Screen): void {
   const { commandLine } = screen.upgrade;
   if (!commandLine) return;
@@ -251,7 +248,6 @@ function createNoticeReader(
   };
 }
 
-/** Builds the object that the key handlers act on. */
 export function createScreen(options: ScreenOptions): Screen {
   const { cluster, log, archive, faults, upgrade, size, readContainers, exporter, now, later } = options;
   const { keys = {}, start = {}, deploy = null } = options;

@@ -64,12 +64,10 @@ export interface StartScreenOptions {
   readonly warnings: readonly string[];
   /** If this is set, the screen shows a deployment instead of a cluster. */
   readonly deploy?: DeploySession;
-  /** These are the user's custom keys, by action. */
   readonly keys: CustomKeysByAction;
   /** This is the view saved by the previous session, as read from the file and not yet validated. */
   readonly remembered: Readonly<Record<string, unknown>>;
   readonly colours: boolean;
-  /** If this is true, the mouse is enabled from the start. */
   readonly mouse: boolean;
   readonly onRefresh: () => void;
   readonly onQuit: () => void;

@@ -85,7 +85,6 @@ export function ShortTable(props: ShortTableProps): ReactElement {
 
 export type WelcomeChoice = 'practice' | 'deploy' | 'quit';
 
-/** Describes what is missing and where the program searched for it. */
 export interface MissingSetupInfo {
   readonly message: string;
   readonly searched: readonly { readonly place: string; readonly found: string }[];

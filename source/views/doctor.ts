@@ -29,7 +29,6 @@ import type { CommandReport, ViewDefinition, ViewInput, ViewVerdict } from './vi
 
 type DoctorInput = ViewInput<DoctorState>;
 
-/** A row shows a problem, one of its consequences, or a notice. */
 export interface DoctorRow {
   readonly key: string;
   readonly group: FindingGroup;
@@ -375,7 +374,6 @@ function noticeLine(row: DoctorRow): string {
   return truncate(`notice: ${findingSentence(row)}${quote ? ` (${quote.text})` : ''}`, 240);
 }
 
-/** This is the doctor view as `talos-tui doctor` prints it. */
 export const doctorReport: CommandReport<DoctorState> = {
   head(input) {
     const isPending = !isReadingComplete(input) && listFindingGroups(input).length === 0;

@@ -102,7 +102,6 @@ function versionText({ protocolVersion, storageVersion }: EtcdStatus): string | 
   return `${protocolVersion}, storage ${storageVersion}`;
 }
 
-/** Describes what is wrong with a member, and how to fix it. */
 function memberProblemDetails(
   view: EtcdMemberView,
   clock: number,

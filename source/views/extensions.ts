@@ -19,7 +19,6 @@ export interface ExtensionRow extends Pick<SchematicEdit, 'kind' | 'name'> {
   readonly description: string;
   /** These nodes have the extension or argument. */
   readonly on: readonly NodeRecord[];
-  /** This is the change that the user has marked, if any. */
   readonly edit: SchematicEdit | null;
 }
 

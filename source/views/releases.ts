@@ -7,6 +7,5 @@ export const upgradeCommandText = ({ product }: ReleaseNotice): string =>
 
 export const upgradeKeyHint = (): string => `press ${actionKeyLabel('upgrade', 'u')} to plan an upgrade`;
 
-/** Returns one line of command output for each version that is due for an upgrade. */
 export const dueReleaseLines = (all: readonly ReleaseNotice[]): readonly string[] =>
   all.filter(shouldShowNotice).map((one) => `notice: ${one.text}; run: ${upgradeCommandText(one)}`);

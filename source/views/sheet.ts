@@ -82,7 +82,6 @@ export interface SheetRow {
   readonly words?: string;
   /** The files tab can open this path on the node. */
   readonly path?: string;
-  /** The row links to this target for more information. */
   readonly opens?: LinkTarget;
   /** The details are built only when they are shown. */
   readonly details?: () => readonly DetailLine[];

@@ -5,7 +5,6 @@ import type { DetailLine, SheetSection, TabName } from './sheet.ts';
 
 /** `Own` is the state of readings that only this view needs. They run while its page is open, or once for its command. */
 export interface ViewInput<Own = null> {
-  /** This is the state of the live view. */
   readonly cluster: ClusterState;
   readonly own: Own;
   /** These are the addresses of the nodes marked on screen or named on the command line, or else of all nodes. */
@@ -38,7 +37,6 @@ export interface CommandReport<Own = null> {
   exitCode(input: ViewInput<Own>): number;
 }
 
-/** A verdict sums up the whole view in one sentence. */
 export interface ViewVerdict {
   readonly text: string;
   readonly gravity: 'fine' | 'warning' | 'grave' | 'not known' | 'plain';
@@ -71,7 +69,6 @@ export interface ViewDefinition<Row, Own = null> {
   readonly keyName: string;
   /** A user's own binding of this key takes precedence, because the key was added later. See `KeyBinding.yields`. */
   readonly yields?: true;
-  /** The help shows this text for the key. */
   readonly description: string;
   /** Returns true if users probably need the view now, which puts its key first in the node list's footer. */
   isWanted?(cluster: ClusterState): boolean;
@@ -87,7 +84,6 @@ export interface ViewDefinition<Row, Own = null> {
   getTitle(row: Row): string;
   /** Returns true for the row on which the cursor starts. The default is the first row. */
   isInitial?(row: Row): boolean;
-  /** Formats the same rows as a table. */
   table(input: ViewInput<Own>): SheetSection;
   verdict(input: ViewInput<Own>): ViewVerdict;
   /** Remarks are about the whole view, and appear below the page's title. */

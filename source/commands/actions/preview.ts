@@ -136,7 +136,6 @@ export function previewJson(
   return formatJsonOutput({ action: kind, verdict, node: { name, address }, command, does, findings });
 }
 
-/** Prints lines and asks the user for confirmation. */
 export interface Prompter extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatusLines'> {
   /**
    * Resolves when the user has typed the name, or immediately if it was given with `--yes`.

@@ -63,7 +63,6 @@ export function renderInlineMarkdown(markdown: string, styles: MarkdownStyles): 
   }).trim();
 }
 
-/** Returns the width of the text in columns, ignoring escape sequences. */
 export const styledWidth = (text: string): number => displayWidth(stripVTControlCharacters(text));
 
 /** Breaks styled text at spaces. A word is never split, so that paths and addresses can be copied. */

@@ -60,7 +60,6 @@ export interface FollowLogsOptions {
   readonly signal: AbortSignal;
 }
 
-/** One error that affects the same log on one or more nodes. */
 interface LogErrorGroup {
   readonly name: string;
   readonly error: string;

@@ -9,7 +9,6 @@ import { levelColours } from '../../ui/core/theme.ts';
 import { buildSourceLabels, maxSourceLabelWidth } from '../../ui/logs/source-names.ts';
 
 export interface LogOutputStyle {
-  /** Returns the name of the node with this address. */
   readonly nodeNames: (address: string) => string;
   /** `json` is for scripts, `raw` leaves lines unchanged, and `columns` matches the live view. */
   readonly kind: 'json' | 'raw' | 'columns';

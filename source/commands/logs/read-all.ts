@@ -16,7 +16,6 @@ import {
   runLogProcess,
 } from './read-log.ts';
 
-/** The result of reading the same log from several nodes. */
 interface GroupReadResult {
   readonly done: readonly LogReadResult[];
   /** These logs may be incomplete, so each must be read again on its own. */

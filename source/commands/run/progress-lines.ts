@@ -125,7 +125,6 @@ function nodeDoneLines({ state, turns }: RunProgress, index: number, node: RunPl
   return [`${node.name}: from ${from} to ${node.toVersion}${took === null ? '' : ` after ${took}`}`, words];
 }
 
-/** Describes the result of a node whose turn is over. */
 function nodeVerdictLines(run: RunProgress, index: number, node: RunPlanNode, own: RunNodeState): readonly string[] {
   if (own.state === 'done') return nodeDoneLines(run, index, node, own);
   if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
@@ -154,7 +153,6 @@ function nodeChangeLines(before: RunState | null, run: RunProgress): readonly st
   });
 }
 
-/** Describes the overall status of the run, if it has changed. */
 function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattended: boolean): readonly string[] {
   const { state } = run;
   const statusFields = ({ phase, at, reasons, pauseWanted, action, isGatePassed }: RunState) => [

@@ -33,7 +33,6 @@ export interface FollowRunOptions {
   readonly now: () => number;
 }
 
-/** Resolves once it is known whether a run exists. */
 export async function waitForRunLookup(run: RunSource): Promise<void> {
   await waitForState(run, ({ kind }) => kind !== 'looking');
 }

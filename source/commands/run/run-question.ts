@@ -10,7 +10,6 @@ import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getChoicePrompt, isConfirmedChoice } from '../../ui/pages/run-view.ts';
 import { createQuestionOption, type Question, type QuestionOption } from '../shared/question.ts';
 
-/** The action that an answer triggers. */
 export type AnswerIntent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
   /** The user must first confirm this choice by typing its word. */
@@ -18,7 +17,6 @@ export type AnswerIntent =
   | { readonly kind: 'choose'; readonly choice: RunUserChoice }
   | { readonly kind: 'pause' | 'resume' | 'support' | 'back' | 'quit' };
 
-/** A question about the run, with the intent of each possible answer. */
 export interface RunQuestion {
   readonly question: Question;
   readonly typed: AnswerIntent | null;

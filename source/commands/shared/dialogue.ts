@@ -8,7 +8,6 @@ import {
   type TypedAnswer,
 } from './question.ts';
 
-/** The input of a terminal that is in line mode. */
 export interface LineSource {
   /** Calls `onChunk` as text arrives and `onEnd` when the input ends. Returns a function that stops listening. */
   listen(onChunk: (chunk: string) => void, onEnd: () => void): () => void;

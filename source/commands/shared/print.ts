@@ -24,7 +24,6 @@ export function exitCodeForReadNodes(nodes: readonly { readonly isRead: boolean 
   return nodes.every(({ isRead }) => isRead) ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
-/** Formats the value as one JSON object, adding the schema version. */
 export function formatJsonOutput(value: object): string {
   return `${JSON.stringify({ schema: 1, ...value }, null, 2)}\n`;
 }

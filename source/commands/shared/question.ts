@@ -5,7 +5,6 @@ export interface QuestionOption {
   readonly words: string | null;
 }
 
-/** A question in a line-based dialogue. */
 export interface Question {
   /** Each question has its own key, so that input typed for one never counts for another. */
   readonly key: string;

@@ -4,7 +4,6 @@ import { initialTabChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import { type AnyCommand, defineCommand, type OptionSpecs, type OptionValues } from '../command.ts';
 import { createUsageError, parseNodeArguments, parseOptionChoice } from '../usage.ts';
 
-/** A request to print a tab of the node screen. */
 export interface TabRequest {
   readonly tab: TabName;
   /** The key of the only section to print, or null for all sections. */

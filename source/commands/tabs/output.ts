@@ -13,7 +13,6 @@ import { tabsByName } from '../../views/tabs/tabs.ts';
 import { type CommandOutput, exitCodeForReadNodes, formatJsonOutput } from '../shared/print.ts';
 import type { TabRequest } from './command.ts';
 
-/** A node with the tab data that was read from it for a command. */
 export interface NodeTabReadings {
   readonly node: NodeRecord;
   readonly state: TabsState;

@@ -158,7 +158,6 @@ function evaluateServiceStart(
   );
 }
 
-/** Checks whether the service has reached the requested state. */
 function evaluateServiceAction(name: string, verb: ServiceVerb, observation: StepEvaluationContext): StepEvaluation {
   const { service, answers } = observation.now;
   if (!answers) return goalPending('its node is not responding');
@@ -244,7 +243,6 @@ export function findServiceTarget(request: ActionRequest, step: ActionStep): Ser
   );
 }
 
-/** Checks whether the step has reached its goal. */
 export function evaluateActionStep(
   request: ActionRequest,
   step: ActionStep,

@@ -8,16 +8,13 @@ export interface StepObservation {
   /** This is true if the node that receives the command responds. */
   readonly answers: boolean;
   readonly service: TalosService | null;
-  /** The status of the etcd member on that node. */
   readonly status: EtcdStatus | null;
   readonly members: readonly EtcdMemberCondition[] | null;
   readonly leaderId: string | null;
   readonly alarms: readonly EtcdAlarm[] | null;
   /** The IDs of all members in etcd's member list. */
   readonly listed: readonly string[] | null;
-  /** The names of all Node objects. */
   readonly nodeNames: readonly string[] | null;
-  /** The names of the cordoned Node objects. */
   readonly cordoned: readonly string[] | null;
 }
 
@@ -43,7 +40,6 @@ export interface StepEvaluation {
   readonly words: string;
 }
 
-/** The current observation, with everything that it is compared with. */
 export interface StepEvaluationContext {
   readonly now: StepObservation;
   /** The observation from the checks before the command, or null if there was none. */

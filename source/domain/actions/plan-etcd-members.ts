@@ -59,7 +59,6 @@ function listLeadershipWarnings({ others: [successor] }: LeadershipStatus): read
   return [`the next leader would be ${successor.name}, which ${reason}, so this may fail`];
 }
 
-/** Plans moving the etcd leadership away from this node. */
 export function planForfeitLeadership(input: PlanInput, address: string): ActionStep {
   const key = `forfeit leadership ${address}`;
   const node = findNodeByAddress(input, address);

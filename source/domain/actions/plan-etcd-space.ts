@@ -144,7 +144,6 @@ function findDisarmBlockers(etcd: EtcdSummary): readonly string[] {
     );
 }
 
-/** Plans disarming all etcd alarms through one node. */
 export function planDisarmAlarms(input: PlanInput, address: string): ActionStep {
   const key = `disarm ${address}`;
   const node = findNodeByAddress(input, address);

@@ -75,7 +75,6 @@ export function findNodeByAddress({ nodes }: PlanInput, address: string): NodeRe
   return nodes.find((node) => node.address === address) ?? null;
 }
 
-/** Creates a blocked step for a node that is unknown or has gone. */
 export function createUnknownNodeStep(key: string, what: string, address: string): ActionStep {
   return createActionStep({
     key,
@@ -113,7 +112,6 @@ export function describeQuorumMargin(healthy: number, voters: number): string {
   return `${healthy} of ${voters} member${voters === 1 ? '' : 's'}, ${held ? `can lose ${tolerates}` : 'no quorum'}`;
 }
 
-/** The etcd member on a node, with the status that it reports. */
 interface NodeEtcdMember {
   readonly member: EtcdMemberCondition;
   readonly status: EtcdStatus | null;

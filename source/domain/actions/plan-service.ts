@@ -76,7 +76,6 @@ function listServiceWarnings(name: string, service: string, node: NodeRecord): r
   ];
 }
 
-/** Plans starting, stopping or restarting one service on one node. */
 export function planServiceAction(input: PlanInput, target: ServiceTarget, verb: ServiceVerb): ActionStep {
   const { address, service } = target;
   const key = `${verb} ${service} ${address}`;

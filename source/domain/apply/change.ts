@@ -14,7 +14,6 @@ type RetainedPaths = readonly string[];
 export interface NodeConfigChange {
   /** In each difference, `folder` is the new value and `node` is the current one. */
   readonly differences: readonly ConfigDifference[];
-  /** The differences as text, one line each. */
   readonly lines: readonly string[];
   /** If settings move to new documents, this lists the differences including moves, which can also restart a pod. */
   readonly withMoves?: readonly ConfigDifference[] | undefined;
@@ -68,7 +67,6 @@ export function buildApplyConfigCommand(method: ApplyMethod, trial: number): rea
   return ['apply-config', '--file', configDescriptorPath, '--mode', ...mode];
 }
 
-/** This command makes a configuration that is on trial permanent. */
 export const makePermanentCommand: readonly string[] = buildApplyConfigCommand('written', 0);
 
 /** A new Kubernetes image may take this long to become healthy. */

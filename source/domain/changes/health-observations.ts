@@ -7,7 +7,6 @@ import { getLastValue, isNotAllowed, type Loaded } from '../loaded.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../node.ts';
 import type { KeyedObservation } from './track-changes.ts';
 
-/** A summary of the health of a node or of etcd. */
 export interface HealthObservation extends KeyedObservation {
   readonly name: string;
   readonly health: Health;

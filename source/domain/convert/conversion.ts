@@ -3,7 +3,6 @@ import type { FileConversionPlan } from './plan.ts';
 
 /** The edit that the user must make by hand. Both fields are empty for a JSON patch, which must be rewritten. */
 export interface ManualEdit {
-  /** These are the paths of the fields to remove. */
   readonly removes: readonly string[];
   /** These are the documents to add, with placeholders for secrets. */
   readonly adds: string;

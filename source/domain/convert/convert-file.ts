@@ -5,7 +5,6 @@ import { createOldFormReader, getValueAtPath, parseFieldPath } from './old-form.
 import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
 import type { ConversionContext, MergedFilesLookup, NewDocument, Subsystem } from './subsystem.ts';
 
-/** A file in the folder that contains configurations or patches. */
 export interface ConvertibleFile {
   /** The path is relative to the folder. */
   readonly file: string;
@@ -97,7 +96,6 @@ function tryConvertSubsystem(
   return { subsystem, places, documents, refusals: [...new Set(refusals)] };
 }
 
-/** Lists the document kinds that replace a subsystem in the new form. */
 const listSubsystemKinds = ({ takes }: Subsystem): readonly string[] =>
   Object.keys(conflictingPathsByKind).filter((kind) =>
     conflictingPathsByKind[kind]?.some((path) => takes.some((own) => path === own || isSubpath(path, own))),

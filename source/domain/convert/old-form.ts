@@ -35,7 +35,6 @@ export interface OldFormSection {
   /** Consumes a field that will be rewritten or dropped. Returns undefined if it is missing. */
   read(name: string): unknown;
   in(name: string): OldFormSection;
-  /** Returns the entries of a list or the fields of a map. */
   entries(): readonly OldFormSection[];
   /** Consumes the whole section so that it can be copied as written. */
   whole(): MovedValue | undefined;

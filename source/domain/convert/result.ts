@@ -71,7 +71,6 @@ export function convertWholeConfiguration(
 
 export interface ConversionVerification {
   readonly before: Documents;
-  /** This is the complete configuration after the conversion. */
   readonly after: Documents;
   /** The differences from converting the merged configuration directly. It is empty if that mixes both forms. */
   readonly differences: readonly ConfigDifference[];

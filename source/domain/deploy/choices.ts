@@ -24,12 +24,10 @@ export interface MachineChoices {
   readonly extensions: readonly string[];
 }
 
-/** One document of a patch, or a fragment of the main document. */
 export type PatchDocument = Readonly<Record<string, unknown>>;
 
 /** The settings that a new node must copy from a running cluster, because `gen config` has other defaults. */
 export interface SharedSettings {
-  /** These network settings apply to all nodes. */
   readonly all: readonly PatchDocument[];
   /** Control planes need these settings because each one reapplies the cluster's manifests, e.g. for the CNI. */
   readonly controlPlanes: readonly PatchDocument[];

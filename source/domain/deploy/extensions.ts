@@ -1,6 +1,5 @@
 import type { BareMachine, BootedImage } from './machine.ts';
 
-/** An official extension, and the hardware that needs it. */
 interface ExtensionRule {
   readonly extension: string;
   readonly reason: string;
@@ -121,7 +120,6 @@ export function formatSchematicYaml(extensions: readonly string[], base: string 
   return `${rest.slice(0, at)}${part}${rest.slice(at)}`.replace(/^customization:\n$/m, emptySchematicYaml);
 }
 
-/** The image that a machine will install. */
 export interface DesiredImage {
   /** The schematic's YAML, or null to reuse the booted image's schematic, whose contents are unknown. */
   readonly text: string | null;
@@ -129,7 +127,6 @@ export interface DesiredImage {
   readonly platform: string;
 }
 
-/** Returns the booted image with its extensions replaced. */
 export function buildDesiredImage({ image }: BareMachine, extensions: readonly string[]): DesiredImage {
   const isSame =
     extensions.length === image.extensions.length && extensions.every((name) => image.extensions.includes(name));
@@ -149,6 +146,5 @@ const schematicSectionLabels: readonly (readonly [part: RegExp, words: string])[
   [/^ {4}secureboot:/m, 'Secure Boot keys'],
 ];
 
-/** Returns a label for each section of the schematic other than the extensions. */
 export const listOtherCustomizations = (schematic: string): readonly string[] =>
   schematicSectionLabels.flatMap(([part, label]) => (part.test(schematic) ? label : []));

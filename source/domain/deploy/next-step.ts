@@ -110,7 +110,6 @@ export const deployStateTexts: Readonly<Record<MachineDeployState, DeployStateTe
  */
 export type EtcdJoinState = 'waiting' | 'timed out' | 'learner' | 'running' | null;
 
-/** The current state of a machine in the deployment. */
 export interface DeployedMachine {
   readonly address: string;
   readonly hostname: string;

@@ -21,7 +21,6 @@ function listPossibleCauses(effect: DoctorFinding, index: FindingIndex): readonl
     .filter((one) => one !== effect && canCause(one, effect));
 }
 
-/** A root cause with all of its direct and indirect effects. */
 export interface CauseWithEffects {
   readonly cause: DoctorFinding;
   readonly follows: readonly DoctorFinding[];

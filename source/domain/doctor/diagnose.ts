@@ -146,7 +146,6 @@ function runKubernetesChecks({
   ];
 }
 
-/** Runs every check on every machine and on the cluster as a whole. */
 export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
   const { diagnosedNodes, etcd, warnings, changes, wayBack } = cluster;
   const nodes = diagnosedNodes.map(({ node }) => node);
@@ -183,7 +182,6 @@ export interface FindingGroup {
   /** The key is unique, and stable from one reading to the next. */
   readonly key: string;
   readonly cause: DoctorFinding;
-  /** This holds the individual finding of each node. */
   readonly each: readonly DoctorFinding[];
   /** These are the node names. The list is empty for a cluster-wide problem. */
   readonly nodes: readonly string[];
@@ -203,7 +201,6 @@ export interface Diagnosis {
   readonly notices: readonly FindingGroup[];
   /** These are the problems and their effects, with a separate entry for each node. */
   readonly problems: readonly DoctorFinding[];
-  /** This counts the muted findings by name. */
   readonly muted: Readonly<Partial<Record<FindingName, number>>>;
   /** These machines are starting or restarting, so what they still wait for is not a problem. */
   readonly starting: readonly string[];

@@ -105,7 +105,6 @@ export interface NodeDetails {
 
 export type NodeDetailName = keyof NodeDetails;
 
-/** A node with everything that the doctor knows about it. */
 export interface DiagnosedNode {
   readonly node: NodeRecord;
   /** The current time in ms since the epoch. */

@@ -9,7 +9,6 @@ import { type EtcdLogEntry, getEtcdLogEntries } from './etcd-log.ts';
 import { cleanLogLine } from './evidence-line.ts';
 import type { DoctorFinding } from './finding.ts';
 
-/** This is the finding key for a member that has the data of another cluster. */
 export const foreignEtcdDataKey = 'etcd:other-data';
 
 /** Returns the command that deletes the node's etcd data, and a description of what it wipes. */

@@ -62,7 +62,6 @@ export function getEtcdLogEntries({
     : entries.map((entry) => ({ ...entry, at: toLocalClock(node, entry.at) }));
 }
 
-/** A failed connection between a member and a peer. */
 export interface EtcdPeerError extends EtcdLogEntry {
   readonly kind: 'unreachable' | 'certificate' | 'other cluster';
   readonly at: number;

@@ -18,7 +18,6 @@ export type FindingFix =
   | { readonly does: 'delete node'; readonly name: string }
   | { readonly does: 'defragment' | 'reboot' | 'upgrade' | 'renew' };
 
-/** A log on the node that may explain a finding. */
 export interface EvidenceLog {
   readonly kind: 'service' | 'container';
   /** This is the ID of the service or the container. */
@@ -42,7 +41,6 @@ export interface DoctorFinding {
   readonly node: string | null;
   /** These are the addresses of other nodes whose problems may cause this finding. */
   readonly concerns?: readonly string[];
-  /** This is the namespace of the affected pods. */
   readonly namespace?: string;
   /** With `notice`, everything still works. A notice becomes a problem if it explains one, unless `isAlone` is set. */
   readonly gravity: 'bad' | 'warning' | 'notice';
@@ -105,7 +103,6 @@ export const listEvidence = ({ evidence = [], cleanLog }: Pick<DoctorFinding, 'e
 export const isPermanentFailure = ({ key, gravity, hasFailed }: DoctorFinding): boolean =>
   hasFailed === true || key === 'etcd:other-data' || (key.startsWith('service:') && gravity === 'bad');
 
-/** The result of one check of a node or the cluster. */
 export interface DoctorCheck {
   /** An example is "services". */
   readonly name: string;
@@ -128,7 +125,6 @@ export const buildCheckIfFound = (
 ): readonly DoctorCheck[] =>
   findings.length === 0 ? [] : [{ name, command, state: 'read', fine: null, error: null, findings }];
 
-/** Lists the findings of all checks, each with the command of its check. */
 export const collectFindings = (checks: readonly DoctorCheck[]): readonly DoctorFinding[] =>
   checks.flatMap(({ command, findings }) => findings.map((one) => ({ ...one, ...(command !== '' && { command }) })));
 
@@ -142,7 +138,6 @@ interface NodeCheckSpec<T> extends Pick<DoctorCheck, 'name' | 'command'> {
 export const toLocalClock = ({ clockDifferenceMs }: NodeRecord, at: number | null = null): number | null =>
   at === null ? null : at - clockDifferenceMs;
 
-/** Builds a check by evaluating a value that was read from the node. */
 export function buildNodeCheck<T>(node: NodeRecord, spec: NodeCheckSpec<T>): DoctorCheck {
   const { name, command, loaded, findings, fine } = spec;
   const isRead = loaded.status === 'ok' || loaded.status === 'stale';

@@ -1,6 +1,5 @@
 import type { FindingName } from '../finding-kinds.ts';
 
-/** A rule for a kernel message whose meaning is known. */
 export interface KernelErrorRule {
   readonly name: FindingName;
   readonly key: string;

@@ -246,7 +246,6 @@ export interface PodWarning {
   readonly lastAt?: number | null;
   /** This is set if the whole pod is waiting to be scheduled or to terminate. */
   readonly held?: { readonly state: 'Pending' | 'Terminating'; readonly node: string };
-  /** The pod belongs to a DaemonSet. */
   readonly isDaemon?: true;
   /** This describes the affected container and its node. It is missing for an event. */
   readonly pod?: PodFailure & { readonly node: string; readonly isReady: boolean };

@@ -9,7 +9,6 @@ export interface LogSearchOptions {
   readonly hasExited?: boolean;
   /** If the program was killed, the end of its log does not give the reason. */
   readonly wasKilled?: boolean;
-  /** The time at which the problem started. */
   readonly since?: number | null | undefined;
   /** Only lines that contain this text are considered. */
   readonly about?: string;

@@ -37,7 +37,6 @@ const groupLogErrors = memoizeByLog((lines: readonly string[]) => {
   return kinds.flatMap((kind) => [...kind.values()]).toSorted((a, b) => b.length - a.length);
 });
 
-/** A running service or container, and the log to read for it. */
 interface RunningComponent extends Pick<LogToRead, 'part' | 'name'> {
   /** Examples are "kubelet" and "coredns". */
   readonly id: string;

@@ -235,7 +235,6 @@ export function findClockSkew(node: NodeRecord): readonly DoctorFinding[] {
   return [{ ...clockFindingFields, node: node.address, gravity: 'bad', text: `its clock is ${offset}` }];
 }
 
-/** Checks whether the clock is synchronised, and how far it is off. */
 export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorCheck[] {
   const sync = getDetail('timeStatus');
   const timeCheck: Loaded<TimeCheck> = getDetail('timeCheck');

@@ -10,7 +10,6 @@ import type { DoctorFinding, EvidenceLog } from './finding.ts';
 
 /** A failing pod, as reported by the kubelet, the Kubernetes API or the container list. */
 export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running' | 'lastExit' | 'waiting'> {
-  /** The name of the failing container, if known. */
   readonly container?: string;
   /** A runtime from a Talos extension, e.g. "kata" or "nvidia". It is missing for the default runtime. */
   readonly runtimeClass?: string;

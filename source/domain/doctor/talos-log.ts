@@ -7,7 +7,6 @@ import type { DiagnosedNode } from './diagnosed-node.ts';
 import { formatLogQuote } from './evidence-line.ts';
 import { memoizeByLog } from './kernel-log.ts';
 
-/** One entry that Talos itself logged. */
 export interface TalosMessage {
   /** The time by our clock, in ms since the epoch. */
   readonly at: number;

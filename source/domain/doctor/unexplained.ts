@@ -14,7 +14,6 @@ import type { DoctorFinding } from './finding.ts';
 interface LiveClusterState {
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
-  /** The list of Kubernetes Node objects. */
   readonly machines: Loaded<unknown>;
   /** The result of the doctor's own request to Kubernetes. */
   readonly warnings: Loaded<unknown>;

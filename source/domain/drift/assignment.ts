@@ -44,7 +44,6 @@ const sourceLabels: Readonly<Record<Exclude<AssignmentSource['kind'], 'recipe'>,
   nothing: 'a guess',
 };
 
-/** Returns one line per patch, with its file, its nodes and the source of the assignment. */
 export function assignmentLines(patches: readonly PatchAssignment[]): readonly string[] {
   return patches.map(({ file, nodes, by }) => {
     const nodesText = typeof nodes === 'string' ? nodeGroupLabels[nodes] : nodes.join(', ') || 'no node';

@@ -45,11 +45,9 @@ const talosDefaultsByPath: Readonly<Record<string, unknown>> = {
 /** `location` is the document kind and the field names, joined by dots and without list entries. */
 export const getTalosDefault = (location: string): unknown => talosDefaultsByPath[location];
 
-/** The current position of the comparison in a document. */
 interface CompareContext {
   readonly document: Pick<ConfigurationDocument, 'kind' | 'name'>;
   readonly path: readonly KeyPathSegment[];
-  /** The schema information for the current field. */
   readonly field: KnownConfigField;
   /** This is true inside maps with arbitrary keys, such as labels and sysctls, where empty values count. */
   readonly isOpen: boolean;

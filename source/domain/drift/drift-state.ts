@@ -12,7 +12,6 @@ import type { ValuesLeftToNode } from './left-to-node.ts';
 import type { FolderConfigEntry } from './match-nodes.ts';
 import type { NodeDrift, RunningVersions } from './node-drift.ts';
 
-/** An edit that updates one line in the folder to the running version. */
 export interface VersionEdit {
   /** The path is relative to the folder. */
   readonly file: string;
@@ -121,7 +120,6 @@ export type FolderView =
   | { readonly kind: 'reading' }
   | Exclude<FolderReading, { readonly kind: 'read' }>
   | (Omit<Extract<FolderReading, { readonly kind: 'read' }>, 'entries'> & {
-      /** The files that match none of the nodes. */
       readonly unmatched: readonly string[];
       /** The start of each unmatched configuration that is one of the entries in a file. */
       readonly unmatchedPlaces?: Readonly<Record<string, FolderLocation>>;
@@ -134,7 +132,6 @@ export function getUntrustedCommand(folder: FolderView): readonly string[] | nul
   return folder.kind === 'read' ? (folder.asks ?? null) : null;
 }
 
-/** The result of comparing one node with the folder. */
 export type NodeComparison =
   | { readonly kind: 'reading' }
   | { readonly kind: 'no file' }

@@ -17,7 +17,6 @@ export interface NodeMatchResult<T extends FolderConfigEntry> {
   readonly entries: Readonly<Record<string, T>>;
   /** The files for each node that several configurations match. */
   readonly ambiguous: Readonly<Record<string, readonly string[]>>;
-  /** The files that match none of the nodes. */
   readonly unmatched: readonly string[];
 }
 

@@ -178,7 +178,6 @@ const olderSideMessages = {
   node: 'the node has the older version',
 } as const;
 
-/** Explains a difference in short phrases. */
 export function explainDifference(difference: ConfigDifference, talosVersion: string | null): readonly string[] {
   const { kind, path, folder, node } = difference;
   const fieldPath = `${kind} ${path.filter((step) => typeof step === 'string').join('.')}`;

@@ -69,7 +69,6 @@ export interface RunningVersions {
  */
 export type PendingConfigKind = 'staged' | 'trial';
 
-/** The result of comparing a node with its configuration in the folder. */
 export interface NodeDrift {
   readonly differences: readonly ConfigDifference[];
   readonly pending: PendingConfigKind | null;

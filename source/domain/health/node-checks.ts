@@ -49,7 +49,6 @@ function toHealthFindings(node: NodeRecord, { findings, error }: DoctorCheck): r
   ];
 }
 
-/** Runs one of the doctor's checks on all nodes. */
 function checkNodes(
   nodes: readonly NodeRecord[],
   { look, ...titles }: Pick<HealthCheck, 'id' | 'title'> & { readonly passed: string; readonly look: NodeChecker },

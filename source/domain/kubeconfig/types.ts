@@ -1,4 +1,3 @@
-/** The cluster's admin kubeconfig, without its secrets. */
 export interface AdminKubeconfigInfo {
   readonly cluster: string;
   readonly user: string;

@@ -13,7 +13,6 @@ export interface LogArchive {
   ring(source: LogSource): LogRing | null;
   /** Returns the existing ring or creates one. */
   open(source: LogSource): LogRing;
-  /** Drops the ring and all its lines. */
   close(source: LogSource): void;
   /**
    * Adds `bytes[from, to)`, one line of UTF-8 without control characters or line feed. A closed ring ignores it.

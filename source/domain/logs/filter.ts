@@ -79,9 +79,7 @@ function isInsideSurrogatePair(text: string, offset: number): boolean {
 }
 
 export interface LogFilter {
-  /** A line must match all of these patterns. */
   readonly include: readonly SearchPattern[];
-  /** A line must match none of these patterns. */
   readonly exclude: readonly SearchPattern[];
   /** The minimum severity, where 0 shows all lines. A line without a level is below every other level. */
   readonly level: LogLevel;

@@ -1,7 +1,6 @@
 import type { LogArchive } from './archive.ts';
 import { findFirstLineFrom, type LogRing } from './ring.ts';
 
-/** The lines of one ring that belong to a sequence. */
 export interface RingLineSet {
   readonly ring: LogRing;
   /** Returns the first line of the set at or after `line`, or null if there is none. */

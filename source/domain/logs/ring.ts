@@ -234,7 +234,6 @@ export function binarySearchFirst(from: number, to: number, isMatch: (index: num
   return low;
 }
 
-/** Returns the index of the chunk that contains the line. */
 export function findChunkIndex(chunks: readonly LogChunk[], line: number): number {
   return binarySearchFirst(0, chunks.length, (index) => (chunks[index] as LogChunk).first > line) - 1;
 }

@@ -112,14 +112,11 @@ export function getDisplayedCpu({ shown, facts }: NodeRecord): { percent: number
   return percent === null ? null : { percent, isRough: true };
 }
 
-/** Describes which meters are on the screen, and therefore worth reading. */
 export interface VisibleMeters {
   /** The nodes whose /var usage and temperature are shown in the table. */
   readonly rows: readonly string[];
-  /** The node that the card shows. */
   readonly card: string | null;
   /** The nodes whose large graphs are shown. The default is the card's node. */
   readonly graphs?: readonly string[];
-  /** Whether the card has space for the busiest pods. */
   readonly hasPods?: boolean;
 }

@@ -12,7 +12,6 @@ import {
   unmeasuredMark,
 } from './series.ts';
 
-/** The state of the cluster at one tick of the clock. */
 export interface MeterTick {
   readonly nodes: NodeInventory;
   /** The time is in epoch milliseconds. */

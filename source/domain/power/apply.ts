@@ -27,7 +27,6 @@ const maxListedFields = 12;
 
 const pendingChangeStatus: ConfigChangeStatus = { kind: 'reading' };
 
-/** Returns the status of a node's new configuration. */
 export const getChangeStatus = ({ survey }: PlanInput, address: string): ConfigChangeStatus =>
   survey.changes?.[address] ?? pendingChangeStatus;
 

@@ -9,7 +9,6 @@ import { computeQuorum } from '../quorum.ts';
 import { findPermissionBlocker } from '../roles.ts';
 import { isEphemeralWiped, isRejoiningAfterReset, type PowerTask } from './types.ts';
 
-/** A node that goes down, and the effect that this has on etcd. */
 export interface NodeGoingDown {
   readonly record: NodeRecord;
   readonly name: string;

@@ -35,7 +35,6 @@ export function makeOverridableBlocker(
   return { ...makeFinding('blocked', reason, remedy, { address: node.address, key }), fix };
 }
 
-/** Sets `isOverridden` on the findings that one of the overrides covers. */
 function withOverrides<Id extends string>(
   check: Id,
   findings: readonly Finding[],

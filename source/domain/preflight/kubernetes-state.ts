@@ -9,7 +9,6 @@ import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
 
-/** Returns the node's own view of its Kubernetes Node object. */
 export function getKubernetesNodeFact({ nodes }: PlanInput, address: string): Loaded<KubernetesNode | null> {
   const node = nodes.find((candidate) => candidate.address === address);
   return node ? markStaleIfSilent(node, node.facts.kubernetes) : loadingState;

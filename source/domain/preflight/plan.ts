@@ -99,7 +99,6 @@ export interface UpgradePath {
   readonly problems: readonly Finding[];
 }
 
-/** This says which installer image a node gets, and why. */
 export interface ImageChoice {
   /** This is the full image reference, or null if there is none. */
   readonly image: string | null;
@@ -110,7 +109,6 @@ export interface ImageChoice {
   /** Each entry is a name with a version, e.g. "amd-ucode 20251125". */
   readonly extensions: readonly string[];
   readonly extensionsAfter: 'kept' | 'changed' | 'dropped' | 'unknown' | 'none';
-  /** These are the user's changes to the schematic, if any. */
   readonly edits?: readonly SchematicEdit[];
   readonly notes: readonly string[];
   readonly refusals: readonly ImageRefusal[];

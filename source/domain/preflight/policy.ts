@@ -36,7 +36,6 @@ export const repairPolicy: DownPolicy = {
   etcd: { unknown: 'override', 'etcd-member': 'override', 'etcd-join': 'warn', 'etcd-alarm': 'warn' },
 };
 
-/** A node that a plan takes down. */
 export interface DownNode extends NodeLabel {
   readonly loss: EtcdNodeOutage;
   /** All other control planes are shut down or wiped before it. */

@@ -8,7 +8,6 @@ import type { PlanInput } from './plan.ts';
 import { groupDataByRisk } from './replicas.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
 
-/** This is a node that goes down or is drained. */
 export interface NodeOutage {
   readonly address: string;
   /** This is the node's Kubernetes name. */

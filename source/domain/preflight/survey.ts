@@ -157,7 +157,6 @@ export interface Taint {
   readonly effect: string;
 }
 
-/** This holds the data from the Kubernetes API that a drain depends on. */
 export interface KubernetesReport {
   readonly nodes: readonly {
     readonly name: string;
@@ -204,7 +203,6 @@ export interface ApiServerStatus {
   readonly reason: string | null;
 }
 
-/** A plan needs this data from the cluster as a whole. */
 export interface ClusterSurvey {
   readonly clusterId: Loaded<string>;
   /** The default talosctl comes first. */

@@ -18,7 +18,6 @@ export type RemovalRequest = Extract<ActionRequest, { readonly kind: 'remove mem
 /** This is what the cluster reports about a machine that is to be replaced. */
 export interface ReplacementObservation {
   readonly node: NodeRecord;
-  /** These are all known machines. */
   readonly nodes: readonly NodeRecord[];
   /** This is the machine's etcd member, even if it has been removed. It is null for a worker. */
   readonly member: EtcdMemberView | null;

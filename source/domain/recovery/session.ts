@@ -121,7 +121,6 @@ export const getRecoveryKeyLabel = (task: RecoveryTask): string =>
     replace: actionKeyLabel('replace', 'P'),
   })[task];
 
-/** Returns the command line that is equivalent to the request. */
 export function formatRecoveryCommand(request: RecoveryRequest): string {
   if (request.task === 'replace') return talosTuiLine('replace', request.name);
   if (request.task === 'restore') {

@@ -118,7 +118,6 @@ export const notRespondingVerdict = ({ through }: RunNodeObservation): StepVerdi
     through === undefined ? 'not responding' : `not responding through the endpoint ${through}`,
   ]);
 
-/** Creates a verdict that may still change. */
 export const pendingVerdict = (condition: StepVerdict['condition'], reasons: readonly string[]): StepVerdict => ({
   condition,
   reasons,

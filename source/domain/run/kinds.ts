@@ -26,7 +26,6 @@ export const infoByAction: Readonly<Record<RunAction, ActionInfo>> = { ...stepDe
 /** These tasks are planned by `domain/power`, and the user can override their blockers. */
 export const isPowerTask = (task: RunTask): task is PowerStepTask => 'overrides' in task;
 
-/** Whether the machine stays powered off or wiped after this task. */
 export const isDownAfterTask = (task: RunTask): boolean => stepDefinitionByKind[task.kind].staysAway?.(task) ?? false;
 
 const isDowngradeRun = ({ step }: Pick<RunPlan, 'step'>): boolean => step !== null && isDowngrade(step);

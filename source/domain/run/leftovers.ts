@@ -94,7 +94,6 @@ export function describeStepLeftovers(state: RunState, at: number): readonly str
   ];
 }
 
-/** This is a node that is cordoned at the end of a run. */
 export interface CordonedNode {
   readonly address: string;
   /** This is the node's Kubernetes name. */

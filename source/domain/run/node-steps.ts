@@ -15,7 +15,6 @@ import type { RunState, StepAttempt } from './types.ts';
 /** talos-tui adds the `verify` step because talosctl's report alone is not enough. */
 type StepRowName = ProgressStepName | 'verify';
 
-/** This is one row in a node's progress list. */
 export type StepRow = Omit<ProgressStep, 'name'> & { readonly name: StepRowName };
 
 /** Each time is in ms since the epoch, or null if the node has not reached that point yet. */

@@ -96,7 +96,6 @@ function getShutdownStepNames({ action, isDrained }: CommandTraits): readonly Pr
   return [...drain, ...(isDrained ? (['leave'] as const) : []), 'stop', 'wipe', 'down'];
 }
 
-/** Returns the steps of a command in the order in which they happen. */
 export function getProgressStepNames(command: CommandTraits): readonly ProgressStepName[] {
   const { action, generation, isDrained } = command;
   if (action === 'shutdown' || action === 'reset') return getShutdownStepNames(command);

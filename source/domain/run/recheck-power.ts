@@ -55,7 +55,6 @@ export interface RecheckContext extends CurrentStep {
   readonly bootId: string | null;
 }
 
-/** This is a preflight check of any kind of task. */
 export type RunCheck = Check | PowerCheck;
 
 /** This result is passed on in the `checked` event. */

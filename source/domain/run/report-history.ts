@@ -50,7 +50,6 @@ export interface StepTimes {
   readonly endedAt: number | null;
 }
 
-/** An incident is a decision or a disturbance, described in one sentence. */
 export interface RunIncident {
   readonly at: number;
   readonly words: string;

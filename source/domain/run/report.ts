@@ -108,7 +108,6 @@ function findStaleInstallImages(
 
 interface ReportInput {
   readonly state: RunState;
-  /** This is the path of the journal file. */
   readonly journal: string;
   /** All times in this input are in ms since the epoch. */
   readonly startedAt: number;
@@ -145,9 +144,7 @@ export interface ReportCommand {
 export interface ReportNode {
   readonly name: string;
   readonly address: string;
-  /** This is what the step did to the node. */
   readonly task: RunAction;
-  /** This is the Kubernetes component that the step upgraded, if any. */
   readonly part?: KubernetesPart | undefined;
   readonly role: RunPlanNode['role'];
   readonly versionBefore: string;
@@ -185,7 +182,6 @@ export interface RunReport {
   readonly snapshot: RunSnapshot | null;
   /** These explain why the run ended early and what state it left. */
   readonly reasons: readonly string[];
-  /** The final check found these problems in the cluster. */
   readonly problems: readonly string[];
   readonly nodes: readonly ReportNode[];
   /** These are the overridden blockers of the plan and the overridden storage waits. */

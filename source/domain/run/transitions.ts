@@ -163,7 +163,6 @@ function describeSkippedStep({ plan, nodes, at }: RunState): readonly string[] {
   return [`the ${infoByAction[getTaskAt(plan, last).kind].noun} of ${node?.name} was skipped`];
 }
 
-/** Ends the run with the results of the final check. */
 export const finishFinalCheck = (state: RunState): RunTransition =>
   endRun({ ...state, at: state.nodes.length }, 'complete', []);
 

@@ -5,13 +5,10 @@ import type { FollowUpStep, PowerCheckId, PowerOverride, PowerTask } from '../po
 import type { BlockerOverride, CheckId, PlannedCommand, TalosUpgradeStep, UpgradeChoices } from '../preflight/plan.ts';
 import type { AcceptedStorageBlocker, StorageBlocker } from '../storage/blockers.ts';
 
-/** This is a task planned by `domain/power`, with the user's overrides. */
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };
 
-/** This can be an override from an upgrade plan or a power plan. */
 export type RunOverride = BlockerOverride<CheckId | PowerCheckId, string | null>;
 
-/** This says what a step does to its node. */
 export type RunTask = { readonly kind: 'upgrade' } | PowerStepTask;
 
 /** This is one step of a run: a node and its expected result, frozen when the run starts. */
@@ -84,7 +81,6 @@ interface PlannedStorage {
 
 /** Before a node goes down, the run waits until the storage is healthy. */
 export interface StorageWaitState {
-  /** The run is currently waiting for these blockers to clear. */
   readonly awaited: readonly StorageBlocker[];
   /** The user chose not to wait for these blockers. That applies to the current step only. */
   readonly overridden: readonly StorageBlocker[];
@@ -317,9 +313,7 @@ export type RunUserChoice =
 export type RunPhase =
   /** The run takes the etcd snapshot and pulls images before the first node. */
   | 'preparing'
-  /** The preflight for the current node is running. */
   | 'checking'
-  /** The run is waiting for the user to confirm the current node. */
   | 'confirming'
   /** talosctl is running, or has ended and the node is still coming back. */
   | 'working'
@@ -354,7 +348,6 @@ export interface RunNodeState {
 export interface RunState {
   readonly plan: RunPlan;
   readonly phase: RunPhase;
-  /** This is the index of the current step. */
   readonly at: number;
   readonly nodes: readonly RunNodeState[];
   /** This action is the next to be checked, confirmed and started on the current node. */
@@ -453,7 +446,6 @@ export type RunEvent =
   | { readonly type: 'chosen'; readonly address: string; readonly choice: RunUserChoice }
   | ({ readonly type: 'gate passed' } & EffectResponse)
   | ({ readonly type: 'gate failed'; readonly reason: string } & EffectResponse)
-  /** The set of storage blockers that the run waits for has changed. */
   | ({ readonly type: 'storage awaited'; readonly awaited: readonly StorageBlocker[] } & EffectResponse)
   | ({ readonly type: 'storage whole' } & EffectResponse)
   | { readonly type: 'storage improved'; readonly reduced: readonly ReducedStorageBlocker[] }
@@ -472,7 +464,6 @@ export type RunEvent =
 
 export type RunEventOfType<Type extends RunEvent['type']> = Extract<RunEvent, { readonly type: Type }>;
 
-/** This effect concerns the step with this ticket. */
 interface StepEffect {
   readonly address: string;
   readonly ticket: number;

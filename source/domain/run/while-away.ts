@@ -88,11 +88,8 @@ function describeHowRunContinues(before: RunState, now: RunState): readonly stri
 
 const formatReasonsSuffix = ({ reasons }: RunState): string => (reasons.length > 0 ? `: ${reasons.join('; ')}` : '');
 
-/** The run is waiting for the user to answer this question. */
 interface PendingQuestion {
-  /** Each question has its own key. */
   readonly key: string;
-  /** This is a short summary of the question. */
   readonly words: string;
 }
 

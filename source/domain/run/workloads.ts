@@ -19,7 +19,6 @@ export interface Workload {
   readonly failure?: 'backing off' | 'given up';
 }
 
-/** This holds the workloads read from one node. */
 export interface WorkloadReading {
   readonly kubernetesName: string | null;
   readonly extensions: readonly string[] | null;

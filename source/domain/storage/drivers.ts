@@ -1,7 +1,6 @@
 export interface CsiDriver {
   /** A driver's name looks like "linstor.csi.linbit.com". */
   readonly name: string;
-  /** This is the number of persistent volumes that use the driver. */
   readonly volumes: number;
 }
 

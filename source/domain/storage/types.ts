@@ -9,7 +9,6 @@ interface StorageIssue {
   readonly remedy: string | null;
 }
 
-/** Describes data that is currently degraded or unavailable. */
 export interface DataDamage extends StorageIssue {
   /**
    * `degraded` means that copies are missing, and `unavailable` that the data cannot be read. A `notice` is shown but
@@ -50,7 +49,6 @@ export interface DataCopy {
   readonly elsewhere: number | null;
 }
 
-/** Holds the evaluated state of one storage system or database operator. */
 export interface StorageState {
   readonly damages: readonly DataDamage[];
   readonly hazards: readonly NodeHazard[];

@@ -169,7 +169,6 @@ interface CountersReading {
   readonly at: number;
 }
 
-/** Holds the transfer rates of a device between two readings. */
 export interface DeviceRate {
   /** The rates are in bytes per second, and null if the counter decreased, e.g. after a reboot. */
   readonly received: number | null;

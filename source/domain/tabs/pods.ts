@@ -13,7 +13,6 @@ export interface ContainerReport {
   readonly cpuLimitCores: number | null;
 }
 
-/** Describes a pod that Kubernetes has assigned to a node. */
 export interface PodReport {
   /** The format is `NAMESPACE/NAME`. */
   readonly id: string;

@@ -103,7 +103,6 @@ export const isSecretText = (text: string): boolean => secretTextPatterns.some((
 export const isSecretFlag = (word: unknown): boolean =>
   typeof word === 'string' && /^--?\w/.test(word) && isSecretKey(word.replace(/^-+/, ''));
 
-/** Holds one value of a resource's spec. */
 export interface ResourceField {
   /** Examples are "status.ready" and "routes[0].via". The path is empty if the spec is a single value. */
   readonly path: string;
@@ -143,7 +142,6 @@ export interface ResourceChange extends Omit<WatchEvent, 'resource'> {
   readonly changes: readonly FieldChange[];
 }
 
-/** Holds the state of a watch on one resource type. */
 export interface ResourceWatch {
   /** The keys are NAMESPACE/ID. */
   readonly resources: ReadonlyMap<string, WatchedResource>;

@@ -230,7 +230,6 @@ function draftAbsenceWithoutBoot(absence: MachineAbsence, period: MergedPeriod, 
   return { ...times, ...description, series, log: { id: 'kernel', at: period.at, isBeforeBoot: false } };
 }
 
-/** Builds the entry for one absence, before it is merged with those of other machines. */
 export function draftAbsenceEntry(absence: MachineAbsence, context: TimelineContext): EntryDraft | null {
   const { machine, boot, spell: period } = absence;
   const rest = boot

@@ -100,7 +100,6 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
   return [...draftMemoryKillEntries(own), ...kubelets, ...configured];
 }
 
-/** Covers members that joined or left etcd. */
 export function draftEtcdMemberEntries(
   notes: readonly TimelineNote[],
   { changes, spans }: TimelineContext,

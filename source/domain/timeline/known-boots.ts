@@ -1,7 +1,6 @@
 import { filterNotesByKind, type TimelineNote } from './notes.ts';
 import type { PastBoot } from './types.ts';
 
-/** Combines all the notes about one boot of a machine. */
 export interface KnownBoot extends Omit<PastBoot, 'startedAt' | 'memoryKills'> {
   readonly at: number;
   /** This is the Talos version of the boot, or null if it was never observed. */

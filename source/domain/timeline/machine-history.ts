@@ -9,7 +9,6 @@ import type { MemoryKill, PastBoot } from './types.ts';
 export interface MachineHistoryContext {
   readonly node: NodeRecord;
   readonly boot: NoteOfKind<'boot'>;
-  /** These notes about the machine already exist. */
   readonly notes: readonly TimelineNote[];
   readonly now: number;
 }

@@ -73,7 +73,6 @@ export type TimelineNote =
       readonly at: number;
       readonly version: string;
     }
-  /** The machine received a new configuration. */
   | { readonly kind: 'configured'; readonly machine: MachineSnapshot; readonly at: number }
   /** The machine was first observed as the etcd leader at `at`. */
   | { readonly kind: 'leader'; readonly machine: MachineSnapshot; readonly at: number }
@@ -113,7 +112,6 @@ export function getNoteKey(note: TimelineNote): string {
 }
 
 export interface MachineNotes {
-  /** This is the most recently known identity of the machine. */
   readonly machine: MachineSnapshot;
   readonly notes: readonly TimelineNote[];
 }

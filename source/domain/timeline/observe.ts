@@ -36,7 +36,6 @@ interface RootCause {
 
 type PeriodNote = NoteOfKind<'spell'>;
 
-/** This state is carried from one observation to the next. */
 export interface WatchState {
   readonly watch: NoteOfKind<'watch'>;
   /** The keys come from `getPeriodKey`. */

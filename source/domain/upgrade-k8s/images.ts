@@ -96,7 +96,6 @@ function getImageAtLocation(documents: ConfigDocuments, location: ImageLocation)
 export const getConfiguredImage = (documents: ConfigDocuments, part: keyof typeof imageLocationByPart): string | null =>
   getImageAtLocation(documents, imageLocationByPart[part]);
 
-/** Returns where the configuration has, or would have, each Kubernetes image. */
 export const listImageLocations = (documents: ConfigDocuments) =>
   ([...kubernetesParts, 'kube-proxy'] as const).map((part) => ({
     part,

@@ -16,7 +16,6 @@ export interface ManifestsPrompter {
   say(lines: readonly string[]): Promise<void>;
   /** Announces work that lasts until the next line or question. */
   doing(text: string): Promise<void>;
-  /** Resolves to true if the user agrees. */
   ask(question: ManifestsQuestion): Promise<boolean>;
 }
 
@@ -26,7 +25,6 @@ export interface ManifestsPrompter {
  */
 export type ManifestsOutcome = 'updated' | 'current' | 'not due' | 'left';
 
-/** Holds the state of the update for display. */
 export interface ManifestsProgress {
   readonly lines: readonly string[];
   readonly work: { readonly words: string; readonly since: number } | null;

@@ -16,7 +16,6 @@ interface NewerKubernetesMinor {
   readonly needsNewerTalos: boolean | null;
 }
 
-/** Lists the running Kubernetes versions, and the minors that the cluster can upgrade to. */
 export interface KubernetesVersionOverview {
   /** The oldest version comes first. The list is empty if no node has reported its version. */
   readonly running: readonly VersionLag[];

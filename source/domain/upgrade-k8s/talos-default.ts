@@ -8,13 +8,11 @@ import { getNodeSurvey } from '../preflight/survey.ts';
 import { findRelease } from '../releases.ts';
 import type { KubernetesPart } from './pods.ts';
 
-/** Describes a node that will boot a different Talos version. */
 interface TalosVersionChange {
   readonly address: string;
   readonly to: string;
 }
 
-/** Describes a Kubernetes component on one node. */
 interface NodeComponent {
   readonly part: KubernetesPart;
   readonly address: string;

@@ -5,7 +5,6 @@ export const isMasked = (value: unknown): boolean => typeof value === 'string' &
 
 export interface MaskedTemplate {
   readonly text: string;
-  /** Restores the template expressions in a text. */
   unmask(text: string): string;
 }
 

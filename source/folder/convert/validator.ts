@@ -13,13 +13,11 @@ import { isMasked } from './masked.ts';
 type Documents = readonly ConfigurationDocument[];
 
 export interface ConversionValidatorTools extends Omit<ValidationTools, 'talosctl'> {
-  /** Returns the talosctl to use for machines of this version. */
   readonly talosctlFor: (version: string | null) => ValidationTools['talosctl'];
   /** If true, the results are not validated with talosctl. */
   readonly isQuick: boolean;
 }
 
-/** Holds the complete configuration of one machine before and after the conversion. */
 interface MachineConversion {
   readonly machine: MachineToConvert;
   readonly before: Documents;

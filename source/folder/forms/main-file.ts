@@ -20,7 +20,6 @@ export interface ToolMainFile {
   place(...path: YamlPath): FolderLocation | undefined;
   /** Returns the patch at this path, which is either a string or inline YAML. */
   patch(...path: YamlPath): PatchLayer;
-  /** Substitutes the variables in a text. */
   fill(text: string): string;
 }
 

@@ -154,7 +154,6 @@ function buildFolderEntries(
 
 interface ToolFolderOptions extends ToolRenderContext {
   isTrusted(folder: string, command: readonly string[]): Promise<boolean>;
-  /** Returns true if the program is installed on this computer. */
   isInstalled(file: string): boolean;
   /** Returns true if the user is waiting for the result, in which case the tool may prompt for input. */
   isWanted(): boolean;

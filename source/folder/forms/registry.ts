@@ -21,7 +21,6 @@ const folderFormats: readonly FolderFormatDefinition[] = [
   ...jinjaFormats,
 ];
 
-/** Returns true if a folder with these top-level names may be in one of the formats. */
 const hasFormatMarkers = (names: readonly string[]): boolean =>
   folderFormats.some(({ marks }) => marks.every((pattern) => names.some((name) => pattern.test(name))));
 

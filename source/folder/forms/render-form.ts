@@ -116,7 +116,6 @@ const renderTimeoutMs = 60_000;
 /** Each render runs in its own process. */
 const maxParallelRenders = 2;
 
-/** Holds a complete configuration that the tool has generated. */
 export interface RenderOutput {
   /** This is the file name without its extension, or the machine's name. */
   readonly name: string;

@@ -76,7 +76,6 @@ function findMatchingPatches(pattern: string, patches: readonly LoosePatch[]): r
   return pattern.includes('*') ? all : all.toSorted((a, b) => a.file.length - b.file.length).slice(0, 1);
 }
 
-/** Records one use of a patch in a command. */
 interface PatchUse {
   readonly file: string;
   readonly call: PatchCall;

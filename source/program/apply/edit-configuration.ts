@@ -18,7 +18,6 @@ import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
 import { hashEditBase, readEditFile, runEditSession } from './edit-session.ts';
 
-/** Holds the configuration that an edit starts from. */
 interface EditBaseline {
   /** This is the complete text, including secrets. */
   readonly whole: string;

@@ -33,7 +33,6 @@ const originLinePattern = /^#: Begun (\S+) with configuration ([0-9a-f]{16})$/m;
 interface EditHeader {
   readonly name: string;
   readonly mistakes: readonly ConfigurationParseError[];
-  /** These are extra lines to show in the header. */
   readonly notes: readonly string[];
 }
 
@@ -98,19 +97,16 @@ type ConfigurationErrors = readonly ConfigurationParseError[];
 
 interface EditSession {
   readonly file: string;
-  /** This is the node's name. */
   readonly name: string;
   /** This is the node's configuration in its editable form. */
   readonly start: string;
   readonly open: EditorLauncher;
-  /** Returns the errors in an edited text. */
   readonly check: (text: string) => Promise<ConfigurationErrors>;
   readonly now: () => number;
   /** Paths inside this directory are shown in short form. */
   readonly homeDirectory: string;
 }
 
-/** Holds what the editor shows next. */
 interface EditorRound {
   readonly edit: ConfigurationEdit;
   readonly mistakes: ConfigurationErrors;
@@ -183,7 +179,6 @@ async function stopEditing(
   return { kind: 'ended', sentence: describe(line), savedPath: formatDisplayPath(file, homeDirectory) };
 }
 
-/** Opens the editor once. */
 async function runEditorRound(round: EditorRound, session: EditSession): Promise<EditorRound | EditResult> {
   const { file, name, open, check, now, homeDirectory } = session;
   const line = await writeEditFile(file, round.edit, { name, ...round });

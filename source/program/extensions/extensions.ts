@@ -50,7 +50,6 @@ export function resolveTypedEdit(typed: SchematicEdit, known: readonly string[] 
   return `unknown extension ${quoted}${suggestion ? `; did you mean ${suggestion}?` : ''}`;
 }
 
-/** Creates the data source for the extensions page. */
 export function openExtensionsSource(factory: ImageFactoryClient): ExtensionsSource {
   const store = createExtensionsDraftStore();
   let latest = 0;

@@ -105,9 +105,7 @@ function startPracticeCluster(
   };
 }
 
-/** Holds all the clusters in the practice talosconfig. */
 export interface PracticeWorld {
-  /** This is the context that is opened first. */
   readonly first: string;
   has(context: string): boolean;
   /** Returns the cluster of a context, creating it on first use. @throws AppError for an unknown context */

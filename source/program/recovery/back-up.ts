@@ -99,7 +99,6 @@ export const describeBackup = (saved: SavedBackup): readonly string[] => [
   describeRestoreSecrets(saved.secrets),
 ];
 
-/** Describes a saved backup for the screen. */
 export function buildBackupResult(
   { snapshot, info, decrypted, deleted, secrets }: SavedBackup,
   from: string,

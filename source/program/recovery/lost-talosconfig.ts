@@ -70,7 +70,6 @@ async function findSecretsFile(
 const createReadOnlyError = (reason: string): AppError =>
   new AppError('configuration', `no talosconfig was created, because ${reason}`, 'Run it again without that setting.');
 
-/** Holds the arguments of `talos-tui talosconfig`. */
 export interface TalosconfigRequest {
   /** This is the secrets file. If it is null, the user's folder is searched. */
   readonly from: string | null;

@@ -1,4 +1,3 @@
-/** Holds the parts of a machine configuration that the simulator uses. */
 export interface SimulatedConfiguration {
   /** This is `.machine.ca.crt`. Only a talosconfig with the same CA can reach the machine. */
   readonly authority: string;
@@ -18,7 +17,6 @@ export interface SimulatedConfiguration {
   readonly components: ControlPlaneComponents;
   /** The machine uses these addresses instead of DHCP. They have no prefix length. */
   readonly staticAddresses: readonly string[];
-  /** This is the complete configuration text. */
   readonly text: string;
 }
 
@@ -79,7 +77,6 @@ interface SelfCordonAction {
   readonly ownCordon: true;
 }
 
-/** Records the labels of the partitions that a reset wiped. */
 interface WipeAction {
   readonly at: number;
   readonly node: string;

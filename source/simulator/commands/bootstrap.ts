@@ -104,7 +104,6 @@ const formatRpcError = (code: string, message: string): string => `rpc error: co
 const alreadyBootstrappedMessage = formatRpcError('AlreadyExists', 'etcd data directory is not empty');
 const etcdNotReadyMessage = formatRpcError('FailedPrecondition', 'etcd service is not ready for recovery yet');
 
-/** The disk is mounted this long after a boot. */
 const diskMountDelayMs = 5000;
 
 function findUploadError(

@@ -90,7 +90,6 @@ function systemStatsRows(world: World, state: SimulatedNodeState): readonly (rea
   return listSystemContainers(state).map((name, at) => ['system', ...buildStatsRow(name, at, world, state)]);
 }
 
-/** Simulates `stats [-k]`. */
 export async function simulateStats(call: TalosctlCall): Promise<number> {
   const buildRows = call.line.kubernetes ? kubernetesStatsRows : systemStatsRows;
   const responses = await requestAllNodes(call, 'error getting stats', (state) => buildRows(call.world, state));

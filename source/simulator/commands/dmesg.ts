@@ -48,7 +48,6 @@ export function createLogCutFault(call: TalosctlCall): LogCutFault {
   };
 }
 
-/** The kernel's log buffer holds this many messages. */
 const kernelBufferMessages = 400;
 
 /** Simulates `dmesg [-f] [--tail]`. `--tail` prints only new messages, and node errors are printed last. */

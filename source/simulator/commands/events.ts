@@ -54,7 +54,6 @@ function listEventsOfBoot(world: World, target: string, bootedAt: number | null)
   return state ? listRuntimeEvents(world, state).filter((event) => event.bootedAt === bootedAt) : [];
 }
 
-/** Selects the events that `--duration` or `--tail` requests. */
 function selectPastEvents({ line, world }: TalosctlCall, history: readonly RuntimeEvent[]): readonly RuntimeEvent[] {
   const { tail, duration } = line;
   if (duration !== null) return history.filter(({ at }) => at >= world.now - duration);

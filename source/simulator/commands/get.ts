@@ -24,7 +24,6 @@ import type { SimulatedNodeState, World } from '../world-state.ts';
 type WatchEventType = 'created' | 'updated' | 'destroyed';
 
 interface WatchOptions {
-  /** Returns the watched resources as they are on the node. */
   readonly of: (state: SimulatedNodeState, world: World) => readonly SimulatedResource[];
   readonly print: (
     target: string,

@@ -84,7 +84,6 @@ function recordServiceAction(
   }
 }
 
-/** Simulates `service` (or `services`): it lists all services, shows one with its events, or acts on one. */
 export async function simulateService(call: TalosctlCall): Promise<number> {
   const [, id, verb, ...rest] = call.line.words;
   if (rest.length > 0) return failCall(call, `accepts at most 2 arg(s), received ${rest.length + 2}`);

@@ -14,7 +14,6 @@ import { formatGoTable } from '../go-format.ts';
 import { listServiceIds } from '../services.ts';
 import type { SimulatedNodeState } from '../world-state.ts';
 
-/** Collecting from one node takes this long. */
 const collectDurationMs = 3000;
 
 /**

@@ -3,7 +3,6 @@ import { findMaintenanceMachine } from '../maintenance-mode.ts';
 import { isTalosctlAtLeast, type Scenario } from '../scenario.ts';
 import type { SimulatedNodeState } from '../world-state.ts';
 
-/** Supports `--short`, `--client` and `--json`. */
 export async function simulateVersion(call: TalosctlCall): Promise<number> {
   const { line, world } = call;
   if (!line.json) {

@@ -80,7 +80,6 @@ export function listPostgresBudgets(
   ]);
 }
 
-/** Returns the objects by resource type. */
 export function buildPostgresResources(primary: PostgresPrimary, pods: PlacementsByPod, conditions: ClusterConditions) {
   const clusters = listDatabases(primary, conditions).map((database) => {
     const { id, current, target } = database;

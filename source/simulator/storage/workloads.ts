@@ -15,7 +15,6 @@ export const hasStorageFault = ({ faults }: ClusterConditions, name: FaultName, 
 export const canSchedulePods = ({ up, cordoned }: ClusterConditions, node: string): boolean =>
   up.includes(node) && !cordoned.includes(node);
 
-/** A pod that its controller keeps running. */
 export interface WorkloadPod {
   /** The format is `NAMESPACE/NAME`. */
   readonly id: string;

@@ -32,9 +32,7 @@ export interface CheckedStep {
 
 export interface StepCheckInput {
   readonly request: ActionRequest;
-  /** The step as it was planned earlier. */
   readonly step: ActionStep;
-  /** Plans the request again from the current data. */
   readonly replan: () => ActionPlan;
   readonly notify: (text: string) => void;
   readonly signal: AbortSignal;

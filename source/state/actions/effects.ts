@@ -38,7 +38,6 @@ async function runActionStep(
   return end.kind === 'lost' ? { kind: 'lost', words: text } : { kind: 'refused', words: text, refusal: kind };
 }
 
-/** Runs the effects of one request. */
 export interface ActionEffects {
   readonly begin: (effect: ActionEffect, plan: ActionPlan) => void;
   /** Aborts a check whose result is no longer needed. `ticket` identifies the check that is still needed. */
@@ -47,11 +46,8 @@ export interface ActionEffects {
 
 export interface ActionEffectsOptions {
   readonly options: ActionDependencies;
-  /** Plans the request again from the current data. */
   readonly replan: () => ActionPlan;
-  /** Receives the result of an effect. */
   readonly answer: (event: ActionEvent) => void;
-  /** This signal aborts all effects. */
   readonly signal: AbortSignal;
 }
 

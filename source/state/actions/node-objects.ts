@@ -30,7 +30,6 @@ async function fetchKubeconfigOrThrow(
   return kubeconfig.value;
 }
 
-/** Returns whether the action goes through the Kubernetes API. */
 export const isNodeObjectAction = ({ kind }: ActionRequest): boolean =>
   ['delete node', 'cordon', 'drain', 'uncordon'].includes(kind);
 
@@ -82,7 +81,6 @@ export function deleteNodeObject(
 }
 
 interface NodeObjectRef {
-  /** The node's name in Kubernetes. */
   readonly name: string;
   readonly address: string | null;
 }

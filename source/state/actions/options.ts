@@ -89,7 +89,6 @@ export interface ActionDependencies {
   ) => Promise<readonly { readonly pod: string; readonly refusal: string | null }[]>;
   /** Logs a change made without talosctl to the audit log. @throws AppError if the log cannot be written. */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
-  /** Returns a reason if a run is working on the node, and otherwise null. */
   readonly getBusyReason: (address: string) => string | null;
   /** Returns a hint on how to open a service's log on the named node. The default names the live view's key. */
   readonly logHint?: ((service: string, node: string) => string) | undefined;

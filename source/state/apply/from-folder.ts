@@ -77,7 +77,6 @@ function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 
   }
 }
 
-/** The folder, with the configuration that it has for each node. */
 export type MatchedFolder =
   | Exclude<FolderReading, { readonly kind: 'read' }>
   | { readonly kind: 'unconfirmed' }

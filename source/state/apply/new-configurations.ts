@@ -31,7 +31,6 @@ export interface ConfigPreparerOptions extends ConfigReadOptions {
   readonly cluster: ClusterStore;
   readonly surveyStore: SurveyStore;
   readonly publicKeyOf: PublicKeyGetter;
-  /** Reads or renders the configuration folder. */
   readonly readFolder: (cluster: ClusterState, signal: AbortSignal) => Promise<FolderReading>;
   readonly checkText: ConfigValidator;
   /** Returns the user's edited configuration for a node. `kept` is the node's current text. */

@@ -22,7 +22,6 @@ export type RenewalState =
   /** The talosconfig is unchanged. */
   | { readonly kind: 'failed'; readonly problem: string; readonly hint: string | null };
 
-/** Renews the client certificate in the talosconfig. */
 export interface CertificateRenewer {
   getState(): RenewalState;
   subscribe(listener: () => void): () => void;
@@ -39,7 +38,6 @@ export interface RenewalOptions {
   readonly cluster: ClusterStore;
   readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   readonly client: Pick<TalosClient, 'createTalosconfig'>;
-  /** The path of the talosconfig. */
   readonly talosconfig: string;
   /** Puts the new certificate into the text of the talosconfig. @throws AppError */
   readonly replaceIn: (text: string, generated: string) => Promise<string>;

@@ -50,7 +50,6 @@ export interface ChangeReporterOptions {
   readonly notify: (changes: readonly NoticedChange[]) => void;
 }
 
-/** A postponed change is considered again after this delay. */
 const recheckDelayMs = 10_000;
 
 type TrackedHealth = Map<string, TrackedChange<HealthObservation>>;

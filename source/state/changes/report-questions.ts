@@ -3,7 +3,6 @@ import type { RunView } from '../run/run-view.ts';
 
 interface QuestionReminderOptions {
   readonly run: { getState(): RunView; subscribe(listener: () => void): () => void };
-  /** Returns how long the user has been away. */
   readonly awayMs: () => number;
   /** The user is notified after being away for this long. */
   readonly timeoutMs: number;

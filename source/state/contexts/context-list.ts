@@ -50,7 +50,6 @@ export async function checkContext(
 const maxConcurrentChecks = 3;
 const checkIntervalMs = 60_000;
 
-/** A context, with the function that checks its cluster. */
 export interface ResolvedContext {
   readonly entry: ContextEntry;
   /** This is null if nothing can be learnt beyond the check that the entry already has. */
@@ -59,7 +58,6 @@ export interface ResolvedContext {
 
 /** The messages of errors thrown by these methods are shown to the user. */
 export interface ContextResolver {
-  /** Lists all contexts. Use `find` for the details of each. */
   list(): Promise<readonly ContextEntry[]>;
   find(entry: ContextEntry): Promise<ResolvedContext>;
 }

@@ -72,7 +72,6 @@ export interface DeployDependencies
 
 export interface DeploymentController {
   readonly store: StoreApi<DeployState>;
-  /** Adds machines to the watch list. */
   add(addresses: readonly string[]): void;
   remove(address: string): void;
   planFiles(choices: DeployChoices): Promise<boolean>;
@@ -156,7 +155,6 @@ export function createDeployment(tools: DeployDependencies, unfinished: DeployRe
   const { change, changeMachine, findMachine } = createRecordUpdater(store, tools);
   if (unfinished) pollSoon();
 
-  /** Runs one operation at a time, and returns whether it succeeded. */
   async function runExclusively(busy: string, work: () => Promise<Failure | null>): Promise<boolean> {
     if (store.getState().busy !== null) return false;
     store.setState({ busy, trouble: null });

@@ -3,7 +3,6 @@ import type { BareMachine } from '../../domain/deploy/machine.ts';
 import { AppError } from '../../text/errors.ts';
 import { fetchFactoryJson, type ImageFactoryClient } from '../releases/read-lists.ts';
 
-/** An image that a machine downloads from an Image Factory. */
 export interface FactoryImage {
   readonly machine: Pick<BareMachine, 'image'>;
   readonly hostname: string;

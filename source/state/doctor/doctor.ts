@@ -40,7 +40,6 @@ export interface DoctorController {
   /** Call this when the page closes. Reading continues, less often, until the doctor-only problems are gone. */
   close(): void;
   stop(): void;
-  /** Reads everything once. */
   read(signal: AbortSignal): Promise<void>;
 }
 
@@ -52,11 +51,9 @@ export interface DoctorOptions {
   readonly look: (address: string, signal: AbortSignal) => Promise<InsecureProbeResult>;
   /** @throws AppError if Kubernetes cannot be reached. */
   readonly readWarnings: (signal: AbortSignal, isSmall: boolean) => Promise<readonly PodWarning[]>;
-  /** Reads the changes from this program's audit log. */
   readonly readChanges: () => readonly PastChange[];
   /** Reads this program's journals to find out how to revert an upgrade. */
   readonly readWayBack: (signal: AbortSignal) => Promise<KubernetesRollback | null>;
-  /** Reads the unexpected stops from the timeline. */
   readonly readUnexpectedBoots?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
   /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;

@@ -18,7 +18,6 @@ export const maxSmallClusterSize = 30;
 
 interface NodeFilterContext {
   readonly all: readonly NodeRecord[];
-  /** The data that the doctor has read from the node so far. */
   readonly read: TabsState;
 }
 

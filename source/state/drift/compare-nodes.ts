@@ -41,7 +41,6 @@ export interface DriftCompareOptions {
 
 type LoadedConfigFolder = Extract<FolderReading, { readonly kind: 'read' }>;
 
-/** Returns the fields by which a node is matched to a file in the folder. */
 export const toMatchedNode = (node: NodeRecord): NodeToMatch => ({
   address: node.address,
   hostname: getLastValue(node.facts.hostname) ?? node.announced.hostname,

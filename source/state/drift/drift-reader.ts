@@ -44,7 +44,6 @@ export interface DriftReaderOptions extends DriftCompareOptions {
 /** Compares the nodes with their configuration in the folder. */
 export interface DriftReader {
   readonly store: DriftStore;
-  /** Reads the folder and the nodes once. */
   read(): Promise<void>;
   /** Reads periodically, and also when the folder or a version changes or the user refreshes. */
   keepUpdated(): void;

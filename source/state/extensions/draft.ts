@@ -8,7 +8,6 @@ export interface ExtensionsDraft {
   readonly official: readonly OfficialExtension[] | null;
   readonly edits: readonly SchematicEdit[];
   readonly proposal: SchematicProposal | null;
-  /** Whether a request to the factory is in progress. */
   readonly isAsking: boolean;
   /** The reason why the last request failed, or null if it succeeded. */
   readonly problem: string | null;

@@ -63,7 +63,6 @@ const isNodeListSettled = ({ kubernetesNodes }: ClusterState): boolean => kubern
 const listLiveControlPlanes = ({ nodes }: ClusterState): readonly NodeRecord[] =>
   selectNodes(nodes).filter((node) => getNodeRole(node) === 'controlplane' && node.contact.state === 'answering');
 
-/** Returns whether the state suggests that an API server has changed. */
 function shouldRecheckApiServers(now: ClusterState, before: ClusterState): boolean {
   if (now.refreshed !== before.refreshed || isApiOutageSuspected(now) !== isApiOutageSuspected(before)) return true;
   const getStatus = ({ nodes }: ClusterState, address: string) => {

@@ -17,7 +17,6 @@ export interface HealthRunnerOptions {
   readonly now: () => number;
 }
 
-/** Runs `talosctl health` on request. */
 export interface HealthRunner {
   readonly store: HealthStore;
   start(): void;

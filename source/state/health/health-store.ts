@@ -2,7 +2,6 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../../domain/failure.ts';
 import type { HealthReport } from '../../domain/health/types.ts';
 
-/** The state of `talosctl health`. */
 export interface HealthRunState {
   /** The node that the command runs on, or null before the first run. */
   readonly node: string | null;

@@ -5,7 +5,6 @@ import { makePrivateFolderSync, syncFolder } from '../../run-step/durable-files.
 import { decodeText } from '../../text/decode.ts';
 import { AppError } from '../../text/errors.ts';
 
-/** The current state of the file that a kubeconfig will be written to. */
 export interface KubeconfigTarget {
   /** The real path, which differs from the entered one if that is a symbolic link. */
   readonly path: string;

@@ -23,7 +23,6 @@ import {
   writeKubeconfigTarget,
 } from './kubeconfig-target.ts';
 
-/** Specifies where and how to write the kubeconfig. */
 export interface KubeconfigRequest extends KubeconfigWriteOptions {
   /** The path is absolute. */
   readonly path: string;
@@ -40,7 +39,6 @@ export interface KubeconfigPreview {
 
 /** The state of the kubeconfig page. It contains no secrets. */
 export interface KubeconfigState {
-  /** Whether the kubeconfig is being read from the cluster. */
   readonly isReading: boolean;
   readonly offered: AdminKubeconfigInfo | null;
   /** The reason why the kubeconfig could not be read from the cluster. */
@@ -58,7 +56,6 @@ export type KubeconfigWriteResult =
 export interface KubeconfigExporter {
   getState(): KubeconfigState;
   subscribe(listener: () => void): () => void;
-  /** Reads the kubeconfig from the cluster. */
   open(): Promise<void>;
   /** Checks what a request would do. */
   look(request: KubeconfigRequest): Promise<void>;

@@ -10,7 +10,6 @@ import { type ContainerLister, watchContainerReplacement } from './successor-wat
 import type { LogTrack } from './track.ts';
 
 export interface LogFollowerOptions {
-  /** The logs to follow, with one command for all their nodes. */
   readonly tracks: readonly LogTrack[];
   readonly follow: FailoverChannel['follow'];
   readonly signal: AbortSignal;
@@ -124,7 +123,6 @@ export async function followLogs(options: LogFollowerOptions): Promise<void> {
   /** The extra start-up time for the next process. See `startupGracePeriodsMs`. */
   let grace = 0;
 
-  /** This is null unless a process is running. */
   let currentProcess: AbortController | null = null;
 
   const renew = (): void => renewal.abort();

@@ -19,7 +19,6 @@ export function isNoLogMessage(message: string): boolean {
 /** This error was recorded during upgrades, as `error reading from server: EOF`. */
 const brokenConnectionPattern = /error reading from server: (?:EOF|read tcp)|unexpected EOF/;
 
-/** talosctl prints this notice when it is stopped. */
 const signalNoticePattern = /^Signal received/;
 
 function toLogInterruption(

@@ -2,7 +2,6 @@ import { parseTimeAndLevel } from '../../domain/logs/line.ts';
 import type { LogRing } from '../../domain/logs/ring.ts';
 import type { LogKind } from '../../domain/logs/source.ts';
 
-/** The parts of a line that identify it. */
 export interface LogLineKey {
   readonly key: string;
   /** The time at which the line was written, in ms since the epoch, or null if it is unknown. */

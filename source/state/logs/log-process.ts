@@ -18,11 +18,9 @@ const backlogTimeoutsMs = { all: 30_000, each: 1000 };
 const maxErrorLines = 2000;
 
 export interface LogProcessOptions {
-  /** The logs to follow, with one command for all their nodes. */
   readonly tracks: readonly LogTrack[];
   readonly follow: FailoverChannel['follow'];
   readonly wanted: AbortSignal;
-  /** This is called whenever the process prints something. */
   readonly onChunk: () => void;
   /** This is called with each complete line of standard error. */
   readonly onError: (line: string) => void;

@@ -13,7 +13,6 @@ interface PendingLine {
   readonly key: LogLineKey;
 }
 
-/** Holds lines until it is known which of them are new. */
 interface PendingLineBuffer {
   add(line: PendingLine): void;
   /** Returns the lines from this index on, counted from the first line ever added. */

@@ -69,7 +69,6 @@ function createNodePrefixMatcher(nodes: readonly string[]) {
 
   return {
     node: () => last,
-    /** Returns the length of the prefix at the start of `text[from, to)`. */
     prefix(text: string, from: number, to: number): number {
       const length = ownPrefix(text, from);
       if (length > 0) {

@@ -34,7 +34,6 @@ const probeTimeoutMs = 4000;
 const inFlightGraceMs = 1000;
 
 export interface StallWatchOptions {
-  /** The logs of one process. */
   readonly tracks: readonly LogTrack[];
   readonly follow: FailoverChannel['follow'];
   readonly gate: ProbeRateLimiter;
@@ -47,7 +46,6 @@ export interface StallWatchOptions {
   readonly signal: AbortSignal;
 }
 
-/** The result of comparing a silent follower with the end of its logs. */
 type StallProbeResult = 'well' | 'behind' | 'hung';
 
 async function probeLogTail(options: StallWatchOptions): Promise<StallProbeResult> {

@@ -4,7 +4,6 @@ import { type LogLineKey, toLogLineKey } from './log-overlap.ts';
 import { createLogRecorder, type LogRecorder } from './log-recorder.ts';
 import { createLogResumer, longTailLineCount } from './log-resumer.ts';
 
-/** The state of a log on the screen. */
 export interface FollowedLog {
   readonly source: LogSource;
   /**
@@ -21,7 +20,6 @@ export interface LogTrack {
   readonly source: LogSource;
   /** The log that talosctl reads. This is the source, or the container that has replaced it. */
   readonly current: LogSource;
-  /** The log's status and error. */
   readonly followed: FollowedLog;
   /** The last line, whether shown or not, or null if there is none. */
   readonly lastText: string | null;
@@ -63,7 +61,6 @@ export interface LogTrack {
   replace(id: string): void;
   /** Reports that the container has stopped and has no successor yet. */
   stopped(): void;
-  /** Reports that the node may have rebooted. */
   noteBoot(): void;
   /** Call this when the log leaves the screen. New lines are then ignored. */
   close(): void;
@@ -94,7 +91,6 @@ function createStatusHolder(source: LogSource, onChange: () => void) {
   };
 }
 
-/** Returns the methods of a track that change its status without adding lines. */
 function createStatusMethods(
   status: ReturnType<typeof createStatusHolder>,
   resumer: ReturnType<typeof createLogResumer>,

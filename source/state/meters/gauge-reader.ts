@@ -26,7 +26,6 @@ const intervalMsByGauge: Readonly<Record<GaugeName, number>> = {
   traffic: 120_000,
   pods: 120_000,
 };
-/** This interval applies while the user is away. */
 const unwatchedIntervalMs = 600_000;
 const gaugeNames = Object.keys(intervalMsByGauge) as readonly GaugeName[];
 /** Gauges that need one call per node are read for all nodes only up to this cluster size. */

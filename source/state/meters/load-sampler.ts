@@ -30,7 +30,6 @@ interface LoadSamplerOptions {
 export interface LoadSampler {
   /** Sets the nodes whose graphs are on the screen. */
   show(addresses: readonly string[]): void;
-  /** Somebody is looking again. */
   wake(): void;
   stop(): void;
 }

@@ -66,7 +66,6 @@ interface ClusterReaderOptions extends ClusterFactSourcesOptions {
   readonly onIdle: () => void;
 }
 
-/** Reads the survey facts that concern the whole cluster. */
 interface ClusterSurveyReader {
   /** Starts the reads that were waiting for a responding control plane. */
   scan(): void;

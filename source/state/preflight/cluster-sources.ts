@@ -66,7 +66,6 @@ export type KubernetesReportReader = (
   options: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ) => Promise<KubernetesReport>;
 
-/** Reads the version of the talosctl at the configured path. */
 export type TalosctlVersionReader = (path: string, signal: AbortSignal) => Promise<ReadResult<string>>;
 
 /** From this version on, talosctl accepts `-` as the kubeconfig path. The recordings of 1.6.4 and 1.9.5 do not. */

@@ -99,7 +99,6 @@ interface HealthRunOptions {
   readonly node: string;
   readonly command: readonly string[];
   readonly signal: AbortSignal;
-  /** This is called whenever a step is reported. */
   readonly onProgress: (report: HealthReport) => void;
 }
 

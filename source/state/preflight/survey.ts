@@ -130,7 +130,6 @@ export interface SurveyReaderOptions {
   readonly readProgramVersion: TalosctlVersionReader;
   readonly readKubernetes: KubernetesReportReader;
   readonly readApiServers: ApiServerReader;
-  /** Reads past events from the audit log and the timeline. */
   readonly readPast?: () => RecordedHistory;
 }
 

@@ -42,7 +42,6 @@ export interface BackupJob extends Omit<SnapshotJob, 'path'> {
   readonly encrypt: ((from: string, to: string, signal: AbortSignal) => Promise<RunSnapshot>) | null;
   /** A folder that only this user can read, so that unencrypted data never reaches the target. */
   readonly privateFolder: string;
-  /** The size of the database, or null if it is unknown. */
   readonly expectedBytes: number | null;
   readonly now: number;
 }

@@ -8,7 +8,6 @@ import type { RunSnapshot } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { decodeArmoredFile, detectAgeFormat } from './age-format.ts';
 
-/** Returns a description of the problem, or null if the recipient is usable. */
 export function validateAgeRecipient(recipient: string): string | null {
   try {
     new Encrypter().addRecipient(recipient);

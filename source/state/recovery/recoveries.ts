@@ -25,7 +25,6 @@ export interface RecoveryManager {
   answer(ticket: number, typed: string): void;
   /** Ends the session with this message, unless a confirmed change is in progress. */
   stop(message: string): void;
-  /** Forgets a session that has ended. */
   dismiss(): void;
 }
 

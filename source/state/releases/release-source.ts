@@ -35,7 +35,6 @@ type ReleaseCache = z.infer<typeof releaseCacheSchema>;
 export interface ReleaseSourceOptions {
   /** These releases are built into the program or listed in config.json. */
   readonly known: ReleaseTable;
-  /** This is the URL of the Image Factory. */
   readonly factory: string;
   /** This is the URL of the Kubernetes release files, or null if they should not be fetched. */
   readonly kubernetes: string | null;

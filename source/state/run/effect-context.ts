@@ -57,7 +57,6 @@ export function createBackgroundTasks(): BackgroundTasks {
 
 export type EffectOfType<Type extends RunEffect['type']> = Extract<RunEffect, { readonly type: Type }>;
 
-/** Gives the effects access to their run. */
 export interface EffectContext {
   readonly tools: RunDependencies;
   readonly tasks: BackgroundTasks;

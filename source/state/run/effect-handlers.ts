@@ -38,7 +38,6 @@ export interface DrainCallbacks {
   readonly blocker: () => Promise<string | null>;
 }
 
-/** This becomes the payload of the `checked` event. */
 export interface StepCheckResult {
   readonly blocked: readonly string[];
   readonly found: PendingConfirmation | null;
@@ -159,7 +158,6 @@ export interface HandlerOptions {
   /** Both folders are absolute paths. They are created if missing, and are private to the user. */
   readonly snapshotsFolder: string;
   readonly supportFolder: string;
-  /** This is used by runs that apply configurations. */
   readonly configurations: ConfigPreparer;
   /** This path is passed to the gate command. */
   readonly talosconfig: string;
@@ -184,7 +182,6 @@ export interface HandlerOptions {
   readonly steadyMs: number;
   /** Records a change made without talosctl in the audit log. @throws AppError if the write fails */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
-  /** Runs the gate command once. Tests replace this. */
   readonly runGate: typeof runGateCommand;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;

@@ -16,7 +16,6 @@ import type { StepTarget } from './step-handler.ts';
 
 /** Tracks the age of the checks behind a question, because old checks must not confirm anything. */
 interface QuestionExpiry {
-  /** Starts the timer for the question with this ticket. */
   readonly begin: (ticket: number) => void;
   /** Withdraws the open question if it is too old. Returns true if it did. */
   readonly endIfExpired: () => boolean;

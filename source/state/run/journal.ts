@@ -30,7 +30,6 @@ export interface JournalEntry {
   readonly event: RunEvent;
 }
 
-/** This is the content of a run's journal. */
 export interface RunRecord {
   readonly plan: RunPlan;
   /** This is the run's start time, in ms since the epoch. */
@@ -99,7 +98,6 @@ export interface Journal {
   readonly close: () => void;
 }
 
-/** Rethrows a file system error as an AppError. */
 function withWriteErrorHandling<T>(file: string, write: () => T): T {
   try {
     return write();

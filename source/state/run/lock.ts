@@ -31,7 +31,6 @@ export type ClusterLock =
 interface LockFiles {
   readonly folder: string;
   readonly file: (number: number) => string;
-  /** Lists the numbers of the existing lock files. */
   readonly numbers: () => readonly number[];
 }
 
@@ -52,7 +51,6 @@ function openLockFiles(stateFolder: string, clusterId: string): LockFiles {
 
 const getHighestLockNumber = (files: LockFiles): number => Math.max(0, ...files.numbers());
 
-/** Returns null if nobody holds the lock file with this number. */
 function findLockHolder(files: LockFiles, number: number): Extract<ClusterLock, { kind: 'taken' }> | null {
   if (number === 0) return null;
   const content = tryReadJsonFile(files.file(number)) as { released?: unknown; since?: unknown } | null;

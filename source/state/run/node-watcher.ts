@@ -3,7 +3,6 @@ import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunNodeObservation, RunState } from '../../domain/run/types.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 
-/** Watches the node of the current step. */
 interface RunNodeWatcher {
   /** Observes the node at once and then periodically. An observation in progress is discarded as outdated. */
   readonly begin: (effect: EffectOfType<'watch'>, before: RunState) => void;

@@ -66,7 +66,6 @@ interface RunDriverOptions {
   readonly steps?: StepSupervisorApi;
 }
 
-/** Starts, resumes or watches the run of one cluster. */
 export interface RunDriver {
   getState(): RunView;
   subscribe(listener: () => void): () => void;
@@ -74,14 +73,12 @@ export interface RunDriver {
   open(clusterId: string): void;
   /** Returns the reason the run cannot start, or null if it started. */
   begin(plan: RunPlan): string | null;
-  /** Returns true if the typed text confirms the question with this ticket. */
   confirm(ticket: number, typed: string): boolean;
   choose(choice: RunUserChoice): void;
   pause(): void;
   resume(): void;
   /** Returns a sentence that says where the support bundle is, or why there is none. */
   collectSupport(): Promise<string>;
-  /** Closes an ended run. */
   dismiss(): void;
   /** Returns one sentence for each thing that would continue on its own if the program exited now. */
   leftRunning(): readonly string[];

@@ -19,7 +19,6 @@ export interface RunTracker {
   readonly stepAt: number | null;
   /** This is when talosctl last applied a configuration, or null. A trial counts from then, despite later steps. */
   readonly appliedAt: number | null;
-  /** This is null until the run has ended. */
   readonly endedAt: number | null;
 }
 
@@ -136,7 +135,6 @@ function withVerifiedAt(
   return isFinal && sightings.verifiedAt === null ? { ...sightings, verifiedAt: at } : sightings;
 }
 
-/** Holds the data from which the view of a run is built. */
 export interface LiveRun {
   readonly journal: string;
   readonly begunAt: number;

@@ -66,7 +66,6 @@ export const stepSupervisorApi: StepSupervisorApi = {
 export interface RunDependencies {
   readonly handlers: EffectHandlers;
   readonly steps: StepSupervisorApi;
-  /** Returns the exact program and arguments for a command. */
   readonly stepCommandOf: (command: PlannedCommand) => StepCommand;
   readonly audit: AuditLog;
   /** Returns the time in ms since the epoch. */

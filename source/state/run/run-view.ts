@@ -39,7 +39,6 @@ export interface StepMilestones extends NodeMilestoneTimes {
 
 export interface RunProgress {
   readonly state: RunState;
-  /** This is the path of the journal file. */
   readonly journal: string;
   readonly startedAt: number;
   /** The index is the node's position in the plan. */
@@ -63,7 +62,6 @@ export interface RunProgress {
   readonly trouble: string | null;
 }
 
-/** Describes this cluster's run from the point of view of this process. */
 export type RunView =
   /** Nothing is known yet, because the cluster ID is still unknown. */
   | { readonly kind: 'looking' }
@@ -74,7 +72,6 @@ export type RunView =
   /** No run can start, because a journal is unreadable or the lock cannot be written. */
   | { readonly kind: 'broken'; readonly words: string };
 
-/** Publishes the state of a run to the screen. */
 export interface RunViewPublisher {
   readonly getState: () => RunView;
   readonly subscribe: (listener: () => void) => () => void;

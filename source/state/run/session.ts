@@ -57,9 +57,7 @@ export interface RunSessionOptions {
   readonly plan: RunPlan;
   /** This is in ms since the epoch. */
   readonly begunAt: number;
-  /** Releases the cluster's lock. */
   readonly release: () => void;
-  /** This is called when the run has advanced. */
   readonly onAdvance: () => void;
   /** This is called when only the display changes, such as talosctl's output or a node's last response. */
   readonly onChange: () => void;

@@ -40,7 +40,6 @@ function createStepAuditLog({ audit, handlers }: RunDependencies, plan: RunPlan)
   };
 }
 
-/** Pairs a step of the run with the node that it acts on. */
 export interface StepTarget {
   readonly step: StepAttempt;
   readonly node: RunPlanNode;
@@ -71,7 +70,6 @@ export interface StepHandler {
 
 export interface StepHandlerOptions {
   readonly tools: RunDependencies;
-  /** This is the path of the journal file. */
   readonly journal: string;
   readonly plan: RunPlan;
   readonly answer: (event: RunEvent) => void;
@@ -93,7 +91,6 @@ function createSequenceReporter(answer: StepHandlerOptions['answer']) {
   };
 }
 
-/** Follows the output of one step at a time. */
 function createOutputFollower(
   { tools, journal, onChange }: StepHandlerOptions,
   reportSequence: ReturnType<typeof createSequenceReporter>,

@@ -12,7 +12,6 @@ export interface StorageWatch {
   read(kubeconfig: string, timeoutMs: number): Promise<void>;
   /** Records the reason that Kubernetes cannot be read. */
   fail(error: Failure): void;
-  /** Waits for the read in progress, if there is one. */
   whenRead(): Promise<void>;
   stop(): void;
 }

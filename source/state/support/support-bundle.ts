@@ -59,7 +59,6 @@ interface BundleJob {
   /** If true, talosctl gets the flag that disables encryption, so its version must support that flag. */
   readonly isPlain: boolean;
   readonly signal: AbortSignal;
-  /** Reports the latest progress text. */
   readonly notify: (text: string) => void;
 }
 
@@ -204,14 +203,12 @@ export interface BundleStatus extends SupportTarget {
 }
 
 export interface BundleCollectorState {
-  /** This is the talosctl version, or null if it is unknown. */
   readonly version: string | null;
   /** These belong to the last request, and are empty before the first. */
   readonly parts: readonly BundleStatus[];
   readonly isRunning: boolean;
 }
 
-/** Collects support bundles, one node after another. */
 export interface BundleCollector {
   getState(): BundleCollectorState;
   subscribe(listener: () => void): () => void;

@@ -30,7 +30,6 @@ const itemBatchSize = 8;
 type ReadResult = { readonly value: unknown } | { readonly problem: NodeFailure };
 
 interface ItemReadOptions {
-  /** Returns the state with the items read so far. */
   readonly state: () => TabsState;
   /** Reads one item. Returns null if the read was cancelled. */
   readonly read: (word: string) => Promise<ReadResult | null>;
@@ -115,7 +114,6 @@ const silentNodeIntervalMs = 30_000;
 /** A rate needs two readings that are at least this far apart. */
 export const minRateSampleGapMs = 2000;
 
-/** Describes what to read for the open tab. */
 export interface TabReadRequest {
   readonly address: string;
   readonly parts: readonly PartRequest[];
@@ -132,7 +130,6 @@ interface TabReader {
   readonly store: TabStore;
   /** Reads these parts from now on, or nothing if given null. Reads in progress continue. */
   want(requested: TabReadRequest | null): void;
-  /** Reads the current tab again at once. */
   again(): void;
   stop(): void;
 }

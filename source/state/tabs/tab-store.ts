@@ -7,7 +7,6 @@ import type { NodeRecord } from '../../domain/node.ts';
 import type { TalosVersionRange } from '../../talosctl/tabs/part.ts';
 import { getPart, type PartName, type PartRequest, type PartValue } from '../../talosctl/tabs/parts.ts';
 
-/** Holds what has been read for one part of the open node. */
 export interface PartReading<T> {
   readonly loaded: Loaded<T>;
   /** This is the time of the last response, in ms since the epoch, or null before the first. */

@@ -30,7 +30,6 @@ export interface TimelineRecorderOptions extends HistoryReaderOptions {
   readonly folder: string;
   /** This process is limited to these addresses. If absent, it sees the whole cluster. */
   readonly only?: readonly string[];
-  /** Reads the past changes from the audit log. */
   readonly readChanges: () => readonly PastChange[];
 }
 
@@ -80,7 +79,6 @@ function findNodesWorthReading(state: ClusterState, before: ClusterState): reado
   });
 }
 
-/** Opens the notes, and derives the timeline from them. */
 function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timeline>) {
   const { cluster, now, only } = options;
   const book = openNoteStore(options.folder, now);

@@ -6,7 +6,6 @@ import type {
 } from '../../domain/upgrade-k8s/manifests-prompter.ts';
 import { AppError } from '../../text/errors.ts';
 
-/** Drives the update of the manifests that Talos deploys. */
 export interface ManifestsUpdateSource {
   getState(): ManifestsProgress;
   subscribe(listener: () => void): () => void;

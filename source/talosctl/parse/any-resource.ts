@@ -173,7 +173,6 @@ function joinFieldPath(path: string, key: string, isList: boolean): string {
   return path === '' ? name : `${path}.${name}`;
 }
 
-/** Lists the values of a spec with their paths. */
 function flattenSpec(spec: unknown): readonly ResourceField[] {
   const fields: ResourceField[] = [];
   function add(path: string, value: unknown, depth: number): void {

@@ -1,7 +1,6 @@
 import * as z from 'zod';
 import { type ResourceReader, textSchema } from './resources.ts';
 
-/** This EFI variable names systemd-boot's default entry. */
 export const defaultBootEntryPath = '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
 
 const bootedEntrySchema = z.object({ bootedEntry: textSchema.nullish() });

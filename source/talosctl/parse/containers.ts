@@ -8,7 +8,6 @@ import { parseHumanSize } from './etcd.ts';
 import { messageSchema, type ResourceReader, textSchema } from './resources.ts';
 import type { TalosctlRow } from './table.ts';
 
-/** Identifies a Kubernetes container, as `containers -k` lists it. */
 export interface ContainerName {
   /** `logs -k` takes this ID: `NAMESPACE/POD:CONTAINER`, plus `:` and the container's hash in newer versions. */
   readonly id: string;
@@ -36,7 +35,6 @@ export function parseContainerName(row: TalosctlRow): ContainerName | 'no contai
 const bytesPerMegabyte = 1_000_000;
 const nanosecondsPerSecond = 1_000_000_000;
 
-/** Parses a row of `talosctl containers [-k]`, or returns null for an invalid row. */
 export function parseContainerRow(row: TalosctlRow): Container | null {
   const { NAMESPACE, ID, IMAGE, PID, STATUS } = row;
   if (ID === undefined || STATUS === undefined || ID === '' || STATUS === '') return null;

@@ -168,7 +168,6 @@ export function findRewriteBlocker(text: string): string | null {
 
 interface ConversionEdits {
   readonly edits: readonly TextEdit[];
-  /** These are the texts of the new documents. */
   readonly added: readonly string[];
 }
 

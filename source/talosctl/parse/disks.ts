@@ -144,7 +144,6 @@ function parseOptionalCell(cell: string | undefined): string | null {
   return word === '' || word === '-' ? null : word;
 }
 
-/** Holds the table that `talosctl disks` prints. */
 export interface DiskTable {
   readonly disks: readonly Disk[];
   /** This is the ID of the disk that Talos is installed on, or null if none is marked. */
@@ -187,7 +186,6 @@ function parseGigabytesCell(cell: string | undefined): number | null {
   return gigabytes === null ? null : Math.round(gigabytes * bytesPerGigabyte);
 }
 
-/** Parses a row of `talosctl mounts`, or returns null for an invalid row. */
 export function parseMountRow(row: TalosctlRow): Mount | null {
   const mountPoint = sanitizeLine(row['MOUNTED ON'] ?? '');
   if (mountPoint === '') return null;

@@ -119,7 +119,7 @@ function hideDocumentSecrets(
 
 /**
  * Prepares a node's configuration for editing. Everything that is hidden on screen becomes a placeholder, even in
- * comments. `withSecrets` puts the values back.
+ * comments. `restoreSecrets` puts the values back.
  */
 export function toEditableConfiguration(whole: string): EditableConfiguration | ConfigurationParseError {
   const text = normalizeLineEndings(whole);

@@ -57,7 +57,6 @@ function parseVersionCell(cell: string | undefined): string | null {
   return sanitizeLine(cell ?? '') || null;
 }
 
-/** Parses a row of `talosctl etcd status`, or returns null for an invalid row. */
 export function parseEtcdStatusRow(row: TalosctlRow): EtcdStatus | null {
   const memberId = row.MEMBER ?? '';
   const leader = row.LEADER ?? '';

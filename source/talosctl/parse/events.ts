@@ -21,7 +21,6 @@ interface PrintedEvent extends NodeEvent {
 
 /** Reassembles the output of `talosctl events`, which prints each event on two lines. */
 interface EventLineParser {
-  /** Returns the events that these lines complete, ignoring all other lines. */
   push(lines: readonly string[]): readonly PrintedEvent[];
 }
 

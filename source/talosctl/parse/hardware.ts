@@ -122,7 +122,6 @@ function parseGoTime(cell: string | undefined): { readonly seconds: number; read
   return Number.isNaN(seconds) ? null : { seconds, fraction: Number(digits.padEnd(9, '0')) / 1e6 };
 }
 
-/** Parses a row of `talosctl time`, or returns null for an invalid row. */
 export function parseTimeCheckRow(row: TalosctlRow): TimeCheck | null {
   const [own, server] = [parseGoTime(row['NODE-TIME']), parseGoTime(row['NTP-SERVER-TIME'])];
   const name = sanitizeLine(row['NTP-SERVER'] ?? '');

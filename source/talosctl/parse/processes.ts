@@ -3,7 +3,6 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { parseHumanSize } from './etcd.ts';
 import type { TalosctlRow } from './table.ts';
 
-/** Parses a row of `talosctl processes`, or returns null for an invalid row. */
 export function parseProcessRow(row: TalosctlRow): Process | null {
   const pid = Number(row.PID);
   const threads = Number(row.THREADS);

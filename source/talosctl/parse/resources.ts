@@ -43,7 +43,6 @@ export function parseResource(object: unknown): TalosResource | null {
 /** Converts one node's resources of one type into a value. It throws a ZodError for unexpected data. */
 export type ResourceReader<T> = (resources: readonly TalosResource[]) => T;
 
-/** External text is sanitised as it is parsed. */
 export const textSchema = z.string().transform(sanitizeLine);
 
 /** External messages are also stripped of secrets. */

@@ -4,7 +4,6 @@ import { isLikelySecret } from '../../domain/tabs/secrets.ts';
 
 /* For editing, the secrets of a configuration are replaced by placeholders, even in comments. */
 
-/** Holds a secret that a placeholder stands for in the editor. */
 export interface HiddenValue {
   readonly value: unknown;
   /** This is the value as it was written, or null if that takes more than one line. */
@@ -21,7 +20,6 @@ export const formatPlaceholder = (name: string): string => `<secret ${name}>`;
 
 const partialPlaceholderPattern = /<\s*secret|\bsecret\s+[\w./-]+>/i;
 
-/** Returns true if a text could be mistaken for a placeholder, or for part of one. */
 export const isPlaceholderLike = (text: string): boolean => partialPlaceholderPattern.test(text);
 
 const minPlaceholderFragmentLength = 4;

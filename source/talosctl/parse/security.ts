@@ -32,7 +32,6 @@ const securityStateSchema = z.object({
   pcrSigningKeyFingerprint: optionalTextSchema,
 });
 
-/** Reads all fields of `get securitystate`. */
 export const readFullSecurityState: ResourceReader<SecurityState> = (resources) => {
   const spec = securityStateSchema.parse(requireFirstResource(resources).spec);
   return {

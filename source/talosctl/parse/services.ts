@@ -59,7 +59,6 @@ export function joinMultilineMessages(text: string): string {
   return [...whole.map((parts) => parts.join(' ')), last].join('\n');
 }
 
-/** Describes one event of a service, as `talosctl service ID` lists it. */
 export interface ServiceEvent {
   /** Examples are Running, Preparing and Waiting. */
   readonly state: string;

@@ -13,7 +13,6 @@ function describeStage(stage: string, ready: string, unmet: string): string {
   return reasons.length === 0 ? `${stage}, not ready` : `${stage}, waiting for: ${reasons.join('; ')}`;
 }
 
-/** Describes a phase or sequence event from the node's machined. */
 interface MachinedEvent {
   readonly name: string;
   readonly action: string;

@@ -13,7 +13,6 @@ interface RawProblem {
   readonly wasBegun: boolean;
 }
 
-/** Collects the errors that talosctl reports. */
 export interface UpgradeProblemCollector {
   /** `wasBegun` is false if the node has not been touched yet. */
   add(kind: ReportedProblemKind, text: string, wasBegun: boolean): void;
@@ -141,10 +140,8 @@ const maxReasonLength = 300;
 /** A key consists of two DNS names of the maximum length that Kubernetes accepts. */
 const maxPodKeyLength = 2 * 253 + 1;
 
-/** Tracks the pods that a drain is evicting. */
 export interface EvictionTracker {
   ask(namespace: string, name: string, at: number): void;
-  /** Removes a pod that is gone. */
   remove(namespace: string, name: string): void;
   refuse(namespace: string, name: string, reason: string, at: number): void;
   /** Finds the pods that were not evicted, and why, in the error that ended the drain. */

@@ -11,7 +11,6 @@ import {
   type UpgradeParserState,
 } from './upgrade-steps.ts';
 
-/** Assembles talosctl's lines into steps. */
 interface UpgradeLineProcessor {
   read(line: string, at: number): void;
   /** Takes a continuation line of a multi-line error. */

@@ -3,7 +3,6 @@ import type { BootSecurity, BootVolume, FactorySchematic } from '../../domain/pr
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type ResourceReader, requireFirstResource, textSchema } from './resources.ts';
 
-/** Reads the boot-related fields of `get securitystate`. */
 export const readBootSecurity: ResourceReader<BootSecurity> = (resources) => {
   const spec = z
     .object({ secureBoot: z.boolean(), bootedWithUKI: z.boolean().nullish() })

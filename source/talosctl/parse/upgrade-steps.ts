@@ -102,7 +102,6 @@ export interface UpgradeParserState {
   readonly problems: UpgradeProblemCollector;
   steps: UpgradeStepTracker;
   generation: UpgradeDriver;
-  /** This is true once the node has accepted the request. */
   isAccepted: boolean;
   /** This is true once talosctl has lost the node as it went down. No event of a new boot comes before that. */
   wasLost: boolean;

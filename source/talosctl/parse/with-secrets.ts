@@ -41,7 +41,6 @@ function fillBlockPlaceholders(lines: string, secrets: PlaceholderSecrets): stri
   return isBlockSafe ? text : null;
 }
 
-/** Returns the edit that rewrites a scalar with its secrets filled in. */
 function buildScalarEdit(
   scalar: YAML.Scalar<string>,
   text: string,

@@ -256,7 +256,6 @@ const securityParts = {
   }),
 } as const;
 
-/** Parses the events from the `talosctl service ID` output of one node. */
 const parseServiceEvents: OutputParser<readonly ServiceEvent[]> = (stdout, requested, answered, now) => {
   const [node] = requested;
   const events = parseServiceEventLines(stdout, now);
@@ -329,7 +328,6 @@ export function getPartCommand({ part, words: args }: PartRequest): readonly str
     : definition.reader(definition.kind === 'each' ? ['PID'] : args).command;
 }
 
-/** The client methods that the tabs of the node screen need. */
 export interface PartsClient {
   /**
    * Reads a part, whose value has the type `PartValue`.

@@ -139,7 +139,6 @@ function findMovedRows(before: readonly PaintedLine[], after: readonly PaintedLi
   return best;
 }
 
-/** The current or desired content of the terminal. */
 export interface Frame {
   readonly columns: number;
   readonly lines: readonly PaintedLine[];

@@ -1,4 +1,3 @@
-/** The kind of a single write by Ink. */
 export type InkWrite =
   /** This is a whole frame. Its rows are text with SGR sequences. */
   | { readonly kind: 'frame'; readonly rows: readonly string[] }
@@ -6,9 +5,7 @@ export type InkWrite =
   | { readonly kind: 'needless' }
   /** This toggles the cursor or bracketed paste, and leaves the screen's content unchanged. */
   | { readonly kind: 'mode' }
-  /** This enters the alternate screen. */
   | { readonly kind: 'enter' }
-  /** This leaves the alternate screen. */
   | { readonly kind: 'leave' }
   | { readonly kind: 'other' };
 

@@ -84,7 +84,6 @@ function memoize(compute: (first: string, second: string) => string): (first: st
   };
 }
 
-/** Returns the style that is in effect after `CSI parameters m`. */
 export const applySgr = memoize((style, parameters) => serializeStyle(parseStyle(`${style};${parameters}`)));
 
 const computeBlankStyle = memoize((style) => {
@@ -94,7 +93,6 @@ const computeBlankStyle = memoize((style) => {
   return style;
 });
 
-/** Reduces a style to what is visible on a blank cell. */
 export const getBlankStyle = (style: SgrStyle): SgrStyle => (style === '' ? '' : computeBlankStyle(style, ''));
 
 /** Returns the shortest sequence that switches from one style to another. */
@@ -123,7 +121,6 @@ export interface Cell {
   readonly style: SgrStyle;
 }
 
-/** One row of a frame. */
 export interface PaintedLine {
   /** The row as Ink drew it, including SGR sequences. */
   readonly text: string;

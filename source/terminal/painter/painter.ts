@@ -21,7 +21,6 @@ export interface PainterOptions {
  * while the terminal is not reading or before the next paint is due, only the newest is painted.
  */
 export interface Painter {
-  /** The stdout to give to Ink. */
   readonly stdout: WriteStream;
   /** Marks the screen's content as unknown, after another program has written to it or it was resized. */
   forget(): void;

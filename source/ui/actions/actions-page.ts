@@ -325,5 +325,4 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** This page lists all actions for the marked nodes (or the selected one) and for the cluster. */
 export const actionListPage: PageDefinition = { content: buildPageContent };

@@ -37,7 +37,6 @@ export function startAction(screen: Screen, request: ActionRequest): void {
   else screen.showNote(problem);
 }
 
-/** Shows the list of actions, or the request that is still open. */
 export function openActionsPage(screen: Screen): void {
   openPage(screen, screen.sources.actions.getState() === null ? 'actions' : 'action');
 }

@@ -30,7 +30,6 @@ export function getSingleTargetNode(screen: Screen): NodeRecord | undefined {
   return address === undefined || others.length > 0 ? undefined : screen.cluster().nodes.byId[address];
 }
 
-/** Toggles the mark of the selected node and moves down. */
 export function toggleNodeMark(screen: Screen): void {
   const selected = screen.selectedId();
   if (selected === null) return;
@@ -65,7 +64,6 @@ export function getSelectedServiceId(screen: Screen): string | null {
   return services[getServiceCursorIndex(services, chosen)]?.id ?? null;
 }
 
-/** Toggles the mark of the selected service and moves down. */
 export function toggleServiceMark(screen: Screen): void {
   const service = getSelectedServiceId(screen);
   if (service === null) return;

@@ -8,7 +8,6 @@ export interface DialogProps {
   readonly title: string;
   readonly columns: number;
   readonly rows: number;
-  /** Each line is either a text or a row of a list. */
   readonly lines: readonly (string | ReactElement)[];
   /** The index of the first visible line. */
   readonly top: number;

@@ -34,7 +34,6 @@ export function ListRow({ isSelected, tone, children }: RowProps): ReactElement 
 interface TitleRuleProps {
   readonly title: string;
   readonly columns: number;
-  /** Marks the pane that has the focus. */
   readonly focused?: boolean;
   /** The column where the divider of the two panes above meets this rule. */
   readonly joint?: number | undefined;
@@ -68,7 +67,6 @@ export function Spans({ line }: { readonly line: Line }): ReactNode {
 const findWorstTone = (line: Line): Tone | undefined =>
   (['blocked', 'warning'] as const).find((worst) => line.some(({ tone }) => tone === worst));
 
-/** Renders one line, truncated if it is too wide. */
 export function LineText({
   line,
   isSelected = false,

@@ -21,7 +21,6 @@ function formatVisibleRange(from: number, to: number, total: number): string {
 
 interface ListPageProps {
   readonly content: ListPageContent;
-  /** An optional line above everything else. */
   readonly first: Line | null;
   /** The first visible line of the details. It only applies if there are no rows. */
   readonly scrolled: number;

@@ -25,7 +25,6 @@ interface MountedArea {
 /** Areas are measured only when the mouse is used. */
 const mountedAreas = new Set<MountedArea>();
 
-/** Returns a ref to attach to the area's box. */
 export function useMouseArea(area: MouseArea): RefObject<DOMElement | null> {
   const element = useRef<DOMElement>(null);
   const own = useRef<MountedArea>({ element, area });

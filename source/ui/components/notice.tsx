@@ -107,7 +107,6 @@ export function noticeLines(notice: string | null, columns: number): readonly st
 export interface NoticeProps {
   readonly lines: readonly string[];
   readonly columns: number;
-  /** The number of lines available. */
   readonly rows: number;
 }
 

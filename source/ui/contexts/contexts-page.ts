@@ -36,7 +36,6 @@ function activeRunWarningLines(screen: Screen, columns: number): readonly Line[]
   return wrapHanging(' ▲ ', text, columns, 'warning');
 }
 
-/** This page lists all clusters of the talosconfig. */
 export const contextsPage = createViewPage('contexts', { head: activeRunWarningLines });
 
 export const contextsBindings: readonly KeyBinding[] = [

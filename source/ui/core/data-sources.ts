@@ -28,7 +28,6 @@ export interface DataSource<S> {
   subscribe(listener: () => void): () => void;
 }
 
-/** Provides the timeline of what happened in the cluster. */
 export interface TimelineSource extends DataSource<Timeline> {
   /** Reads new out-of-memory kills and configuration changes from the machines, because these are not polled. */
   again(): void;
@@ -42,7 +41,6 @@ export interface ActionsSource extends DataSource<ActionState | null> {
    * @returns the reason why the request cannot start, or null if it started
    */
   begin(request: ActionRequest): string | null;
-  /** Answers the question with this ticket, and returns whether the text confirms it. */
   confirm(ticket: number, input: string): boolean;
   /** Tries a failed or refused step again, with new checks and a new confirmation. */
   retry(): void;
@@ -78,7 +76,6 @@ export interface DoctorSource extends DataSource<DoctorState> {
 
 /** Writes files on this machine. Each method returns a sentence about the result or the error. */
 export interface FilesSource {
-  /** Returns the suggested path for an etcd snapshot. */
   snapshotPath(): string;
   /** Returns this account's newest saved snapshot, null if none is known, or undefined until that has been read. */
   newestSnapshot(): NewestBackup | null | undefined;
@@ -122,7 +119,6 @@ export interface SupportBundlePlan extends SupportTarget {
   readonly command: PlannedCommand;
 }
 
-/** Collects support bundles, one node at a time. */
 export interface SupportBundleSource extends DataSource<BundleCollectorState> {
   /** Returns the suggested directory as an abbreviated path. */
   folder(): string;
@@ -144,7 +140,6 @@ export type FileWriteResult =
 export interface TabsSource extends DataSource<TabsState> {
   /** Starts reading this tab, or stops if it is null. Has no effect if the tab is already being read. */
   want(requested: TabReadRequest | null): void;
-  /** Refreshes now. */
   again(): void;
   /** Reads a file from the node. Cancels the previous read if it is still running. */
   readFile(address: string, path: string): Promise<NodeFileResult>;
@@ -152,7 +147,6 @@ export interface TabsSource extends DataSource<TabsState> {
   command(command: readonly string[], address: string): PlannedCommand | null;
 }
 
-/** Supplies the `meters` of the cluster's state. */
 export interface MetersSource {
   /** Declares which meters are on the screen. No others are read. */
   want(requested: VisibleMeters): void;
@@ -162,7 +156,6 @@ export interface MetersSource {
   setFocus(hasFocus: boolean): void;
 }
 
-/** Renews the client certificate of the talosconfig in use. */
 export interface CertificateSource extends DataSource<RenewalState> {
   /** The abbreviated path of the talosconfig. */
   readonly file: string;
@@ -170,7 +163,6 @@ export interface CertificateSource extends DataSource<RenewalState> {
   blocker(): string | null;
   /** Returns the command that creates a new certificate, or null if no control plane responds. */
   command(): PlannedCommand | null;
-  /** Replaces the certificate in the talosconfig. */
   renew(): void;
   /** Forgets the last result. */
   reset(): void;
@@ -183,7 +175,6 @@ export interface ContextsSource extends DataSource<ContextListState> {
   /** Checks the clusters now and then every minute. */
   start(): void;
   stop(): void;
-  /** Switches the screen to this context's cluster. */
   open(context: string): void;
 }
 
@@ -212,7 +203,6 @@ export interface ExtensionsSource extends DataSource<ExtensionsDraft> {
   propose(nodes: readonly NodeRecord[]): Promise<SchematicProposal | null>;
   /** Registers the schematics at the factory. Returns null if that fails or the page was closed. */
   send(proposal: SchematicProposal): Promise<SchematicProposal | null>;
-  /** Discards the draft. */
   close(): void;
 }
 
@@ -249,7 +239,6 @@ export interface ConfigurationEditor {
   edit(address: string, name: string, open: EditorLauncher): Promise<EditResult>;
 }
 
-/** A patch for the configuration folder itself. */
 export interface FolderPatch {
   readonly text: string;
   /** The path relative to the folder. */
@@ -260,9 +249,7 @@ export interface FolderPatch {
   readonly others: number;
 }
 
-/** Compares the nodes with the configuration folder. */
 export interface DriftSource extends DataSource<DriftState> {
-  /** Reads the folder and the nodes now. */
   refresh(): void;
   /** Returns the YAML patch that makes a node match the folder, or the reason why there is none. */
   patch(difference: ConfigDifference): { readonly text: string } | { readonly problem: string };
@@ -285,7 +272,6 @@ export interface DriftSource extends DataSource<DriftState> {
   writeVersions(): Promise<{ readonly isWritten: boolean; readonly message: string }>;
   /** Adds the cluster's name, endpoint and versions to the folder if missing. Returns a message for the footer. */
   saveClusterSettings(): Promise<string>;
-  /** These methods edit which nodes get which patch. */
   readonly patches: {
     /** Puts the current assignment into the state, as a proposal. */
     propose(): void;

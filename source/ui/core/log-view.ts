@@ -10,7 +10,6 @@ import type { FieldState } from './page-states.ts';
 export interface PausedLogPosition {
   /** The first visible line. */
   readonly top: LogLinePosition;
-  /** The line that keys act on. */
   readonly cursor: LogLinePosition;
   readonly seen: LineCountsAtPause;
 }
@@ -34,13 +33,11 @@ export interface LogField extends FieldState {
 export interface LogView {
   /** The chosen logs, or null to show the log of the selected service. */
   readonly picked: readonly LogSource[] | null;
-  /** Whether the log takes the whole page. */
   readonly isFull: boolean;
   /** This is null while the view follows the newest lines. */
   readonly pause: PausedLogPosition | null;
   /** The filter text as typed (see domain/logs/filter.ts). */
   readonly filter: string;
-  /** Lines below this level are hidden. */
   readonly level: LogLevel;
   /** The search text as typed (see domain/logs/filter.ts). */
   readonly search: string;
@@ -88,13 +85,11 @@ export function isSameLinePosition(a: LogLinePosition | null, b: LogLinePosition
   return a === b || (a !== null && b !== null && a.ring === b.ring && a.line === b.line);
 }
 
-/** A Kubernetes container, identified by the ID that talosctl lists. */
 export interface ContainerChoice {
   readonly id: string;
   readonly isRunning: boolean;
 }
 
-/** The state of a request for a node's Kubernetes containers. */
 export type ContainerListState =
   | { readonly state: 'reading' }
   | { readonly state: 'read'; readonly found: readonly ContainerChoice[] }
@@ -115,9 +110,7 @@ export const initialLogPicker: LogPickerState = {
   containers: {},
 };
 
-/** One row of the log picker. */
 export interface LogChoice {
-  /** The name of the logs, e.g. "kubelet". */
   readonly name: string;
   /** The nodes that the logs come from, e.g. "ryzen" or "all nodes". It is empty if that depends on the cursor. */
   readonly place: string;
@@ -188,6 +181,5 @@ export interface LogReader {
   hitsIn(view: LogView, text: string): readonly TextRange[];
   /** Returns the first visible line written at or after this time (ms since the epoch), or null. */
   lineAt(view: LogView, time: number): LogLinePosition | null;
-  /** Stops scanning. */
   stop(): void;
 }

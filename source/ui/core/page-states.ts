@@ -7,7 +7,6 @@ import { initialTabChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import type { TextFieldState } from '../input/text-field.ts';
 import type { PageName, WizardPage } from './page-names.ts';
 
-/** Holds the state of a text field at the bottom of the screen. */
 export interface FieldState {
   readonly state: TextFieldState;
   /** This is the reason why the submitted text was rejected, or null. */
@@ -35,7 +34,6 @@ export interface PageViewState {
 
 export const initialPageViewState: PageViewState = { cursor: null, top: 0, isWhole: false, field: null, filter: '' };
 
-/** This describes a fault of the practice cluster and whether it is active. */
 export interface FaultListItem {
   readonly name: string;
   readonly description: string;
@@ -79,7 +77,6 @@ export interface DeployView {
 
 export const initialDeployView: DeployView = { choices: null, asked: noPromptState };
 
-/** The settings for the kubeconfig while its page is open. */
 export interface KubeconfigView {
   /** The paths as typed. Merging and writing a separate file each have their own. */
   readonly paths: Readonly<Record<KubeconfigWriteOptions['way'], string>>;
@@ -104,7 +101,6 @@ export interface PowerViewState {
   readonly isDrainChosen: boolean;
 }
 
-/** Tracks a snapshot that the user requested on the etcd page. */
 export type SnapshotProgress =
   | { readonly state: 'taking'; readonly name: string; readonly path: string }
   | { readonly state: 'taken'; readonly sentences: readonly string[] }
@@ -124,7 +120,6 @@ export interface FaultPickerState {
   readonly cursor: number;
   /** This maps fault names to node addresses. A fault that is missing here uses the default node. */
   readonly places: Readonly<Record<string, string>>;
-  /** These are the names of the chosen faults. */
   readonly marked: readonly string[];
 }
 

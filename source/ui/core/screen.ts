@@ -71,7 +71,6 @@ export interface ReleaseListUpdater {
   refresh(): Promise<string | null>;
 }
 
-/** Provides the plans and data for the upgrade wizard. */
 export interface UpgradeSource {
   readonly survey: SurveySource;
   /** This table is always current, because it changes when the list of releases is updated. */
@@ -92,7 +91,6 @@ export interface UpgradeSource {
   refresh(): void;
   /** Pulls the given images, which are keyed by node address. */
   pull(images: Readonly<Record<string, string>>): void;
-  /** Builds the plan for these choices from all current data. */
   plan(choices: UpgradeChoices): UpgradePlan;
   /** Returns the exact command line as a user would type it. */
   shown(command: PlannedCommand): string;
@@ -115,7 +113,6 @@ export interface RunSource {
   open(): void;
   /** Starts a run with the plan for these choices. Returns the reason why it cannot start, or null if it started. */
   begin(choices: UpgradeChoices): string | null;
-  /** Answers the prompt with this ticket, and returns true if the typed text confirms it. */
   confirm(ticket: number, typed: string): boolean;
   choose(choice: RunUserChoice): void;
   pause(): void;
@@ -128,7 +125,6 @@ export interface RunSource {
   leftRunning(): readonly string[];
 }
 
-/** A deployment, with the additional data that its pages need. */
 export interface DeploySource extends DeploymentController {
   /** The absolute path of the folder that the deployment writes. */
   readonly folder: string;
@@ -158,13 +154,11 @@ export interface KeyBinding {
   /** The name under `keys` in config.json, shared by all bindings of an action. Without it, the keys are fixed. */
   readonly name?: string;
   readonly keys: readonly KeyName[];
-  /** The panes and pages in which the key works. */
   readonly focus: readonly KeyboardFocus[];
   /** The footer label, of one or two words. With null, the key only appears there through `footerNow`. */
   readonly footer: string | null;
   /** Returns a footer label that depends on the current state, or null to omit the key. */
   readonly footerNow?: (screen: Screen) => string | null;
-  /** This is shown in the help. */
   readonly description: string;
   /** Returns true if the user probably wants this key now, which puts it first in the footer. */
   readonly urgent?: (screen: Screen) => boolean;
@@ -241,7 +235,6 @@ export interface Screen {
   cluster(): ClusterState;
   readonly upgrade: UpgradeSource;
   readonly sources: PageSources;
-  /** Returns the plan for the current choices in the wizard. */
   plan(): UpgradePlan;
   layout(): LayoutWithInput;
   /** Returns how far the open dialog can scroll, in lines. */

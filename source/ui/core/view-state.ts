@@ -32,15 +32,12 @@ export interface ViewState {
   readonly dialog: 'none' | 'help' | 'faults' | 'rehearsal' | 'line' | 'sources' | 'quit';
   /** This is the index of the dialog's first visible line. */
   readonly dialogTop: number;
-  /** If this is true, the help lists the keys of all pages. */
   readonly helpShowsAll: boolean;
   /** The help lists only the keys that match these words, or all keys if this is empty. */
   readonly helpSearch: string;
-  /** This is null unless the user is typing a search in the help. */
   readonly helpField: TextFieldState | null;
   /** The node table shows only matching rows, or all rows if this is empty. */
   readonly filter: string;
-  /** This is null unless the filter is being edited. */
   readonly filterField: TextFieldState | null;
   readonly sort: NodeSort;
   /** This pane receives the keys if no dialog is open. */
@@ -52,7 +49,6 @@ export interface ViewState {
   /** Unless the user has chosen a service, the shown log stays the same while the node's services change. */
   readonly shownLog: LogSource | null;
   readonly log: LogView;
-  /** This is the state of the log picker (the `sources` dialog). */
   readonly picker: LogPickerState;
   /** This reports the result of the last key if nothing else shows it. The next key clears it. */
   readonly note: string | null;
@@ -79,7 +75,6 @@ export interface ViewState {
   readonly markedServices: readonly string[];
   readonly node: NodeScreenState;
   readonly deploy: DeployView;
-  /** This holds the question that the action page is asking. */
   readonly action: PromptHoldState;
   /** If this is false, the terminal handles the mouse, e.g. to select text. */
   readonly hasMouse: boolean;

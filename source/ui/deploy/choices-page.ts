@@ -137,7 +137,6 @@ function joinClusterRows({
   ];
 }
 
-/** These rows choose which of the folder's configurations each machine gets. */
 const preparedMachineRows = ({ choices, prepared, problems }: ChoicesContext): readonly DeployChoiceRow[] =>
   choices.machines.map((choice) => {
     const { address, hostname } = choice;

@@ -67,7 +67,6 @@ export function removeSelectedMachine(screen: Screen): void {
   getDeploySession(screen).source.remove(address);
 }
 
-/** Returns the machines that can receive a configuration, in list order. */
 const listWaitingMachines = ({ addresses, seen, machines }: DeployState): readonly BareMachine[] =>
   addresses.flatMap((address) => (seen[address]?.situation === 'waiting' ? (machines[address] ?? []) : []));
 

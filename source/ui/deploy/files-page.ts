@@ -38,7 +38,6 @@ const describeFileStatus = (file: DeployFile): readonly [string, Tone] => {
   return isChangedDeployFile(file) ? ['replaces your file', 'warning'] : ['unchanged', 'dim'];
 };
 
-/** Describes what happens in addition to writing the files. */
 function describeSideEffects({ factory, isPractice }: DeploySource, { cluster }: DeployChoices): string {
   const images = isPractice ? '' : `${factory} will build the images. `;
   return cluster.joins

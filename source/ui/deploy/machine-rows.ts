@@ -32,11 +32,9 @@ export interface ChoicesContext {
   readonly skipped: readonly string[];
   readonly releases: ReleaseTable;
   readonly problems: readonly ChoiceProblem[];
-  /** An existing cluster that the machines can join. */
   readonly running: ClusterToJoin | null;
   /** The patches of the machines that are already in the folder. */
   readonly patches: readonly MachinePatchFile[];
-  /** The machines that the folder has configurations for. */
   readonly prepared: readonly PreparedMachine[];
 }
 

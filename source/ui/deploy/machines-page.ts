@@ -170,7 +170,6 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** This page lists the machines to deploy, with their hardware. */
 export const deployMachinesPage: PageDefinition = {
   content: buildPageContent,
   field: {

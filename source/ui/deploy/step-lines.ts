@@ -171,7 +171,6 @@ function finishedStepLines({ record }: DeployState, columns: number): readonly L
   ];
 }
 
-/** Shows the next step of the deployment, or its result. */
 export function deployStepLines(state: DeployState, step: DeployStep, columns: number): readonly Line[] {
   if (step.kind === 'wait') return waitStepLines(state, step, columns);
   if (step.kind === 'finished') return finishedStepLines(state, columns);

@@ -15,13 +15,11 @@ import { openNodeScreen } from '../tabs/commands.ts';
 const getSelectedRow = (screen: Screen): DriftRow | undefined =>
   getViewRowAtCursor(screen, 'drift') as DriftRow | undefined;
 
-/** Opens the drift page, filtered to the node whose screen is open. */
 export function openDriftForNode(screen: Screen): void {
   const { address } = screen.view.getState().node;
   if (address !== null) openPage(screen, 'drift', { filter: screen.nodeName(address) });
 }
 
-/** A patch and the command that applies it to one node. */
 interface RowPatch {
   readonly text: string;
   readonly command: string;

@@ -94,7 +94,6 @@ export function getPatchAssignments(screen: Screen) {
   return folder.kind === 'read' ? folder.assignments : undefined;
 }
 
-/** Asks which nodes get which patch. */
 export function openPatchesField(screen: Screen): void {
   screen.sources.drift.patches.propose();
   openPageField(screen, 'drift', 'patches', '', scrollableTicket);
@@ -113,7 +112,6 @@ export const findConversionBlocker = (screen: Screen): string | null =>
     ? null
     : 'no file of the folder can get the documents of Talos 1.14 now';
 
-/** Plans the conversion, and asks whether to write the files. */
 export async function openConversionConfirm(screen: Screen): Promise<void> {
   screen.showNote('checking what can move to the documents of Talos 1.14 …');
   const blocker = await screen.sources.conversion.find();
@@ -137,7 +135,6 @@ export async function openVersionsConfirm(screen: Screen): Promise<void> {
   else screen.showNote(blocker);
 }
 
-/** Shows each line before and after the change. */
 function versionEditDetails({ edits }: DriftState): readonly DetailLine[] {
   const toDetail = (text: string, tone: DetailLine['tone'] = 'plain'): DetailLine => ({ label: null, text, tone });
   return [
@@ -151,7 +148,6 @@ function versionEditDetails({ edits }: DriftState): readonly DetailLine[] {
   ];
 }
 
-/** Returns the details that the open question refers to, or null if none is open. */
 function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
   const kind = getPageViewState(screen, 'drift').field?.kind;
   const state = screen.sources.drift.getState();

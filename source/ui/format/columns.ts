@@ -72,7 +72,6 @@ export function sizeColumnsToContent<Name extends ColumnName>(
 
 /** Everything that the column layout depends on. None of it changes when a node fails, so nothing shifts then. */
 export interface TableLayoutInput {
-  /** The width of the terminal. */
   readonly columns: number;
   readonly nodes: number;
   /** The widths of the longest host name and the longest address. */

@@ -63,7 +63,6 @@ export interface HeaderContent {
   /** This is true if no node has responded or failed yet, and nothing prevents reaching them. */
   readonly isAsking: boolean;
   readonly health: Health;
-  /** The parts are in display order. */
   readonly parts: readonly HeaderPart[];
 }
 

@@ -182,7 +182,6 @@ export function getRowsAroundCursor(
   return { top, end };
 }
 
-/** The number of lines for each section of a page. */
 interface SectionHeights {
   readonly head: number;
   readonly rows: number;
@@ -222,7 +221,6 @@ export function allocatePageHeights(lines: number, desired: SectionHeights): All
 
 /** The content of a wizard page, independent of the available space. */
 export interface ListPageContent {
-  /** These lines are shown above the list. */
   readonly head: readonly Line[];
   /** A tall page has a blank line after this many lines of the head. */
   readonly gapAfter?: number;

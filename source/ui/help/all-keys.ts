@@ -8,7 +8,6 @@ import { listBindingsByUsage } from './key-order.ts';
 
 const keyColumnWidth = 16;
 
-/** Shows one binding, with the reason if it is unavailable now. */
 function bindingLines(binding: KeyBinding, screen: Screen, columns: number): readonly Line[] {
   const keys = binding.keys.map(formatKey).join(', ');
   const reason = binding.unavailable?.(screen) ?? null;
@@ -22,7 +21,6 @@ function bindingLines(binding: KeyBinding, screen: Screen, columns: number): rea
 /** Several pages share these groups, which are listed after a page's own group. */
 const sharedKeyGroups: readonly KeyGroup[] = ['node', 'upgrade', 'deploy', 'pages'];
 
-/** Separates the groups of the open page from all others. */
 function orderKeyGroups(
   bindings: readonly KeyBinding[],
   focus: KeyboardFocus,

@@ -23,7 +23,6 @@ export function applyKeyToField(state: TextFieldState, key: KeyName): TextFieldS
   return isSameState(state, result) ? state : result;
 }
 
-/** Returns whether the key has a meaning in a text field. */
 export function isFieldKey(key: KeyName): boolean {
   return key === 'enter' || key === 'escape' || isTextKey(key) || Object.hasOwn(editOperationByKey, key);
 }
@@ -33,7 +32,6 @@ export function pasteIntoField(state: TextFieldState, pasted: string): TextField
   return insertText(state, sanitizeLine(pasted));
 }
 
-/** The cursor is placed at the end of the text. */
 export function createTextFieldState(text: string): TextFieldState {
   return { text, cursor: splitGraphemes(text).length };
 }

@@ -47,7 +47,6 @@ const buildCordonToggleRequest = (node: NodeRecord): ActionRequest =>
     ? { kind: 'uncordon', addresses: [node.address], includesManualCordons: true }
     : { kind: 'cordon', address: node.address };
 
-/** This deletes the Node object of a machine that is gone. */
 const deleteNodeAction = defineKeyAction((screen) => {
   const reason = findPermissionBlocker(screen.cluster(), 'delete node') ?? findRunningActionBlocker(screen);
   if (reason !== null) return reason;

@@ -79,7 +79,6 @@ export function moveFocusedCursor(screen: Screen, steps: number): void {
 /** Paging leaves out these lines: headings, titles, rules and one line of overlap. */
 const fixedLinesByPane: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 2 };
 
-/** Returns the number of rows that Page Up and Page Down move. */
 export function getPageStepSize(screen: Screen): number {
   const focus = getFocus(screen.view.getState());
   const { page, table, card, log: logRows } = screen.layout();

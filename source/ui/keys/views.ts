@@ -52,7 +52,6 @@ function createOpenBinding(name: ViewName): KeyBinding {
   };
 }
 
-/** Creates the keys for the actions, log and filter that the view declares. */
 function createDeclaredBindings(name: ViewName): readonly KeyBinding[] {
   const { actions, log, tab, filter } = getViewDefinition(name);
   const focuses: readonly KeyboardFocus[] = tab ? [name, toTabPageName(tab)] : [name];

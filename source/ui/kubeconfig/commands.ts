@@ -38,7 +38,6 @@ function findCurrentContextBlocker(screen: Screen): string | null {
   return isForced && !makesCurrent ? 'the only context in a file is always the current one' : null;
 }
 
-/** Returns the context name to display, and the initial text of its edit field. */
 function getContextNameTexts(screen: Screen): { readonly value: string; readonly text: string } {
   const { contextName, overwrites } = screen.view.getState().kubeconfig.wishes;
   const { offered, look: inspection } = screen.sources.files.kubeconfig.getState();

@@ -216,7 +216,6 @@ export async function copyCursorLine(screen: Screen): Promise<void> {
   if (cursor) screen.showNote(await screen.exporter.copy(`${createLineExporter(screen)(cursor)}\n`));
 }
 
-/** Shows the next or previous line on the line details page. */
 export function showAdjacentLine(screen: Screen, direction: 1 | -1): void {
   const log = getLogView(screen);
   const cursor = screen.reader.cursor(log);

@@ -2,7 +2,6 @@ import type { LogLine } from '../../domain/logs/line.ts';
 import { sliceColumns, splitGraphemes } from '../../text/width.ts';
 import type { TextRange } from '../core/log-view.ts';
 
-/** A span's kind determines its style. */
 export type LogSpanKind = 'message' | 'rest' | 'hit' | 'sign';
 
 export interface LogSpan {
@@ -10,7 +9,6 @@ export interface LogSpan {
   readonly kind: LogSpanKind;
 }
 
-/** The spans of one screen row. */
 export type LogSpanRow = readonly LogSpan[];
 
 /** The text of a line after its time, level and log name. */

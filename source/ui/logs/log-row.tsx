@@ -23,7 +23,6 @@ interface RenderedLine {
   readonly head: LinePrefix;
   readonly level: LogLevel;
   readonly rows: readonly LogSpanRow[];
-  /** This is true if the line matches the search. */
   readonly isHit: boolean;
 }
 
@@ -46,7 +45,6 @@ interface CachedLine {
 /** This is keyed by ring rather than by log, because a reopened log gets a new ring with new line numbers. */
 type LineCache = Map<LogRing, Map<number, CachedLine>>;
 
-/** `nodeNames` returns the name of the node at an address. */
 export function createLineRenderer(reader: LogReader, nodeNames: (address: string) => string): LineRenderer {
   /** Only the last page is cached, because lines can be long. */
   let cache: LineCache = new Map();
@@ -107,7 +105,6 @@ interface LogRowProps extends LineFlags {
   /** The index of this row within its wrapped line. */
   readonly row: number;
   readonly columns: number;
-  /** Whether the log has the focus. */
   readonly focused: boolean;
 }
 

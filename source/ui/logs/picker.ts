@@ -77,7 +77,6 @@ function containerChoices(node: NodeRecord, containers: ContainerListState | und
   }
 }
 
-/** Offers running containers that share a name as one choice. */
 function sameNameContainerChoices(containers: LogPickerState['containers']): readonly LogChoice[] {
   const running = Object.entries(containers).flatMap(([address, one]) =>
     one.state === 'read'
@@ -135,14 +134,12 @@ export function filterLogChoices(choices: readonly LogChoice[], query: string): 
   return choices.filter((one) => words.every((word) => getSearchText(one).includes(word)));
 }
 
-/** Returns whether all, some or none of the choice's logs are selected. */
 export function getChoiceCheckState({ sources }: LogChoice, chosen: ReadonlySet<string>): 'all' | 'some' | 'none' {
   const count = sources.filter((source) => chosen.has(getLogSourceKey(source))).length;
   if (count === 0) return 'none';
   return count === sources.length ? 'all' : 'some';
 }
 
-/** Selects all logs of the choice, or deselects them if all are selected. */
 export function toggleLogChoice(chosen: readonly LogSource[], one: LogChoice): readonly LogSource[] {
   const keys = new Set(chosen.map(getLogSourceKey));
   const own = new Set(one.sources.map(getLogSourceKey));

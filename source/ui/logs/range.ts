@@ -59,7 +59,6 @@ export function* iterateExportPositions(reader: LogReader, view: LogView): Gener
   yield* marks.length === 0 && cursorLine ? [cursorLine] : marks;
 }
 
-/** Returns the marked lines that the archive still holds, in order. */
 export function listRetainedMarks(archive: LogArchive, { marks }: LogView): readonly LogLinePosition[] {
   return marks
     .filter(({ ring, line }) => archive.rings.includes(ring) && line >= ring.first)

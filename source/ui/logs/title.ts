@@ -62,7 +62,6 @@ function describeMatchCount({ count: number, progress }: ScanProgress, one: stri
   return progress < 1 ? `${label}, ${Math.floor(progress * 100)} % searched` : label;
 }
 
-/** Returns e.g. "warning and worse". */
 export function describeLevelFilter(level: LogLevel): string {
   return level >= 4 ? 'errors' : `${levelNames[level]} and worse`;
 }

@@ -75,7 +75,6 @@ interface ScrollPosition {
   readonly cursor: LogLinePosition;
 }
 
-/** Scrolls as little as possible to make the cursor visible. */
 export function scrollToCursor(
   order: LogSequence,
   { top, cursor }: ScrollPosition,
@@ -100,7 +99,6 @@ export function createFollowWindow(archive: LogArchive) {
     readonly key: string;
     readonly order: LogSequence;
     readonly top: LogLinePosition;
-    /** This is the last visible line. */
     readonly last: LogLinePosition;
   } | null = null;
 

@@ -84,7 +84,6 @@ function listGauges({ node, meters }: CardInput): readonly Gauge[] {
   ].filter((one) => one !== null);
 }
 
-/** Shows as many gauges as fit on one line. */
 function gaugesLine(input: CardInput): Line {
   const gauges = listGauges(input);
   const first = (count: number): Line =>

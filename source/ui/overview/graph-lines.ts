@@ -21,7 +21,6 @@ interface GraphInput {
 /** Until this many columns have a value, a gauge stands in for the graph. */
 const minCurveColumns = 8;
 
-/** Puts the label on the left and, if it fits, the note on the right. */
 function graphLabelLine(name: string, value: string, note: string, width: number): Line {
   const freeWidth = width - displayWidth(`${name} ${value}`);
   return [

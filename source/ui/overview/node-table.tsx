@@ -23,7 +23,6 @@ import { nodeRowLine } from './row-line.ts';
 interface NodeRowProps {
   /** The name is already padded to the width of its column. */
   readonly name: string;
-  /** This holds the remaining cells. */
   readonly line: Line;
   readonly selected: boolean;
   /** This is true if the row is selected and the table has the focus. */
@@ -61,9 +60,7 @@ interface NodeTableProps {
   readonly notice: { readonly lines: readonly string[]; readonly rows: number };
   readonly planned: PlannedOutage | null;
   readonly sources: Pick<PageSources, 'drift' | 'meters'>;
-  /** Whether the card of the selected node is on the screen. */
   readonly hasCard: boolean;
-  /** Whether the selected node's card lists the busiest pods. */
   readonly hasPods?: boolean;
   /** The height of the graphs below the table, or 0 if the card shows them. */
   readonly graphRows?: number;

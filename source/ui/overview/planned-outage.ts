@@ -16,7 +16,6 @@ export interface PlannedOutage {
   readonly words: string;
 }
 
-/** This glyph replaces the node's health glyph. */
 export const plannedOutageGlyph = '◆';
 
 const activityLabelsByAction: Readonly<Partial<Record<RunAction, string>>> = {
@@ -42,7 +41,6 @@ export function usePlannedOutage({ subscribe, getState }: RunSource): PlannedOut
   return useSyncExternalStore(subscribe, () => selectPlannedOutage(getState()));
 }
 
-/** Returns true if the planned outage explains everything that is wrong with the cluster. */
 export function isExplainedByOutage(state: ClusterState, planned: PlannedOutage | null): boolean {
   if (planned === null) return false;
   const { quorum, alarms, members, healthyVoters } = selectEtcd(state);

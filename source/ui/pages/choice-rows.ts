@@ -5,9 +5,7 @@ import type { Screen } from '../core/screen.ts';
 import { blankLine, type Line, span, type Tone, wrapHanging } from '../text/lines.ts';
 import { closePageField, openPageField, showFieldError } from './commands.ts';
 
-/** Describes one possible value of a setting. `T` holds all settings of the page. */
 interface ChoiceValue<T> {
-  /** This is the displayed value, e.g. "yes". */
   readonly value: string;
   /** This gives the effect in a few words, if the value alone is not clear enough. */
   readonly short?: string;
@@ -15,7 +13,6 @@ interface ChoiceValue<T> {
   readonly means?: string;
   /** This is the reason why the value is unavailable, or null if it is available. */
   readonly blocker?: string | null;
-  /** Choosing the value applies this change to the settings. */
   readonly change: Partial<T>;
 }
 
@@ -32,7 +29,6 @@ export interface ChoiceRow<T> {
   readonly help: string;
   /** This is the reason why the current value is invalid, or null if it is valid. */
   readonly problem?: string | null;
-  /** A heading groups the rows below it. */
   readonly isHeading?: true;
   /** This is true if the current value causes data loss. */
   readonly isRisky?: boolean;

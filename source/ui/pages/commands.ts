@@ -44,7 +44,6 @@ export function showFieldError(screen: Screen, name: PageName, field: PageField,
   updatePageView(screen, name, { field: { ...field, problem } });
 }
 
-/** Returns to the page below the top one. */
 export function closePage(screen: Screen): void {
   const name = getTopPage(screen);
   if (name === null) return;

@@ -3,15 +3,12 @@ import type { PromptHoldState } from '../core/page-states.ts';
 /** A prompt accepts keys only after this long without any key press. */
 const keyHoldDelayMs = 400;
 
-/** Gives the key hold access to a page that shows prompts. */
 export interface PromptPageAdapter {
   /** Returns the ticket of the visible prompt, or null if there is none or another page covers it. */
   question(): number | null;
-  /** Returns the prompt state that is stored in the view. */
   asked(): PromptHoldState;
   /** Returns true if the open field no longer has a purpose, given the ticket of the visible prompt. */
   isFieldObsolete(question: number | null): boolean;
-  /** Returns true if this page has the focus. */
   isHere(): boolean;
   change(asked: PromptHoldState): void;
   /** Discards the typed text and tells the user why. */

@@ -12,7 +12,6 @@ export interface PageContent extends Omit<ListPageContent, 'cursor'> {
 
 /** Defines the label and behaviour of a text field. `F` is the type of the field's state. */
 export interface FieldDefinition<F extends FieldState = PageField> {
-  /** Returns the text shown before the field. */
   label(screen: Screen, field: F): string;
   /** Returns the text shown after the field while it is empty. */
   hint(field: F): string;

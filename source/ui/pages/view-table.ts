@@ -8,7 +8,6 @@ import { getPageViewState, getTopPage } from './commands.ts';
 /** Only one view needs these readings. The live view's readings are refreshed for all views. */
 interface ViewReadings {
   getState(): unknown;
-  /** Starts the readings when the page opens. */
   open?(): void;
   refresh(): void;
   close?(): void;

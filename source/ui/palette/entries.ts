@@ -21,9 +21,7 @@ export interface PaletteEntry extends SearchableEntry {
   readonly id: string;
   /** This is missing if the entry has no key. */
   readonly binding?: KeyBinding;
-  /** This is the pane or page on which the key works. */
   readonly place: KeyboardFocus;
-  /** This is the reason why the entry is unavailable, or null if it is available. */
   readonly blocker: string | null;
   /** This is set if the entry only opens a page, and names the page and the key to press there. */
   readonly there?: { readonly page: string; readonly key: string };
@@ -33,7 +31,6 @@ export interface PaletteEntry extends SearchableEntry {
   readonly run: () => void;
 }
 
-/** Returns the pane or page that gets the focus once the palette is closed. */
 export function getFocusBelowPalette({ view }: Screen): KeyboardFocus {
   const state = view.getState();
   return getFocus({ ...state, pages: state.pages.filter((name) => name !== 'palette') });
@@ -133,7 +130,6 @@ function formatKeyHint(screen: Screen, binding: KeyBinding, target: KeyboardFocu
     : `first ${first}, then press ${getBindingKeyLabel(binding)}`;
 }
 
-/** Maps each binding to the talosctl and kubectl commands that it stands for. */
 const mapBindingsToCommands = (screen: Screen): ReadonlyMap<KeyBinding | undefined, string> =>
   new Map(actionCatalogue.map((entry) => [screen.bindingOf(entry.key, entry.focus), entry.commands(screen).join(' ')]));
 

@@ -73,7 +73,6 @@ function buildPaletteContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** The palette finds every action and page by typing. */
 export const palettePage: PageDefinition = {
   content: buildPaletteContent,
   field: {

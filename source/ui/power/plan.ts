@@ -29,7 +29,6 @@ function isOlderThanMinor(version: string | null, minor: string): boolean {
   return own !== null && compareMinors(own, minor) < 0;
 }
 
-/** Returns the version of the talosctl that is used for this node, or null if it is unknown. */
 function getTalosctlVersion(screen: Screen, node: NodeRecord): string | null {
   const { programs } = screen.upgrade.survey.getState().cluster;
   const version = getLastValue(node.facts.version)?.talosVersion ?? null;

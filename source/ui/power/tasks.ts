@@ -44,7 +44,6 @@ export const defaultTasksByKind: Readonly<Record<PowerKind, PowerTask>> = {
 
 /** Describes the consequences of a task. It is shown before any confirmation. */
 interface TaskExplanation {
-  /** This is the one-line summary. */
   readonly short: string;
   readonly sentences: readonly string[];
   /** This is true if the task cannot be undone. */

@@ -26,7 +26,6 @@ export type RecoveryDraft = NonNullable<RecoveryManagerState['draft']>;
 
 export const getRecoverySession = ({ sources }: Screen): RecoverySession | null => sources.recovery.getState().session;
 
-/** Returns the session, or null if there is none or it has ended. */
 export function getActiveRecovery(screen: Screen): RecoverySession | null {
   const session = getRecoverySession(screen);
   return session?.result === null ? session : null;

@@ -138,7 +138,6 @@ function buildPlanContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** This page shows the settings and the plan of a backup or a restore. */
 export const recoveryPlanPage: PageDefinition = {
   content: buildPlanContent,
   field: {

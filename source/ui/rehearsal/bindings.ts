@@ -58,7 +58,6 @@ function toggleSelectedFault(screen: Screen): void {
   setPickerState(screen, toggleFaultMark(getPickerState(screen), getDefaultFaultTarget(screen)));
 }
 
-/** Turns on all marked faults and refreshes everything. */
 function applyMarkedFaults(screen: Screen): void {
   const { faults } = screen;
   const view = getPickerState(screen);

@@ -47,7 +47,6 @@ export function movePageCursor(screen: Screen, steps: number): void {
   updatePageView(screen, name, { cursor: keys[clampIndex(to, keys.length - 1)] ?? null });
 }
 
-/** Returns the number of lines that Page Up and Page Down move on the top page. */
 export function getTopPageStepSize(screen: Screen): number {
   const name = getTopPage(screen);
   if (name === null) return 1;

@@ -113,7 +113,6 @@ export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
   screen.upgrade.run.choose(choice);
 }
 
-/** Opens the sheet that explains the choice and asks for its confirmation. */
 export function openChoiceConfirmField(screen: Screen, choice: ConfirmedChoice): void {
   openRunField(screen, choice);
 }

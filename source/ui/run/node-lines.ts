@@ -165,7 +165,6 @@ function clipAtListItem(text: string, width: number): string {
   return displayWidth(text) <= width || end < 0 ? text : `${text.slice(0, end)}, …`;
 }
 
-/** Returns one line per node, in run order, with the current node highlighted. */
 export function runNodeLines({ run, now, columns: space }: NodeLinesInput): readonly Line[] {
   const { state, turns } = run;
   // A node with several steps has several rows with the same name.

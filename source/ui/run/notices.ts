@@ -68,7 +68,6 @@ interface UnfinishedNoticeOptions {
   readonly run: Pick<RunSource, 'getState' | 'unfinished'>;
   /** Returns null while the id is unknown. */
   readonly clusterId: () => string | null;
-  /** Returns true if the key that shows the run currently works. */
   readonly hasKey: () => boolean;
   /** Returns the current time in ms since the epoch. */
   readonly now: () => number;

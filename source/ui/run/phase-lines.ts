@@ -50,7 +50,6 @@ export const bulletLines = (
   tone: Span['tone'],
 ): readonly Line[] => texts.flatMap((text) => wrapHanging(` ${bullet} `, text, columns, tone));
 
-/** Lists each available choice with its key, name and effect. */
 function availableChoiceLines({ screen, run, columns }: RunBodyInput): readonly Line[] {
   if (findRunControlBlocker(screen) !== null) return [];
   const { state, step } = run;
@@ -99,7 +98,6 @@ function imagePullLines({ screen, run, columns }: RunLinesInput): readonly Line[
   ];
 }
 
-/** Counts the checks that passed, and lists the others by name. */
 function checkSummaryLines(checks: readonly RunCheck[], columns: number): readonly Line[] {
   const passed = checks.filter(({ status }) => status === 'passed');
   const others = checks.filter(({ status }) => status !== 'passed' && status !== 'skipped');
@@ -116,7 +114,6 @@ function activityLines({ run, columns }: RunBodyInput): readonly Line[] {
 
 const minRowsForGaps = 34;
 
-/** A tall page has blank lines between its parts. */
 export const hasSpaceForGaps = (screen: Screen): boolean => screen.layout().page >= minRowsForGaps;
 
 function confirmingLines(input: RunBodyInput): readonly Line[] {

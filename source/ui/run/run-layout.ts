@@ -167,7 +167,6 @@ const minLogRows = 3;
 /** These rows are reserved for the text, an open log and the nodes, so that the progress bars rarely change layout. */
 const [usualBody, usualLog, minNodes] = [4, 8, 3];
 
-/** An open log gets this share of a tall page. */
 const logHeightShare = 1 / 3;
 
 /** On a very small page, the nodes get at most this share. */

@@ -75,7 +75,6 @@ function TalosctlOutputPane({
 
 interface RunLogPanesProps extends PaneSizeProps {
   readonly node: RunPlanNode;
-  /** These are the lines that talosctl printed. */
   readonly output: readonly string[];
   /** This log is shown if there is space for only one. */
   readonly shown: RunLogName;

@@ -18,7 +18,6 @@ interface PracticeFaultsPageProps {
   readonly rows: number;
 }
 
-/** Lists the faults of the practice cluster, for one node or the whole cluster. */
 export function PracticeFaultsPage({ columns, rows }: PracticeFaultsPageProps): ReactElement {
   const faults = useView((view) => view.faults);
   const cursor = useView((view) => view.faultIndex);

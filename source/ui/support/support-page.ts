@@ -103,7 +103,6 @@ function handlePageClose(screen: Screen): void {
   support.close();
 }
 
-/** Returns the glyph, text and tone for a node's collection status. */
 function describeNodeStatus(part: BundleStatus | undefined): readonly [string, string, Tone] {
   if (!part) return ['', 'not collected yet', 'dim'];
   const { collected, state, progress } = part;

@@ -78,7 +78,6 @@ export function openTabFilter(screen: Screen): void {
   if (tab !== null) openFilterField(screen, toTabPageName(tab));
 }
 
-/** Copies the exact commands of the tab, one per line. */
 export async function copyTabCommands(screen: Screen): Promise<void> {
   const tab = getVisibleTab(screen);
   const { address } = screen.view.getState().node;
@@ -107,7 +106,6 @@ export function showTabLog(screen: Screen, source: LogSource, page = getTopPage(
   updateNodeScreen(screen, { behindLog: tab });
 }
 
-/** Closes the full-screen log and forgets the tab that opened it. */
 export function closeFullScreenLog(screen: Screen): void {
   const { behindLog } = screen.view.getState().node;
   updateLogView(screen, behindLog === null ? { isFull: false } : { isFull: false, picked: null });

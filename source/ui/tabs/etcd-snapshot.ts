@@ -81,7 +81,6 @@ export function snapshotProgressLines(screen: Screen, columns: number): readonly
 /** An older snapshot gets a warning, because the backup job may have been failing. */
 const maxSnapshotAgeMs = 7 * 24 * 60 * 60_000;
 
-/** Shows the age and the folder of the newest snapshot. */
 export function latestSnapshotLines(screen: Screen, columns: number): readonly Line[] {
   const newest = screen.sources.files.newestSnapshot();
   if (newest === undefined) return [];

@@ -67,7 +67,6 @@ interface SelectedEntry {
   readonly path: string;
 }
 
-/** Returns the selected entry and the path that Enter opens. */
 function getSelectedEntry(screen: Screen): SelectedEntry | null {
   const { path } = getFilesChoices(screen);
   const folder = getLastValue(getPartReading(screen.sources.tabs.getState(), 'list', [path]).loaded);

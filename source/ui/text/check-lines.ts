@@ -32,7 +32,6 @@ export const listUnfolded = <One extends ShownCheck>(checks: readonly One[]): re
     .filter((one) => !isFolded(one))
     .toSorted((a, b) => statusSortOrder.indexOf(a.status) - statusSortOrder.indexOf(b.status));
 
-/** One row for each check, with aligned titles. */
 export function formatCheckRows(checks: readonly ShownCheck[], columns: number): readonly Line[] {
   const width = Math.min(maxTitleWidth, Math.max(0, ...checks.map(({ title }) => displayWidth(title))));
   const hasWord = columns >= minColumnsForStatus;

@@ -20,7 +20,6 @@ export interface PlacedColumn {
   readonly isName: boolean;
 }
 
-/** Returns the width that a column needs to show all its cells in full. */
 function getNaturalWidth(
   { grows, min = 0, max = Number.POSITIVE_INFINITY }: ColumnLayout,
   rows: readonly RowCells[],
@@ -77,7 +76,6 @@ export function layoutColumns(
   }));
 }
 
-/** Returns the row's cell, padded or clipped to the width of its column. */
 export function formatCell(cells: RowCells, { at, width, align, isName }: PlacedColumn): string {
   const cell = cells[at] ?? '';
   return fitToWidth(isName ? truncateMiddle(cell, width) : cell, width, align);

@@ -6,7 +6,6 @@ import type { KeyName } from '../input/keys.ts';
 /** A span's tone is a plain style, the accent for keys and the focus, a check's status, or a graph's colour. */
 export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | CheckStatus | 'cpu' | 'memory';
 
-/** A click on a text presses a key or opens a tab. */
 export type ClickAction = KeyName | { readonly tab: TabName };
 
 export interface Span {

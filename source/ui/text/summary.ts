@@ -1,7 +1,6 @@
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { blankLine, type Line, labelledLines, span, statusGlyphs, wrapHanging } from './lines.ts';
 
-/** Describes how an operation ended. */
 export interface ResultSummary {
   readonly isComplete: boolean;
   readonly headline: string;

@@ -58,7 +58,6 @@ export function findViewLogBlocker(screen: Screen, name: ViewName): string | nul
   return getViewNodeAtCursor(screen, name) === null ? 'its node is unknown' : null;
 }
 
-/** Shows the log that explains the selected row, full screen. */
 export function showViewLog(screen: Screen, name: ViewName, service: string): void {
   const address = getViewNodeAtCursor(screen, name);
   if (address === null) return;

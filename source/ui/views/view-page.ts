@@ -25,7 +25,6 @@ const styleBySeverity = {
 
 /** These hooks add content that depends on the screen's state, which a view itself cannot see. */
 interface ViewPageExtras extends Pick<PageDefinition, 'field'> {
-  /** Returns extra lines to show above the rows. */
   head?(screen: Screen, columns: number): readonly Line[];
   /** Returns text that replaces the rows, e.g. for a question, or null to show the rows. */
   instead?(screen: Screen): readonly DetailLine[] | null;

@@ -137,7 +137,6 @@ function withDifferenceMark(
   };
 }
 
-/** This tab shows the machine configuration that is in use. */
 export const configurationTab: TabDefinition = {
   title: 'config',
   everyMs: 120_000,

@@ -99,7 +99,6 @@ function findingRow(found: DoctorFinding, now: number): SheetRow {
 
 type CheckResultLabel = Omit<DetailLine, 'label'> & { readonly glyph: string };
 
-/** Describes the result of a check, or the reason that it has none. */
 function describeCheckResult({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResultLabel {
   const problemCount = findings.filter(({ gravity }) => gravity !== 'notice').length;
   const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;

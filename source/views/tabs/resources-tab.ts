@@ -187,7 +187,6 @@ interface TextVariants {
 /** The variants are cached per resource, because parsing is expensive. */
 const textVariantsCache = new WeakMap<ResourceYaml, Map<boolean, TextVariants>>();
 
-/** Returns the resource's text both with its secrets and with them masked. */
 function getTextVariants(resource: ResourceYaml, isAllSecret: boolean): TextVariants {
   const known = textVariantsCache.get(resource) ?? new Map<boolean, TextVariants>();
   textVariantsCache.set(resource, known);

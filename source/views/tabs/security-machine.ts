@@ -21,7 +21,6 @@ export const securityColumns: readonly SheetColumn[] = [
   { title: 'READ FROM', dropOrder: 1 },
 ];
 
-/** An item is one row of the security tab, about a protection that the machine has or lacks. */
 export interface SecurityItem {
   readonly what: string;
   readonly told: TonedText;

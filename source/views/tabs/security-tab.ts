@@ -78,7 +78,6 @@ const problemNotes = (sections: readonly SheetSection[]): readonly DetailLine[] 
     ),
   );
 
-/** This tab shows which protections the machine has or lacks, each with its source. */
 export const securityTab: TabDefinition = {
   everyMs: 60_000,
   live: () => [['config', 'info']],

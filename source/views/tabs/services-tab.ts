@@ -78,7 +78,6 @@ function serviceRow(service: TalosService, input: TabInput): SheetRow {
   };
 }
 
-/** Adds a note if the list is outdated or could not be read. */
 function readProblemNotes(node: NodeRecord): readonly DetailLine[] {
   const { services } = node.facts;
   const contact = contactProblemText(node);

@@ -8,7 +8,6 @@ import type { PartReading } from '../../state/tabs/tab-store.ts';
 import type { PartName, PartRequest, PartValue } from '../../talosctl/tabs/parts.ts';
 import type { Sheet } from '../sheet.ts';
 
-/** These are the user's choices in the tabs of the node screen. */
 export interface TabChoices {
   /** The opened service, if any, shows all its events. */
   readonly services: { readonly opened: string | null };
@@ -72,7 +71,6 @@ export interface TabInput {
   /** This is the state of the live view. Tabs reuse its data instead of reading it again. */
   readonly cluster: ClusterState;
   readonly choices: TabChoices;
-  /** Returns the latest reading of one of the tab's parts. */
   read<K extends PartName>(part: K, words?: readonly string[]): PartReading<PartValue<K>>;
   /** This compares the node with the configuration folder. It is missing if the folder has not been read. */
   readonly comparison?: NodeComparison | undefined;

@@ -15,7 +15,6 @@ import { lineToText } from '../../../ui/text/lines.ts';
 import type { Dialogue } from '../../shared/dialogue.ts';
 import { createQuestionOption, type Question, type QuestionOption } from '../../shared/question.ts';
 
-/** The dialogue and the data sources that the planning pages use. */
 export interface PlainPlanningContext {
   readonly dialogue: Dialogue;
   readonly upgrade: UpgradeSource;
@@ -129,7 +128,6 @@ async function askForNode(
   return nodes[await askForOption(context, key, [text], options)] ?? null;
 }
 
-/** Asks which node to exclude or include. */
 async function askToToggleNode(
   context: PlainPlanningContext,
   plan: UpgradePlan,

@@ -26,7 +26,6 @@ function formatCheck({ title, status, summary, findings }: Check, plan: UpgradeP
   ];
 }
 
-/** Formats the checks whose result is new or has changed. */
 function changedCheckLines(before: UpgradePlan | null, now: UpgradePlan): readonly string[] {
   return now.checks.flatMap((check) => {
     const old = before?.checks.find(({ id }) => id === check.id);

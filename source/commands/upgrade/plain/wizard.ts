@@ -12,7 +12,6 @@ import { createQuestionOption } from '../../shared/question.ts';
 import { askForOption, askForTarget, type PlainPlanningContext, runNodeSelectionMenu } from './planning.ts';
 import { runPreflightPage } from './preflight-page.ts';
 
-/** Lists every command of the plan under the title of its step. */
 function plannedCommandLines({ steps, nodes }: UpgradePlan, formatCommand: UpgradeSource['shown']): readonly string[] {
   return steps.flatMap(({ title, commands }) => [
     `${title}:`,

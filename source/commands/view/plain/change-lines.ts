@@ -2,7 +2,6 @@ import type { HealthObservation, NoticedChange } from '../../../domain/changes/h
 import { formatShortList } from '../../../domain/count-text.ts';
 import { formatClockTime } from '../../../views/format.ts';
 
-/** A message about a node or about etcd. */
 interface SubjectMessage {
   readonly name: string;
   readonly words: string;

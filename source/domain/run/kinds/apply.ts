@@ -102,7 +102,6 @@ export interface ApplyCommandStatus {
 interface ApplyAssessmentInput {
   readonly before: NodeBeforeStep;
   readonly now: RunNodeObservation;
-  /** This is true if the node has an etcd member. */
   readonly isMember: boolean;
   /** If true, the run drained the node for this step, so the cordon is its own. */
   readonly isDrained?: boolean;

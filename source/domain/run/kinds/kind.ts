@@ -29,11 +29,9 @@ export interface ActionInfo {
   readonly gerund: string;
   /** This says what typing the node's name will do, e.g. "reboot it". */
   readonly purpose: string;
-  /** This is true if the action takes the node down. */
   readonly takesDown: boolean;
 }
 
-/** This holds a step in progress and the latest observation of its node. */
 export interface StepAssessmentInput<Task extends RunTask = RunTask> extends CurrentStep {
   readonly task: Task;
   readonly step: StepAttempt;

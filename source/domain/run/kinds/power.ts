@@ -110,7 +110,6 @@ export interface PowerCommandStatus {
 interface PowerAssessmentInput {
   readonly before: NodeBeforeStep;
   readonly now: RunNodeObservation;
-  /** This is true if the node has an etcd member. */
   readonly isMember: boolean;
   readonly step: PowerCommandStatus;
 }

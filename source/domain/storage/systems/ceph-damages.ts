@@ -3,7 +3,6 @@ import type { DataDamage } from '../types.ts';
 import type { CephCluster } from './ceph-objects.ts';
 import { type CoreKubernetesObjects, isPodServing, type StoragePod } from './system.ts';
 
-/** This holds one CephCluster with the objects in its namespace. */
 export interface CephClusterContext {
   readonly cluster: CephCluster;
   /** The title is "Ceph", followed by the cluster's name if there are several. */

@@ -26,7 +26,7 @@ export class ObjectField {
     return new ObjectField(this.#fields()[name], `${this.#path}.${name}`);
   }
 
-  /** @throws ShapeError if the value is missing or empty */
+  /** @throws ObjectShapeError if the value is missing or empty */
   required(): ObjectField {
     if (this.#value === null || this.#value === '') throw new ObjectShapeError(`${this.#path} is missing`);
     return this;

@@ -43,7 +43,6 @@ function findAccessProblems({ readOnly, roles }: PlanInput): readonly Finding[] 
   return findings;
 }
 
-/** Checks whether this talosconfig and this session may upgrade at all. */
 export const accessCheck: UpgradeCheckRule = (input) =>
   buildUpgradeCheck(
     {
@@ -55,7 +54,6 @@ export const accessCheck: UpgradeCheckRule = (input) =>
     input,
   );
 
-/** Pairs a talosctl binary with the nodes that it upgrades. */
 interface TalosctlAssignment {
   readonly program: TalosctlProgram;
   readonly nodes: readonly NodePlan[];

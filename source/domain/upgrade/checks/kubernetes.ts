@@ -71,7 +71,6 @@ function warnUnknownNodeObjects(nodes: readonly NodePlan[], input: PlanInput): r
   ];
 }
 
-/** Checks that every node is Ready in Kubernetes. */
 export const kubernetesCheck: UpgradeCheckRule = (input, { nodes }) => {
   const {
     told: reported,

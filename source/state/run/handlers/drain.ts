@@ -20,7 +20,6 @@ const maxListedNames = 3;
 interface DrainJob extends DrainCallbacks {
   readonly options: HandlerOptions;
   readonly node: RunPlanNode;
-  /** This is the node's name in Kubernetes. */
   readonly name: string;
   readonly signal: AbortSignal;
 }

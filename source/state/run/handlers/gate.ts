@@ -21,7 +21,6 @@ function formatLastOutputLine(output: string): string {
   return text === '' ? '' : `: ${text}`;
 }
 
-/** Returns null if the gate command passed. */
 function describeGateFailure(end: GateResult): string | null {
   switch (end.kind) {
     case 'aborted':

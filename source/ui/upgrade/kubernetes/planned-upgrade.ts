@@ -7,7 +7,6 @@ import { getPowerPageData, type PowerPageData } from '../../power/plan.ts';
 /** A Kubernetes upgrade is planned as an `apply` of new images. */
 export type KubernetesPlanState = PowerPageData & { readonly upgrade: KubernetesUpgrade };
 
-/** Returns the Kubernetes upgrade that the wizard is planning, or null if it is planning a Talos upgrade. */
 export function getKubernetesPlan(screen: Screen): KubernetesPlanState | null {
   const task = screen.view.getState().power?.request.task;
   const upgrade = task?.kind === 'apply' ? task.upgrade : undefined;
