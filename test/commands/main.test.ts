@@ -9,7 +9,7 @@ const work = vi.hoisted(() => ({ fails: (): Error => new Error('never set') }));
 const ended = vi.hoisted(() => vi.fn<() => void>());
 
 vi.mock('../../source/commands/views/run.ts', () => ({
-  async runView(_: unknown, __: unknown, ___: unknown, shutdown: Shutdown): Promise<void> {
+  async runReportCommand(_: unknown, __: unknown, ___: unknown, shutdown: Shutdown): Promise<void> {
     shutdown.onCleanUp('processes', ended);
     throw work.fails();
   },

@@ -10,15 +10,15 @@ const guard = path.resolve('source/talosctl/cleanup-guard.ts');
 /** Three children in groups of their own: one that goes on, one that is deaf to TERM, one that was let go; and a folder. */
 const parent = (folder: string) => `
   import { spawn } from 'node:child_process';
-  import { guardFolder, guardGroup } from ${JSON.stringify(guard)};
+  import { removeFolderOnExit, killGroupOnExit } from ${JSON.stringify(guard)};
   const start = (script) => spawn('/bin/sh', ['-c', 'PATH=/usr/bin:/bin; ' + script], { detached: true, stdio: 'ignore' }).pid;
   const left = start('sleep 1000 & sleep 1000');
   const deaf = start('trap "" TERM; while :; do sleep 1; done');
   const released = start('sleep 1000; :');
-  guardGroup(left);
-  guardGroup(deaf);
-  guardGroup(released)();
-  guardFolder(${JSON.stringify(folder)});
+  killGroupOnExit(left);
+  killGroupOnExit(deaf);
+  killGroupOnExit(released)();
+  removeFolderOnExit(${JSON.stringify(folder)});
   console.log(JSON.stringify([left, deaf, released]));
   setInterval(() => {}, 1000);`;
 

@@ -33,8 +33,8 @@ describe('a private folder', () => {
     const module = resolve('source/talosctl/private-file.ts');
     const text = `
       import { writeFileSync } from 'node:fs';
-      import { inPrivateFolder } from ${JSON.stringify(module)};
-      await inPrivateFolder(async (folder) => {
+      import { withPrivateFolder } from ${JSON.stringify(module)};
+      await withPrivateFolder(async (folder) => {
         writeFileSync(folder + '/node.yaml', 'secret');
         console.log(folder);
         await new Promise((done) => setTimeout(done, 60_000));
