@@ -15,7 +15,7 @@ export interface SshTarget {
   readonly controlPath: string;
   /** If true, only the shared connection is used, because a separate login was refused. */
   readonly isOnlyShared?: boolean;
-  /** Options that undo the user's settings for a tunnel; see `findOverrides`. */
+  /** Options that undo the user's settings for a tunnel; see `findSshOverrides`. */
   readonly overrides?: readonly string[];
 }
 
@@ -56,7 +56,7 @@ const tunnelSettings = [
 const configurationTimeoutMs = 5000;
 
 /** OpenSSH before 8.7 rejects these options, so each is passed only if the user's configuration needs it. */
-export function findOverrides(host: SshTarget['host']): readonly string[] {
+export function findSshOverrides(host: SshTarget['host']): readonly string[] {
   const { stdout } = spawnSync('ssh', ['-G', ...destinationArguments(host)], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'ignore'],

@@ -1,7 +1,7 @@
 /** Somebody counts as looking for this long after the start or a key. In ms. */
-const afterKeyMs = 90_000;
+const attentionAfterKeyMs = 90_000;
 /** The focus counts longer, but not for good, because a terminal keeps it all night. In ms. */
-const afterFocusMs = 300_000;
+const attentionAfterFocusMs = 300_000;
 
 /** Whether somebody is looking at the screen. Reads that only serve the eye pause while nobody is. */
 export interface Attention {
@@ -31,11 +31,11 @@ export function startAttention(onChange: (isWatched: boolean) => void): Attentio
     set(true);
   }
 
-  extend(afterKeyMs);
+  extend(attentionAfterKeyMs);
   return {
     isWatched: () => isWatched,
-    wake: () => extend(afterKeyMs),
-    setFocus: (hasFocus) => (hasFocus ? extend(afterFocusMs) : set(false)),
+    wake: () => extend(attentionAfterKeyMs),
+    setFocus: (hasFocus) => (hasFocus ? extend(attentionAfterFocusMs) : set(false)),
     stop: () => clearTimeout(timer),
   };
 }

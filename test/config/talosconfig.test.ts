@@ -173,8 +173,8 @@ it('reads the roles of a client certificate', () => {
 it('leaves Node’s TLS whole for those that need it later', () => {
   const file = path.resolve('source/config/talosconfig.ts');
   const script = `
-    const { readCertificate } = await import(${JSON.stringify(file)});
-    const { roles } = readCertificate(${JSON.stringify(odd)});
+    const { parseClientCertificate } = await import(${JSON.stringify(file)});
+    const { roles } = parseClientCertificate(${JSON.stringify(odd)});
     const { createSecureContext } = await import('node:tls');
     console.log(roles.length, typeof createSecureContext);`;
   const printed = execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' });

@@ -12,7 +12,7 @@ import {
 import { chooseEndpointForNode, getVirtualIps, listUnknownRoleEndpoints } from './endpoint.ts';
 import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
-import type { DownPolicy, RuleResult } from './policy.ts';
+import type { NodeDownPolicy, RuleResult } from './policy.ts';
 import { type Finding, getNodeSurvey } from './survey.ts';
 
 interface RoutedNode extends Pick<NodePlan, 'address' | 'name' | 'role'> {
@@ -28,7 +28,11 @@ const addEndpointRemedy = (): string =>
 const virtualIpsSubjectText = 'the virtual IPs in the machine configuration';
 
 /** Reports nodes that have no route, or whose route goes down with the node. */
-function checkLostRoutes(routes: readonly EndpointRoute[], isSingle: boolean, policy: DownPolicy): readonly Finding[] {
+function checkLostRoutes(
+  routes: readonly EndpointRoute[],
+  isSingle: boolean,
+  policy: NodeDownPolicy,
+): readonly Finding[] {
   const none = routes.filter(({ kind }) => kind === 'none');
   const itself = routes.filter(({ kind }) => kind === 'the node itself');
   return [
@@ -53,7 +57,7 @@ function checkLostRoutes(routes: readonly EndpointRoute[], isSingle: boolean, po
 function blockHeldVirtualIps(
   routes: readonly EndpointRoute[],
   isSingle: boolean,
-  policy: DownPolicy,
+  policy: NodeDownPolicy,
 ): readonly Finding[] {
   return routes.map(({ name, address, endpoint }) =>
     makeFinding(
@@ -99,7 +103,7 @@ function findMissingVirtualIpReads(
 }
 
 /** Checks that an endpoint reaches each node, and stays up while the node is down. */
-export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], policy: DownPolicy): RuleResult {
+export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], policy: NodeDownPolicy): RuleResult {
   const routes = nodes
     .map((node): EndpointRoute => ({ ...node, ...chooseEndpointForNode(node.address, input) }))
     .filter(({ kind, staysUp }) => kind === 'none' || !staysUp);

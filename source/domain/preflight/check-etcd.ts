@@ -5,7 +5,7 @@ import type { EtcdSummary } from '../etcd.ts';
 import { createGroupFinding } from './answers.ts';
 import { etcdUnknownFindingKey, findEtcdBlockers } from './etcd.ts';
 import { makeFinding } from './finding.ts';
-import type { DownNode, DownPolicy, RuleResult } from './policy.ts';
+import type { DownNode, NodeDownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
 
 const describePendingReads: RuleResult = { findings: [], reading: 'etcd status and members' };
@@ -13,7 +13,7 @@ const describePendingReads: RuleResult = { findings: [], reading: 'etcd status a
 const isReading = ({ isPending, list }: EtcdSummary): boolean => isPending || list === 'loading';
 
 interface EtcdProblem {
-  readonly kind: keyof DownPolicy['etcd'];
+  readonly kind: keyof NodeDownPolicy['etcd'];
   readonly reason: string;
   readonly remedy: string | null;
   /** It is missing if the state of etcd is unknown. */
@@ -33,7 +33,7 @@ function listEtcdProblems(etcd: EtcdSummary): readonly EtcdProblem[] {
   ];
 }
 
-function findOverridable(
+function findOverridableProblem(
   etcd: EtcdSummary,
   { reason, remedy, member }: EtcdProblem,
   { address, loss, isLast }: DownNode,
@@ -48,13 +48,13 @@ function findOverridable(
 }
 
 /** Checks for members that are unknown, unhealthy or learners, and for alarms. */
-export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], policy: DownPolicy): RuleResult {
+export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], policy: NodeDownPolicy): RuleResult {
   if (isReading(etcd)) return describePendingReads;
   const hasControlPlane = nodes.some(({ loss }) => loss.role !== 'worker');
   const findings = listEtcdProblems(etcd).flatMap((problem) => {
     const { kind, reason, remedy, member } = problem;
     const effect = policy.etcd[kind];
-    if (effect === 'override') return nodes.flatMap((node) => findOverridable(etcd, problem, node));
+    if (effect === 'override') return nodes.flatMap((node) => findOverridableProblem(etcd, problem, node));
     const blocks = effect === 'block' || (effect === 'block control planes' && hasControlPlane);
     const about = member?.address ? { address: member.address } : {};
     return [makeFinding(blocks ? 'blocked' : 'warning', reason, remedy, about)];
@@ -63,7 +63,7 @@ export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], 
 }
 
 /** The remedy depends on why the other members have no quorum. */
-function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: DownPolicy): string {
+function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: NodeDownPolicy): string {
   const alternative = policy.canOverrideQuorum ? ', or confirm that etcd loses quorum' : '';
   if (findEtcdBlockers(etcd, loss).ill.length > 0) return `bring the other members back first${alternative}`;
   if (loss.down.length > 0) return `leave more control planes running first${alternative}`;
@@ -74,7 +74,7 @@ function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: DownP
 }
 
 /** The last control plane has no quorum to keep. Returns null for any other node, and if it is the only member. */
-function judgeLastMember(etcd: EtcdSummary, { address, name, loss, isLast, losesMember }: DownNode): Finding | null {
+function checkLastMember(etcd: EtcdSummary, { address, name, loss, isLast, losesMember }: DownNode): Finding | null {
   if (!isLast) return null;
   if (loss.leaves && loss.role !== 'worker') {
     const reason = `${name} is the last control plane, so its member cannot leave etcd`;
@@ -85,7 +85,7 @@ function judgeLastMember(etcd: EtcdSummary, { address, name, loss, isLast, loses
   return makeFinding('warning', 'no other etcd member is up, so there is no quorum to keep', null, { address });
 }
 
-function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: DownPolicy): Finding | null {
+function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: NodeDownPolicy): Finding | null {
   const { address, name, loss } = node;
   const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   const isMember = loss.role !== 'worker';
@@ -116,12 +116,12 @@ function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: DownPolicy): 
 export function checkQuorum<N extends DownNode>(
   etcd: EtcdSummary,
   nodes: readonly N[],
-  policy: DownPolicy,
+  policy: NodeDownPolicy,
   warn: (node: N, warning: string) => readonly Finding[],
 ): RuleResult {
   if (isReading(etcd)) return describePendingReads;
   const all = nodes.flatMap((node) => {
-    const risk = judgeLastMember(etcd, node) ?? findQuorumRisk(etcd, node, policy);
+    const risk = checkLastMember(etcd, node) ?? findQuorumRisk(etcd, node, policy);
     const warnings = risk ? [] : findEtcdBlockers(etcd, node.loss).warnings.flatMap((one) => warn(node, one));
     return (risk ? [risk] : warnings).map((found) => ({ node, found }));
   });

@@ -10,7 +10,7 @@ import { createGroupFinding, type NodeLabel } from './answers.ts';
 import { getVirtualIps } from './endpoint.ts';
 import { makeFinding } from './finding.ts';
 import type { NodeParticipation, PlanInput } from './plan.ts';
-import type { DownPolicy, RuleResult } from './policy.ts';
+import type { NodeDownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
 
 /** null means no problem, `reading` that it is too early to say, and `overdue` that a response is late. */
@@ -22,7 +22,7 @@ interface CheckedNode {
   readonly part?: NodeParticipation;
 }
 
-function chooseSilenceRemedy(isWorker: boolean, part: NodeParticipation | undefined): string {
+function chooseUnresponsiveRemedy(isWorker: boolean, part: NodeParticipation | undefined): string {
   if (part === undefined) return 'power-cycle it, or check its console';
   if (!isWorker) return 'bring it back or remove it from the cluster first';
   return part === 'upgrade'
@@ -43,10 +43,10 @@ function checkNodeResponds({ record, part }: CheckedNode, now: number): NodeOutc
   if (contact.isPending && !canOverride) return 'overdue';
   const reason = `${nodeName(record)} has not responded${since}${why}`;
   const about = { address, key: canOverride ? 'not-responding' : undefined };
-  return makeFinding('blocked', reason, chooseSilenceRemedy(isWorker, part), about);
+  return makeFinding('blocked', reason, chooseUnresponsiveRemedy(isWorker, part), about);
 }
 
-function checkVersionKnown({ record, part }: CheckedNode, policy: DownPolicy): NodeOutcome {
+function checkVersionKnown({ record, part }: CheckedNode, policy: NodeDownPolicy): NodeOutcome {
   const { address, facts } = record;
   const [name, version, error] = [nodeName(record), getTalosVersion(record), getLoadError(facts.version)];
   if (version !== null && (isFullVersion(version) || !policy.needsWorkingNode)) {
@@ -67,7 +67,7 @@ function checkVersionKnown({ record, part }: CheckedNode, policy: DownPolicy): N
 }
 
 /** The quorum rule depends on the role. If a plan continues without it, the node counts as a control plane. */
-function checkRoleKnown(record: NodeRecord, policy: DownPolicy): NodeOutcome {
+function checkRoleKnown(record: NodeRecord, policy: NodeDownPolicy): NodeOutcome {
   const { address, facts } = record;
   if (getNodeRole(record) !== null || !policy.needsWorkingNode) return null;
   if (facts.machineType.status === 'loading') return 'reading';
@@ -106,7 +106,7 @@ function checkDuplicateMachines(nodes: readonly NodeRecord[]): readonly Finding[
 export function checkNodes(
   input: PlanInput,
   nodes: readonly CheckedNode[],
-  policy: DownPolicy,
+  policy: NodeDownPolicy,
   checkMore: (node: CheckedNode) => NodeOutcome = () => null,
 ): RuleResult {
   const virtual = getVirtualIps(input.survey);
@@ -138,7 +138,7 @@ export function checkNodes(
 }
 
 /** A machine that is changing its stage blocks. One that never gets beyond `booting` only warns, because the task may be the cure. */
-export function checkStage(record: NodeRecord, now: number, policy: DownPolicy): readonly Finding[] {
+export function checkStage(record: NodeRecord, now: number, policy: NodeDownPolicy): readonly Finding[] {
   const { address, facts } = record;
   const name = nodeName(record);
   const stage = getLastValue(facts.machineStatus)?.stage ?? 'running';

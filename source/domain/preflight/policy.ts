@@ -6,7 +6,7 @@ import type { Finding } from './survey.ts';
 type EtcdEffect = 'block' | 'block control planes' | 'override' | 'warn';
 
 /** All plans that take a node down have the same rules for nodes, endpoints, etcd and quorum. They differ only in this. */
-export interface DownPolicy {
+export interface NodeDownPolicy {
   /** The node must be running, with a known role and etcd member, and etcd must have quorum now. */
   readonly needsWorkingNode: boolean;
   /** An endpoint that goes down with the node blocks, unless there is no other control plane. */
@@ -16,7 +16,7 @@ export interface DownPolicy {
 }
 
 /** An upgrade can wait until the cluster works, and talosctl must stay connected to finish it. */
-export const upgradePolicy: DownPolicy = {
+export const upgradePolicy: NodeDownPolicy = {
   needsWorkingNode: true,
   needsOtherEndpoint: true,
   canOverrideQuorum: false,
@@ -29,7 +29,7 @@ export const upgradePolicy: DownPolicy = {
 };
 
 /** A reboot, shutdown, rollback, reset or new configuration may be the cure, so it must be possible in a broken cluster. */
-export const repairPolicy: DownPolicy = {
+export const repairPolicy: NodeDownPolicy = {
   needsWorkingNode: false,
   needsOtherEndpoint: false,
   canOverrideQuorum: true,

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { JumpHostSettings, Settings } from '../../config/settings.ts';
 import { dialViaJumpHost, openConnectProxy } from '../../jump/dial.ts';
 import {
-  findOverrides,
+  findSshOverrides,
   getControlSocketPath,
   type JumpStepRequest,
   makeControlFolder,
@@ -46,7 +46,7 @@ export function prepareSshLink({ destination, port, mode, mayForward }: JumpHost
   const host = { destination, port };
   const folder = makeControlFolder(findSocketFolder(), host);
   removeFolderOnExit(folder);
-  const sshTarget = { host, controlPath: getControlSocketPath(folder), overrides: findOverrides(host) };
+  const sshTarget = { host, controlPath: getControlSocketPath(folder), overrides: findSshOverrides(host) };
   const link = createSshLink(sshTarget, mode === 'remote' && !mayForward);
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   // Ctrl+C at the password prompt ends the program before there is anything to close.
