@@ -43,20 +43,6 @@ describe('resolveSettings', () => {
           "memoryMegabytes": 16,
           "tailLines": 500,
         },
-        "lookedFor": [
-          {
-            "found": "not given",
-            "place": "--talosconfig",
-          },
-          {
-            "found": "not set",
-            "place": "TALOSCONFIG",
-          },
-          {
-            "found": "not set",
-            "place": "talosconfig in config.json",
-          },
-        ],
         "mouse": false,
         "nodes": [
           "192.168.1.101",
@@ -78,6 +64,20 @@ describe('resolveSettings', () => {
         "readOnly": false,
         "roles": [
           "os:reader",
+        ],
+        "searched": [
+          {
+            "found": "not given",
+            "place": "--talosconfig",
+          },
+          {
+            "found": "not set",
+            "place": "TALOSCONFIG",
+          },
+          {
+            "found": "not set",
+            "place": "talosconfig in config.json",
+          },
         ],
         "talosconfig": {
           "certificateNotAfter": 4891363200000,

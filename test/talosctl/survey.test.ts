@@ -241,7 +241,7 @@ describe('a talosctl program', () => {
     const message = 'it prints no version';
     expect(await ask({ stdout: 'Client:\n\tTag:         none\n' })).toMatchObject({ problem: { message } });
     expect(await ask({ exitCode: 2, stderr: 'unknown flag: --client\n' })).toMatchObject({
-      error: { message: 'unknown flag: --client' },
+      problem: { message: 'unknown flag: --client' },
     });
     const failure = { kind: 'talosctl-missing', message: 'cannot start x', hint: null } as const;
     expect(await ask({ exitCode: null, failure })).toEqual({ problem: failure });

@@ -118,7 +118,7 @@ it('texts name keys by actions that have them', () => {
   const named = readdirSync('source', { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.tsx?$/.test(name))
     .flatMap((name) => [
-      ...readFileSync(join('source', name), 'utf8').matchAll(/(?:userKey|keyNow)\('([\w-]+)', '(.)'\)/g),
+      ...readFileSync(join('source', name), 'utf8').matchAll(/actionKeyLabel\('([\w-]+)', '(.)'\)/g),
     ])
     .map(([, name, key]) => `${name} ${key}`);
   const there = defaultBindings.flatMap(({ name, keys }) => keys.map((key) => `${name} ${key}`));

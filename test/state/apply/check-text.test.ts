@@ -64,5 +64,5 @@ it('says if talosctl is too old to know', async () => {
   const unchecked = expect.stringContaining('does not know the document kind KubeletConfig');
   expect(await open(said, 'v1.11.0').check('kind: KubeletConfig')).toEqual({ unchecked });
   expect(await open(said, null).check('kind: KubeletConfig')).toEqual({ unchecked });
-  expect(await open(said).check('kind: KubeletConfig')).toEqual({ refused: unchecked });
+  expect(await open(said).check('kind: KubeletConfig')).toEqual({ problem: unchecked });
 });

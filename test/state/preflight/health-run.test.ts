@@ -120,6 +120,6 @@ describe('the command', () => {
 it('output without a check is shown, and is no success', async () => {
   const { result } = await run('all is well\n', { exitCode: 0 });
   expect(result).toMatchObject({
-    error: { kind: 'parse', message: expect.stringContaining('"all is well"') },
+    problem: { kind: 'parse', message: expect.stringContaining('"all is well"') },
   });
 });

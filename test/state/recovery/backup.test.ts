@@ -166,7 +166,7 @@ describe('--keep', () => {
     ['is damaged', 'problem', { take: writes(damaged) }],
     [
       'cannot be encrypted',
-      'refused',
+      'isRefused',
       {
         encrypt: async (_, to) => {
           writeFileSync(to, 'half');

@@ -100,7 +100,7 @@ describe('the kubeconfig', () => {
     const lab = open();
     const never = new AbortController().signal;
     expect(await lab.reader.readKubeconfig([intel], never)).toMatchObject({
-      error: { message: 'talosctl version unknown' },
+      problem: { message: 'talosctl version unknown' },
     });
     lab.reader.start();
     await second();

@@ -151,12 +151,12 @@ describe('the gate', () => {
     const state = lab.begin(plan);
     const at = Date.now();
     const reason = await passUntil(lab.handlers.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, never));
-    return { why: reason, seconds: (Date.now() - at) / 1000 };
+    return { reason, seconds: (Date.now() - at) / 1000 };
   }
 
   it('is a time to wait', async () => {
     const lab = await startHandsLab();
-    const { why: reason, seconds } = await gate(lab, { soak: 120 });
+    const { reason, seconds } = await gate(lab, { soak: 120 });
     expect(reason).toBeNull();
     expect(seconds).toBeCloseTo(120, 0);
     expect(lab.told).toEqual([expect.stringMatching(/^soaking until \d\d:\d\d:\d\d$/)]);
@@ -185,7 +185,7 @@ describe('the gate', () => {
     const lab = await startHandsLab();
     const failed = { kind: 'code', code: 1, signal: null, lastOutput: 'one\n\u001b[31mnot yet\n' } as const;
     lab.gateEnds.push(failed, { kind: 'too long', lastOutput: '' }, { ...failed, code: null, signal: 'SIGKILL' });
-    const { why: reason } = await gate(lab, { gateCommand: command });
+    const { reason } = await gate(lab, { gateCommand: command });
     expect(reason).toBe('the gate command failed 3 times: killed by SIGKILL: not yet');
     expect(lab.told).toEqual([
       'gate command: try 1 of 3',
