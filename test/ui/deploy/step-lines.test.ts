@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { createInitialDeployState, getNextDeployStep } from '../../../source/state/deploy/deploy-state.ts';
+import { deployStepLines } from '../../../source/ui/deploy/step-lines.ts';
+
+const address = '192.168.1.101';
+
+it('shows the reboot that makes etcd try to join again', () => {
+  const state = {
+    ...createInitialDeployState({
+      version: 1,
+      folder: '/talos',
+      name: 'homelab',
+      talosconfig: '/config',
+      hasNewSecrets: false,
+      isAddition: true,
+      isPrepared: false,
+      machines: [
+        {
+          address,
+          hostname: 'ryzen',
+          role: 'controlplane',
+          disk: 'sda',
+          diskMark: null,
+          configuredAt: 1,
+          isLeftOut: false,
+        },
+      ],
+      others: [],
+      bootstrap: null,
+      isFinished: false,
+    }),
+    seen: {
+      [address]: {
+        situation: 'member',
+        member: { response: 'answers', stage: 'booting', isReady: false, waitsFor: null, etcd: 'timed out' },
+      },
+    },
+  } as const;
+  expect(JSON.stringify(deployStepLines(state, getNextDeployStep(state, 2), 200))).toContain(
+    `talosctl reboot -n ${address} -e ${address}`,
+  );
+});
