@@ -1,6 +1,6 @@
 /**
  * The reason why a read failed, as plain data for the store, the tables and `--json`. Code that throws uses `AppError`
- * (source/errors.ts), which carries the same information.
+ * (text/errors.ts), which carries the same information.
  */
 export type FailureKind =
   /** talosctl cannot be started. */

@@ -178,7 +178,7 @@ export function longVerdictLabel(plan: AnyPlan): VerdictLabel {
     return { text: `${text}: ${checkCountsText(plan)}${again}`, tone };
   }
   const blocked = plan.checks.filter(({ status }) => status === 'blocked').map(({ title }) => title);
-  // If no check blocks, the command line names a node that does not exist (plan-reader.ts).
+  // If no check blocks, the command line names a node that does not exist.
   const by = blocked.join(', ') || '--nodes, --leave-out or --canary';
   return { text: `${statusGlyphs.blocked} blocked by: ${by}`, tone };
 }
