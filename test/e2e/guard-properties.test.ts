@@ -7,7 +7,7 @@ import { getCurrentStep, hasRunSucceeded } from '../../source/domain/run/transit
 import type { Workload } from '../../source/domain/run/workloads.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../domain/run/power-lab.ts';
-import { passUntil } from '../helpers/hands-lab.ts';
+import { passUntil } from '../helpers/handler-lab.ts';
 import { applyRun, openWholeLab, type Program, stateIn, talosRun, type WholeLab } from '../helpers/whole-lab.ts';
 import { degraded, lastCopy, vault } from '../state/run/storage-world.ts';
 

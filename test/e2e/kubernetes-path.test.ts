@@ -11,7 +11,7 @@ import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { privateFileArgument } from '../../source/talosctl/private-file.ts';
 import { askServers } from '../helpers/ask-servers.ts';
-import { passUntil } from '../helpers/hands-lab.ts';
+import { passUntil } from '../helpers/handler-lab.ts';
 import {
   isReported,
   kubernetesRun,

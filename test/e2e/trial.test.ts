@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { getTrialDeadline } from '../../source/domain/run/trial.ts';
 import { privateFileArgument } from '../../source/talosctl/private-file.ts';
-import { passUntil } from '../helpers/hands-lab.ts';
+import { passUntil } from '../helpers/handler-lab.ts';
 import { applyRun, openWholeLab, stateIn } from '../helpers/whole-lab.ts';
 
 const node = '192.168.1.103';

@@ -19,10 +19,10 @@ import type {
 import { StoresProvider } from '../../source/ui/core/stores.tsx';
 import type { ViewState } from '../../source/ui/core/view-state.ts';
 import { createScreen } from '../../source/ui/create-screen.ts';
-import { fakeEveryday } from './everyday.ts';
 import { appendLines } from './log-lines.ts';
 import { readAt } from './nodes.ts';
 import { type Frame, renderFrame } from './render.tsx';
+import { fakeSources } from './sources.ts';
 import { fakeUpgrade, planFor } from './upgrade.ts';
 
 export interface AppFrame extends Frame {
@@ -147,7 +147,7 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
     exporter: { ...strictTakeAway(asked), ...options.exporter },
     faults,
     upgrade: options.upgrade ?? fakeUpgrade((chosen) => planFor(selectNodes(cluster.getState().nodes), chosen)),
-    sources: fakeEveryday(options.sources),
+    sources: fakeSources(options.sources),
     warnings,
     deploy: options.deploy ?? null,
     keys: options.keys ?? {},

@@ -45,7 +45,7 @@ export async function passUntil<T>(work: Promise<T>, stepMs = 100, longestMs = 1
   return work;
 }
 
-export interface HandsLab extends FeedLab {
+export interface HandlerLab extends FeedLab {
   readonly handlers: EffectHandlers;
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
@@ -84,7 +84,7 @@ export function nodeNamed({ plan }: RunState, name: string): RunPlanNode {
 }
 
 /** What one talos-tui has: another one, opened after it was killed, remembers nothing of it. */
-export interface OpenHands {
+export interface OpenHandlers {
   readonly handlers: EffectHandlers;
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
@@ -92,14 +92,14 @@ export interface OpenHands {
 }
 
 /** @param options - what takes the place of the usual: e.g. the client, or who reads Kubernetes */
-export function openHands(
+export function openHandlers(
   { store, feed, runner }: FeedLab,
   folder: string,
   options: Partial<HandlerOptions> &
     Partial<Pick<ConfigPreparerOptions, 'editedText'>> & {
       readonly readKubernetes?: () => Promise<KubernetesReport>;
     } = {},
-): OpenHands {
+): OpenHandlers {
   const { readKubernetes = async () => report, client = createTalosClient(runner) } = options;
   const { releases: table = releases } = options;
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
@@ -159,11 +159,14 @@ export function openHands(
 }
 
 /** The hands on the practice cluster of three control planes, on the test's clock: all was read once. */
-export async function startHandsLab(options: Partial<HandlerOptions> = {}, odd = createAddresses()): Promise<HandsLab> {
+export async function startHandlerLab(
+  options: Partial<HandlerOptions> = {},
+  odd = createAddresses(),
+): Promise<HandlerLab> {
   const feedLab = startLab({ addresses: odd });
   await vi.advanceTimersByTimeAsync(5000);
   const folder = mkdtempSync(path.join(tmpdir(), 'hands-'));
-  const calls: HandsLab['calls'] = [];
+  const calls: HandlerLab['calls'] = [];
   const client = createTalosClient({
     ...feedLab.runner,
     run(call) {
@@ -172,7 +175,7 @@ export async function startHandsLab(options: Partial<HandlerOptions> = {}, odd =
     },
   });
   const setCordon = vi.fn<HandlerOptions['setCordon']>(async () => {});
-  const { handlers, survey, surveyStore } = openHands(feedLab, folder, {
+  const { handlers, survey, surveyStore } = openHandlers(feedLab, folder, {
     client,
     setCordon,
     note: (entry) => void lab.notes.push(entry),
@@ -182,7 +185,7 @@ export async function startHandsLab(options: Partial<HandlerOptions> = {}, odd =
     },
     ...options,
   });
-  const lab: HandsLab = {
+  const lab: HandlerLab = {
     ...feedLab,
     handlers,
     survey,

@@ -18,7 +18,7 @@ const noRenewal = { kind: 'idle' } as const;
 const noSupport = { version: null, parts: [], isRunning: false } as const;
 
 /** Sources of which nothing is expected: a test gives those that it is about. */
-export function fakeEveryday(given: Partial<PageSources> = {}): PageSources {
+export function fakeSources(given: Partial<PageSources> = {}): PageSources {
   return {
     actions: {
       getState: () => null,

@@ -10,9 +10,9 @@ import { getPartRequestKey } from '../../source/views/tabs/part-requests.ts';
 import { initialTabChoices, type TabChoices, type TabInput } from '../../source/views/tabs/tab.ts';
 import { tabsByName } from '../../source/views/tabs/tabs.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from './app.tsx';
-import { fakeEveryday } from './everyday.ts';
 import { readAt } from './nodes.ts';
 import { readRecordings } from './recordings.ts';
+import { fakeSources } from './sources.ts';
 import { states } from './states.ts';
 
 export const ryzen = '192.168.1.101';
@@ -129,7 +129,7 @@ export function fakeTabs(readings: Readings) {
   const asked: string[] = [];
   const store = createStore<TabsState>()(() => ({ address: ryzen, readings }));
   const source: TabsSource = {
-    ...fakeEveryday().tabs,
+    ...fakeSources().tabs,
     getState: store.getState,
     subscribe: store.subscribe,
     want: (wanted) => asked.push(wanted === null ? 'nothing' : wanted.parts.map(({ part }) => part).join(' ')),

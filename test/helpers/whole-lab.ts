@@ -22,7 +22,7 @@ import type { RunTimings } from '../../source/state/run/run-tools.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { createWorld, exited, type World } from '../state/run/step-world.ts';
 import { type FeedLab, standardPoll, startLab } from './feed-lab.ts';
-import { type OpenHands, openHands, passUntil } from './hands-lab.ts';
+import { type OpenHandlers, openHandlers, passUntil } from './handler-lab.ts';
 
 const realImmediate = setImmediate;
 /** How far the clock goes before the user looks again, in ms. */
@@ -30,7 +30,7 @@ const stepMs = 500;
 const options = { soak: 0, gateCommand: null, gateRetries: 0 };
 
 /** A talos-tui with all its parts. */
-export interface Program extends OpenHands {
+export interface Program extends OpenHandlers {
   readonly runner: RunDriver;
   /** As a kill does: nothing more is done or said. */
   readonly close: () => Promise<void>;
@@ -46,7 +46,7 @@ export interface WholeLab extends FeedLab {
   /** Pods that no drain can evict. */
   readonly stuck: string[];
   /** @param limits - slower than usual by default, because each observation reads whole configurations */
-  readonly open: (options?: Parameters<typeof openHands>[2], limits?: Partial<RunTimings>) => Program;
+  readonly open: (options?: Parameters<typeof openHandlers>[2], limits?: Partial<RunTimings>) => Program;
   /** Happens by itself at the end of the test. */
   readonly close: () => Promise<void>;
   /** Lets the time pass until it is so. */
@@ -105,7 +105,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
     stuck,
     close,
     open(more, limits = { look: 15_000, members: 30_000 }) {
-      const opened = openHands(feedLab, folder, {
+      const opened = openHandlers(feedLab, folder, {
         readKubernetes,
         releases: builtInReleases,
         async evictPods(_, name) {

@@ -6,8 +6,8 @@ import { serviceStateLine } from '../../source/ui/core/services.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
 import { inventoryOrderSort } from '../../source/ui/format/node-rows.ts';
 import { buildTableContent } from '../../source/ui/format/table-content.ts';
-import { noDrift } from '../helpers/everyday.ts';
 import { standardPoll, startLab } from '../helpers/feed-lab.ts';
+import { noDrift } from '../helpers/sources.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
 afterEach(() => vi.useRealTimers());

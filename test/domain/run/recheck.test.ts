@@ -153,9 +153,7 @@ describe('recheck of an upgrade', () => {
     const surveys = { '10.0.0.1': readSurvey({ systemImages: ok([`${image}:v1.13.9`]) }) };
     const scene = { began: { nodes: controlPlanes(3) }, now: { nodes, surveys }, name: 'cp-3' };
     const states = { 'cp-2': { starts: 1, state: 'done' } } as const;
-    const warnings = recheckOf({ ...scene, states }).found?.warnings.join('\n');
-    expect(warnings).not.toContain('somebody else');
-    expect(warnings).not.toContain('not part of this plan');
+    expect(recheckOf({ ...scene, states }).found?.warnings.filter((text) => text.includes('cp-2'))).toEqual([]);
     // A node that the run has not touched yet.
     expect(recheckOf(scene).found?.warnings.join('\n')).toContain('cp-2 rebooted');
   });

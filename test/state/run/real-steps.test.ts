@@ -6,7 +6,7 @@ import type { StepCommand } from '../../../source/run-step/step-state.ts';
 import { openAuditLog } from '../../../source/state/audit.ts';
 import { createRunDriver, type RunDriver } from '../../../source/state/run/run-driver.ts';
 import { openStepLab, type StepLab } from '../../helpers/step-lab.ts';
-import { clusterId, createHands, plan, runOf, stateOf } from './runner-lab.ts';
+import { clusterId, createHandlers, plan, runOf, stateOf } from './runner-lab.ts';
 import { createWorld } from './step-world.ts';
 
 const patience = { timeout: 60_000, interval: 20 };
@@ -28,7 +28,7 @@ function opened(stepCommand: StepCommand): RunDriver {
   const world = createWorld(plan.nodes.map(({ address }) => address));
   const runner = createRunDriver({
     stateFolder: folder,
-    handlers: createHands(world, new Set()),
+    handlers: createHandlers(world, new Set()),
     stepCommandOf: () => stepCommand,
     isReadOnly: false,
     audit: openAuditLog(folder),

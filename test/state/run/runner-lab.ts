@@ -18,15 +18,15 @@ export const clusterId = plan.clusterId;
 /** The journal's times are those of the fake clock. */
 export const beginning = Date.UTC(2026, 10, 23, 4, 20);
 
-/** Hands that do nothing unexpected: each call is counted, and a test may put another in its place. */
-export interface LabHands extends EffectHandlers {
+/** Handlers that do nothing unexpected: each call is counted, and a test may put another in its place. */
+export interface LabHandlers extends EffectHandlers {
   readonly calls: string[];
 }
 
 export interface Lab {
   readonly folder: string;
   readonly world: World;
-  readonly handlers: LabHands;
+  readonly handlers: LabHandlers;
   /** What the run's watch of the cluster is told. */
   readonly disturb: (reasons: readonly string[]) => void;
   /** A talos-tui, as yet without a run. */
@@ -48,7 +48,7 @@ function take(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-export function createHands(world: World, watches: Set<(reasons: readonly string[]) => void>): LabHands {
+export function createHandlers(world: World, watches: Set<(reasons: readonly string[]) => void>): LabHandlers {
   const calls: string[] = [];
   const snapshot = { path: '/snapshots/etcd.db', bytes: 1234, sha256: 'ab' };
   return {
@@ -122,7 +122,7 @@ export function openLab(): Lab {
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-run-'));
   const world = createWorld(plan.nodes.map(({ address }) => address));
   const watches = new Set<(reasons: readonly string[]) => void>();
-  const handlers = createHands(world, watches);
+  const handlers = createHandlers(world, watches);
   const runners: RunDriver[] = [];
   return {
     folder,

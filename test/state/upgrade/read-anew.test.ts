@@ -108,7 +108,7 @@ describe('the kubeconfig', () => {
     expect(await lab.reader.readKubeconfig([intel], never)).toEqual({ value: 'kubeconfig' });
     expect(lab.calls.at(-1)).toBe(`kubeconfig --merge=false --force - -n ${intel} -e 127.0.0.1`);
     expect(await lab.reader.readKubeconfig([], never)).toMatchObject({
-      error: { message: 'no control plane is responding' },
+      problem: { message: 'no control plane is responding' },
     });
     expect(JSON.stringify(getLastValue(lab.survey.getState().cluster.kubernetes))).not.toContain('kubeconfig');
   });

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { displayWidth } from '../../../source/text/width.ts';
 import { Header } from '../../../source/ui/screens/header.tsx';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import { renderPart } from '../../helpers/frames.tsx';
 import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeSources } from '../../helpers/sources.ts';
 import { sizes, states } from '../../helpers/states.ts';
 import { fakeUpgrade, planFor } from '../../helpers/upgrade.ts';
 
@@ -16,7 +16,7 @@ describe('the header', () => {
     const lines: string[] = [];
     for (const [columns] of sizes) {
       const { lastFrame } = await renderPart(
-        <Header columns={columns} screen={{ upgrade, sources: fakeEveryday(), faults: null }} />,
+        <Header columns={columns} screen={{ upgrade, sources: fakeSources(), faults: null }} />,
         state,
         {
           columns,

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { NodeTable } from '../../../source/ui/overview/node-table.tsx';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import { renderPart } from '../../helpers/frames.tsx';
 import { expectFits } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeSources } from '../../helpers/sources.ts';
 import { sizes, states } from '../../helpers/states.ts';
 
 afterEach(unmountAllFrames);
@@ -13,7 +13,7 @@ describe('the node table', () => {
     for (const [columns] of sizes) {
       const size = { columns, rows: 10 };
       const table = (
-        <NodeTable {...size} notice={{ lines: [], rows: 0 }} planned={null} sources={fakeEveryday()} hasCard={false} />
+        <NodeTable {...size} notice={{ lines: [], rows: 0 }} planned={null} sources={fakeSources()} hasCard={false} />
       );
       const { lastFrame } = await renderPart(table, state, size);
       expectFits(lastFrame(), size);

@@ -12,10 +12,10 @@ import { createLogReader } from '../../../source/ui/logs/reader.ts';
 import { NodeTable } from '../../../source/ui/overview/node-table.tsx';
 import { ServicesPane } from '../../../source/ui/overview/services-pane.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { renderFrame, unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeSources } from '../../helpers/sources.ts';
 
 afterEach(unmountAllFrames);
 
@@ -41,7 +41,7 @@ it('lines of a log draw the log again, and neither the table nor the services', 
             rows={5}
             notice={{ lines: [], rows: 0 }}
             planned={null}
-            sources={fakeEveryday()}
+            sources={fakeSources()}
             hasCard={false}
           />,
         )}

@@ -2,9 +2,9 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import { etcdStatusOf, homelabNode, readAt } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeSources } from '../../helpers/sources.ts';
 import { fakeActions } from '../etcd/etcd-states.ts';
 
 afterEach(unmountAllFrames);
@@ -13,7 +13,7 @@ afterEach(unmountAllFrames);
 async function fix(wanted: Case) {
   const { cluster, own } = doctorInput(wanted);
   const actions = fakeActions();
-  const doctor = { ...fakeEveryday().doctor, getState: () => own };
+  const doctor = { ...fakeSources().doctor, getState: () => own };
   const app = await renderApp(cluster, { columns: 120, rows: 40, sources: { actions, doctor } });
   await app.press('h');
   await app.press('f');
@@ -66,7 +66,7 @@ it('m mutes a finding on one of its nodes, and says why if that cannot be saved'
     if (saved.length > 0) throw new Error('no space left on device');
     saved.push(id);
   }
-  const doctor = { ...fakeEveryday().doctor, getState: () => own, mute };
+  const doctor = { ...fakeSources().doctor, getState: () => own, mute };
   const app = await renderApp(cluster, { columns: 120, rows: 40, sources: { doctor } });
   await app.press('h');
   await app.press('m');
@@ -86,7 +86,7 @@ it.each([
     cluster: clusterOf([homelabNode('ryzen', { services: [kubelet] }), ...homelabNodes.slice(1)]),
     read: { ryzen: { ['serviceLog kubelet' as 'serviceLog']: log } },
   });
-  const doctor = { ...fakeEveryday().doctor, getState: () => own };
+  const doctor = { ...fakeSources().doctor, getState: () => own };
   const app = await renderApp(cluster, { columns, rows, sources: { doctor } });
   await app.press('h');
   expect(app.lastFrame()).toContain('kubelet');

@@ -3,9 +3,9 @@ import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { FilesSource, FileWriteResult } from '../../../source/ui/core/data-sources.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import { homelabMembers, memberId, ok } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeSources } from '../../helpers/sources.ts';
 import { etcdStates, type FakeActions, fakeActions } from './etcd-states.ts';
 
 afterEach(unmountAllFrames);
@@ -16,7 +16,7 @@ const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'
 function fakeFiles(writes: (path: string) => FileWriteResult | Promise<FileWriteResult>) {
   const asked: string[] = [];
   const files: FilesSource = {
-    ...fakeEveryday().files,
+    ...fakeSources().files,
     snapshotPath: () => '/backup/etcd-homelab.db',
     async takeSnapshot(address, path) {
       asked.push(`${address} ${path}`);

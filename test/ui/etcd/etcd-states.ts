@@ -3,7 +3,6 @@ import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import type { ActionsSource } from '../../../source/ui/core/data-sources.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import {
   denied,
   etcdStatusOf,
@@ -15,6 +14,7 @@ import {
   ok,
   silentMember,
 } from '../../helpers/nodes.ts';
+import { fakeSources } from '../../helpers/sources.ts';
 import { states } from '../../helpers/states.ts';
 
 /** Nothing is heard of it any more. */
@@ -141,7 +141,7 @@ export function fakeActions(
     return { request, title: request.kind, steps };
   };
   return {
-    ...fakeEveryday().actions,
+    ...fakeSources().actions,
     plan,
     begun,
     begin(request) {

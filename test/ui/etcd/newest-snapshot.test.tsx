@@ -1,9 +1,9 @@
 import { afterEach, expect, it } from 'vitest';
 import type { FilesSource } from '../../../source/ui/core/data-sources.ts';
 import { renderApp } from '../../helpers/app.tsx';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeSources } from '../../helpers/sources.ts';
 import { etcdStates } from './etcd-states.ts';
 
 afterEach(unmountAllFrames);
@@ -11,7 +11,7 @@ afterEach(unmountAllFrames);
 const hour = 60 * 60_000;
 
 async function pageWith(newest: ReturnType<FilesSource['newestSnapshot']>): Promise<string> {
-  const files = { ...fakeEveryday().files, newestSnapshot: () => newest };
+  const files = { ...fakeSources().files, newestSnapshot: () => newest };
   const app = await renderApp(etcdStates.healthy, { sources: { files } });
   await app.press('e');
   return app.lastFrame();

@@ -4,8 +4,8 @@ import { inventoryOrderSort } from '../../../source/ui/format/node-rows.ts';
 import { buildTableContent } from '../../../source/ui/format/table-content.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { compared, folderRead } from '../../helpers/drift.ts';
-import { noDrift } from '../../helpers/everyday.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
+import { noDrift } from '../../helpers/sources.ts';
 
 const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
 const state = clusterOf(nodes);

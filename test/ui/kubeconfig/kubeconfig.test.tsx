@@ -3,9 +3,9 @@ import type { KubeconfigSummary } from '../../../source/domain/kubeconfig/types.
 import type { KubeconfigState } from '../../../source/state/kubeconfig/kubeconfig.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeSources } from '../../helpers/sources.ts';
 import { type KubeconfigLab, known, kubeconfigLab, offered } from './kubeconfig-lab.ts';
 
 afterEach(unmountAllFrames);
@@ -13,7 +13,7 @@ afterEach(unmountAllFrames);
 const state = clusterOf(homelabNodes);
 
 async function open(lab: KubeconfigLab, size: { readonly columns?: number; readonly rows?: number } = {}) {
-  const files = { ...fakeEveryday().files, kubeconfig: lab };
+  const files = { ...fakeSources().files, kubeconfig: lab };
   const frame = await renderApp(state, { ...size, sources: { files } });
   await frame.press('K');
   return frame;
@@ -170,7 +170,7 @@ describe('the page', () => {
 
   it('is not for a reader: the key says why', async () => {
     const lab = kubeconfigLab(null);
-    const files = { ...fakeEveryday().files, kubeconfig: lab };
+    const files = { ...fakeSources().files, kubeconfig: lab };
     const frame = await renderApp({ ...state, roles: ['os:reader'] }, { sources: { files } });
     await frame.press('K');
     expect(shown(frame)).toContain('the talosconfig has os:reader, the kubeconfig needs os:admin');
@@ -178,7 +178,7 @@ describe('the page', () => {
   });
 
   it('is there in a read-only session: it changes nothing of the cluster', async () => {
-    const files = { ...fakeEveryday().files, kubeconfig: kubeconfigLab(null) };
+    const files = { ...fakeSources().files, kubeconfig: kubeconfigLab(null) };
     const frame = await renderApp({ ...state, readOnly: true, roles: ['os:admin'] }, { sources: { files } });
     await frame.press('K');
     expect(shown(frame)).toContain('ready; press w to write it');

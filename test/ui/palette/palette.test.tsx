@@ -11,9 +11,9 @@ import { openPalette } from '../../../source/ui/palette/palette-page.ts';
 import { openNodeScreen, showTabLog } from '../../../source/ui/tabs/commands.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeSources } from '../../helpers/sources.ts';
 import { fakeUpgrade, planFor } from '../../helpers/upgrade.ts';
 
 afterEach(unmountAllFrames);
@@ -134,7 +134,7 @@ it.each([
 ])('begins to %s the selected node, and asks first', async (typed, isCordoned, request) => {
   const begun: unknown[] = [];
   const actions = {
-    ...fakeEveryday().actions,
+    ...fakeSources().actions,
     begin: (wanted: unknown) => {
       begun.push(wanted);
       return 'asked';
@@ -158,7 +158,7 @@ function lead(screen: Screen, typed: string): void {
 
 /** Every page may open; nothing may begin. */
 function openPages(): Partial<PageSources> {
-  const { power, files, contexts } = fakeEveryday();
+  const { power, files, contexts } = fakeSources();
   const { kubeconfig, support } = files;
   return {
     power: { ...power, prepare: () => {} },

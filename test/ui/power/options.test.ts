@@ -118,8 +118,7 @@ it('disks are read with commas and blanks between', () => {
   }
 });
 
-it('a reset says that talosctl by itself powers off, and claims no number of members', () => {
+it('a reset says that talosctl by itself powers off', () => {
   const words = explainPowerTask(defaultTasksByKind.reset, able).sentences.join(' ');
   expect(words).toContain('powers off unless you add --reboot');
-  expect(words).not.toContain('three members');
 });

@@ -527,7 +527,7 @@ describe('quitting', () => {
     const faults: PracticeFaults = { list: () => [], toggle: () => {} };
     const { app } = await open(runViews.confirming, ctrlC, { faults });
     expect(app.lastFrame()).toContain('the practice cluster and its run are discarded');
-    expect(app.lastFrame()).not.toContain('upgrade resumes it');
+    expect(app.lastFrame()).not.toContain('talos-tui upgrade');
   });
 
   it('says what goes on, while a run is under way', async () => {

@@ -4,10 +4,10 @@ import type { BundleCollectorState, BundleStatus } from '../../../source/state/s
 import type { SupportBundleRequest, SupportBundleSource } from '../../../source/ui/core/data-sources.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
-import { fakeEveryday } from '../../helpers/everyday.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeSources } from '../../helpers/sources.ts';
 
 afterEach(unmountAllFrames);
 
@@ -105,7 +105,7 @@ const shown = (frame: AppFrame): string => frame.lastFrame() ?? '';
 
 /** Of all three nodes. */
 async function open(own: Lab, options: { readonly columns?: number; readonly rows?: number } = {}) {
-  const files = { ...fakeEveryday().files, support: own };
+  const files = { ...fakeSources().files, support: own };
   const frame = await renderApp(clusterOf(homelabNodes), { ...options, sources: { files } });
   frame.screen.view.setState({ marked: homelabNodes.map(({ address }) => address) });
   await frame.press('B');
@@ -126,7 +126,7 @@ it.each(Object.entries(cases))('%s', async (_, { canEncrypt = false, state }) =>
 describe('the page', () => {
   it('is about the node under the cursor where none is marked, whatever its name', async () => {
     const own = lab();
-    const files = { ...fakeEveryday().files, support: own };
+    const files = { ...fakeSources().files, support: own };
     const node = homelabNode('ryzen', { hostname: '制御プレーン'.repeat(9) });
     const frame = await renderApp(clusterOf([node]), { columns: 60, rows: 15, sources: { files } });
     await frame.press('B');
@@ -176,7 +176,7 @@ describe('the page', () => {
   });
 
   it('is for a reader, too, and in a read-only session', async () => {
-    const files = { ...fakeEveryday().files, support: lab() };
+    const files = { ...fakeSources().files, support: lab() };
     const state = { ...clusterOf(homelabNodes), readOnly: true, roles: ['os:reader'] };
     const frame = await renderApp(state, { sources: { files } });
     await frame.press('B');
@@ -184,7 +184,7 @@ describe('the page', () => {
   });
 
   it('is for nobody without a role: the key says why', async () => {
-    const files = { ...fakeEveryday().files, support: lab() };
+    const files = { ...fakeSources().files, support: lab() };
     const frame = await renderApp({ ...clusterOf(homelabNodes), roles: [] }, { sources: { files } });
     await frame.press('B');
     expect(shown(frame)).toContain('the talosconfig has no role');

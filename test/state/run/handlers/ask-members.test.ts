@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../../source/domain/loaded.ts';
 import type { RunTask } from '../../../../source/domain/run/types.ts';
 import { updateStore } from '../../../../source/state/store.ts';
-import { type HandsLab, nodeNamed, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
+import { type HandlerLab, nodeNamed, passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
 import { ok } from '../../../helpers/nodes.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
@@ -11,14 +11,14 @@ afterEach(() => vi.useRealTimers());
 const never = new AbortController().signal;
 const m1mac = '192.168.1.103';
 
-function ask(lab: HandsLab, task: RunTask = { kind: 'upgrade' }) {
+function ask(lab: HandlerLab, task: RunTask = { kind: 'upgrade' }) {
   const state = lab.begin({ task });
   return passUntil(lab.handlers.checkQuorum(state, nodeNamed(state, 'intel'), never));
 }
 
 describe('the other etcd members', () => {
   it('are asked each on its own, through itself, and let a node go while they hold the quorum', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     expect(await ask(lab)).toEqual({ blocker: null, hasResponse: true });
     expect(lab.calls.map(({ text }) => text).sort()).toEqual([
       'etcd status -n 192.168.1.101 -e 192.168.1.101',
@@ -27,7 +27,7 @@ describe('the other etcd members', () => {
   });
 
   it('refuse it where one has died without anybody noticing', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     lab.runner.fault({ name: 'node-down', node: m1mac });
     expect(lab.node(m1mac).contact.state).toBe('answering');
     const startedAt = Date.now();
@@ -39,7 +39,7 @@ describe('the other etcd members', () => {
   });
 
   it('let the only member go, for there is nobody to ask', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const run = lab.begin();
     updateStore(lab.store, (state) => {
       const own = (getLastValue(state.etcdMembers) ?? []).filter(({ hostname }) => hostname === 'intel');
@@ -51,7 +51,7 @@ describe('the other etcd members', () => {
   });
 
   it('are not asked where the user has overridden the quorum', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const overrides = [{ check: 'quorum' as const, address: '192.168.1.102' }];
     lab.runner.fault({ name: 'node-down', node: m1mac });
     expect(await ask(lab, { kind: 'rollback', overrides })).toMatchObject({ blocker: null });

@@ -8,7 +8,7 @@ import { updateStore } from '../../../../source/state/store.ts';
 import type { CallResult } from '../../../../source/talosctl/runner.ts';
 import { createAddresses } from '../../../helpers/addresses.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
-import { type HandsLab, nodeNamed, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
+import { type HandlerLab, nodeNamed, passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
 afterEach(() => vi.useRealTimers());
@@ -17,8 +17,8 @@ const never = new AbortController().signal;
 const intel = '192.168.1.102';
 
 /** A run whose images are pulled, as after `prepare`. */
-async function prepared(odd = createAddresses()): Promise<{ readonly lab: HandsLab; readonly state: RunState }> {
-  const lab = await startHandsLab({}, odd);
+async function prepared(odd = createAddresses()): Promise<{ readonly lab: HandlerLab; readonly state: RunState }> {
+  const lab = await startHandlerLab({}, odd);
   const state = lab.begin();
   lab.survey.pull(Object.fromEntries(state.plan.nodes.map(({ address, image }) => [address, image ?? ''])));
   const isPulled = () => Object.values(lab.surveyStore.getState().pulls).every(({ pull }) => pull.state === 'pulled');
@@ -27,11 +27,11 @@ async function prepared(odd = createAddresses()): Promise<{ readonly lab: HandsL
   return { lab, state };
 }
 
-const check = (lab: HandsLab, state: RunState, action: RunAction = 'upgrade', signal = never) =>
+const check = (lab: HandlerLab, state: RunState, action: RunAction = 'upgrade', signal = never) =>
   passUntil(lab.handlers.check(state, nodeNamed(state, 'intel'), action, lab.notify, signal));
 
 /** What went to the cluster since, by its first words. */
-const since = (lab: HandsLab, at: number, words: string) =>
+const since = (lab: HandlerLab, at: number, words: string) =>
   lab.runner.calls.filter((call) => call.at >= at && call.text.startsWith(words));
 
 describe('a plan that names a node by a virtual IP', () => {

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { before } from '../../../domain/run/run-lab.ts';
-import { passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
+import { passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
 afterEach(() => vi.useRealTimers());
 
 /** Drains the first node before its new kubelet. */
 async function drain(evictPods: HandlerOptions['evictPods'], cordoned = false) {
-  const lab = await startHandsLab({ evictPods });
+  const lab = await startHandlerLab({ evictPods });
   const begun = lab.begin({
     task: {
       kind: 'apply',

@@ -5,7 +5,7 @@ import { updateStore } from '../../../../source/state/store.ts';
 import { beforeTry } from '../../../domain/run/recheck-lab.ts';
 import { createAddresses } from '../../../helpers/addresses.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
-import { type HandsLab, nodeNamed, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
+import { type HandlerLab, nodeNamed, passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
 import { makeNode } from '../../../helpers/nodes.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
@@ -14,7 +14,7 @@ afterEach(() => vi.useRealTimers());
 const never = new AbortController().signal;
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
 
-const observe = (lab: HandsLab, state: RunState, name = 'intel') =>
+const observe = (lab: HandlerLab, state: RunState, name = 'intel') =>
   passUntil(lab.handlers.observe(state, nodeNamed(state, name), never));
 
 const silent = {
@@ -35,7 +35,7 @@ const silent = {
 
 describe('one look', () => {
   it('tells all of a node that is well, and never through itself', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const state = lab.begin();
     for (const name of ['ryzen', 'intel', 'm1mac']) {
       lab.calls.splice(0);
@@ -61,7 +61,7 @@ describe('one look', () => {
   });
 
   it('is one call where the node does not answer', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const state = lab.begin();
     lab.runner.fault({ name: 'node-down', node: intel });
     expect(await observe(lab, state)).toEqual(silent);
@@ -69,7 +69,7 @@ describe('one look', () => {
   });
 
   it('goes through another endpoint where the first is down as well', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const state = lab.begin();
     await observe(lab, state, 'm1mac');
     const used = lab.calls[0]?.text.split('-e ')[1] ?? '';
@@ -81,7 +81,7 @@ describe('one look', () => {
   });
 
   it('is in the store afterwards', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const state = lab.begin();
     lab.intercept = ({ command }) =>
       command[1] === 'nodestatus'
@@ -102,7 +102,7 @@ describe('one look', () => {
 });
 
 it('a service that Talos 1.8.3 lists as "Fail" without ever checking it does not keep a reboot from being verified', async () => {
-  const lab = await startHandsLab();
+  const lab = await startHandlerLab();
   const state = lab.begin();
   const row = (id: string): string => `${id}   Running   Fail   3m0s ago   Started task ${id} (PID 1834)`;
   const listed = (...ids: readonly string[]): string =>
@@ -120,7 +120,7 @@ it('a service that Talos 1.8.3 lists as "Fail" without ever checking it does not
 describe('a machine that comes back with another address', () => {
   it('is found there, however long it was away, and its member is in sync', async () => {
     const odd = createAddresses();
-    const lab = await startHandsLab({}, odd);
+    const lab = await startHandlerLab({}, odd);
     const state = lab.begin();
     odd.holders.set(intel, null);
     expect(await observe(lab, state)).toEqual(silent);
@@ -146,7 +146,7 @@ describe('a machine that comes back with another address', () => {
 
 describe('the member of etcd', () => {
   async function memberWith(status: string, members?: string) {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const state = lab.begin();
     lab.intercept = ({ command, nodes }) => {
       if (command[0] !== 'etcd') return undefined;
@@ -190,7 +190,7 @@ describe('the member of a machine that was wiped', () => {
 
   /** As a program that has never heard of the node takes the run up. */
   async function memberOf(memberId: string | null, listed: readonly string[]) {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const begun = lab.begin();
     const state: RunState = {
       ...begun,

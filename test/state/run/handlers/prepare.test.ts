@@ -9,7 +9,7 @@ import { updateStore } from '../../../../source/state/store.ts';
 import type { CallResult, RunnerCall } from '../../../../source/talosctl/runner.ts';
 import { snapshotFile } from '../../../helpers/etcd-snapshot.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
-import { type HandsLab, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
+import { type HandlerLab, passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
 afterEach(() => vi.useRealTimers());
@@ -23,7 +23,7 @@ const isSnapshot = ({ command }: RunnerCall): boolean => command[1] === 'snapsho
 const isPull = ({ command }: RunnerCall): boolean => command[1] === 'pull';
 
 /** talosctl as it writes a snapshot, which the practice cluster in this process does not. */
-function writesSnapshots(lab: HandsLab, data = content): void {
+function writesSnapshots(lab: HandlerLab, data = content): void {
   lab.intercept = (call) => {
     if (!isSnapshot(call)) return undefined;
     const file = call.command[2] ?? '';
@@ -32,15 +32,15 @@ function writesSnapshots(lab: HandsLab, data = content): void {
   };
 }
 
-const prepare = (lab: HandsLab, state: RunState, signal = never) =>
+const prepare = (lab: HandlerLab, state: RunState, signal = never) =>
   passUntil(lab.handlers.prepare(state, lab.notify, signal));
-const callsOf = (lab: HandsLab, word: string): readonly string[] =>
+const callsOf = (lab: HandlerLab, word: string): readonly string[] =>
   lab.calls.filter(({ text }) => text.startsWith(word)).map(({ text }) => text);
-const snapshots = (lab: HandsLab): readonly string[] => readdirSync(path.join(lab.folder, 'snapshots'));
+const snapshots = (lab: HandlerLab): readonly string[] => readdirSync(path.join(lab.folder, 'snapshots'));
 
 describe('before the first node', () => {
   it('a snapshot is taken, and the images are pulled', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     writesSnapshots(lab);
     const { problems, snapshot } = await prepare(lab, lab.begin());
     expect(problems).toEqual([]);
@@ -60,7 +60,7 @@ describe('before the first node', () => {
   });
 
   it('older snapshots are deleted, but not that of an unfinished run or of another cluster', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     updateStore(lab.store, (state) => ({ ...state, clusterKey: '3fa91c07aabbccdd' }));
     writesSnapshots(lab, buildSnapshotFile({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: [] }));
     async function run(isEnded: boolean, changes: Partial<RunState['plan']> = {}): Promise<string> {
@@ -82,7 +82,7 @@ describe('before the first node', () => {
   });
 
   it('what is done already is not done again', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     writesSnapshots(lab);
     const state = lab.begin();
     const { snapshot } = await prepare(lab, state);
@@ -98,7 +98,7 @@ describe('before the first node', () => {
   });
 
   it('nodes that are done need no image', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     writesSnapshots(lab);
     const state = lab.begin();
     const nodes = state.nodes.map((node, index) => ({
@@ -110,7 +110,7 @@ describe('before the first node', () => {
   });
 
   it('an image that cannot be pulled is told with its node, and tried again the next time', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     writesSnapshots(lab);
     const writing = lab.intercept;
     const stderr = 'rpc error: code = NotFound desc = manifest unknown\n';
@@ -141,7 +141,7 @@ describe('no snapshot', () => {
     ['that is cut', 'all', (file) => saved(file, 19), 'has 3 bytes, but talosctl reports 19'],
     ['that is refused', 'all', () => refused, 'could not take an etcd snapshot from 192.168.1.10'],
   ])('%s', async (_, written, say, words) => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     lab.intercept = (call) => {
       if (!isSnapshot(call)) return undefined;
       const file = call.command[2] ?? '';
@@ -156,7 +156,7 @@ describe('no snapshot', () => {
   });
 
   it('where its folder cannot be made', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     writeFileSync(path.join(lab.folder, 'snapshots'), 'a file');
     const { problems } = await prepare(lab, lab.begin());
     expect(problems).toEqual([expect.stringMatching(/^the etcd snapshot \/.* cannot be saved: /)]);
@@ -164,7 +164,7 @@ describe('no snapshot', () => {
   });
 
   it('where nothing may be changed', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const state = lab.begin();
     updateStore(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
     const { problems } = await prepare(lab, state);
@@ -173,7 +173,7 @@ describe('no snapshot', () => {
   });
 
   it('where no member is well', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const state = lab.begin();
     for (const node of ['192.168.1.101', '192.168.1.102', '192.168.1.103'])
       lab.runner.fault({ name: 'node-down', node });
@@ -183,7 +183,7 @@ describe('no snapshot', () => {
 });
 
 it('an abort ends the pulls, and nothing is begun after it', async () => {
-  const lab = await startHandsLab();
+  const lab = await startHandlerLab();
   writesSnapshots(lab);
   const writing = lab.intercept;
   const signals: AbortSignal[] = [];

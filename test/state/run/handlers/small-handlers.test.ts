@@ -9,7 +9,7 @@ import { updateStore } from '../../../../source/state/store.ts';
 import { AppError } from '../../../../source/text/errors.ts';
 import { beforeTry } from '../../../domain/run/recheck-lab.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
-import { type HandsLab, nodeNamed, passUntil, startHandsLab } from '../../../helpers/hands-lab.ts';
+import { type HandlerLab, nodeNamed, passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
 afterEach(() => vi.useRealTimers());
@@ -18,11 +18,11 @@ const never = new AbortController().signal;
 const intel = '192.168.1.102';
 
 describe('a cordon', () => {
-  const setCordon = (lab: HandsLab, cordoned: boolean) =>
+  const setCordon = (lab: HandlerLab, cordoned: boolean) =>
     passUntil(lab.handlers.setCordon(nodeNamed(lab.begin(), 'intel'), cordoned, never));
 
   it('is set and lifted by the name in Kubernetes, and noted', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     expect(await setCordon(lab, true)).toBeNull();
     expect(await setCordon(lab, false)).toBeNull();
     expect(lab.setCordon.mock.calls.map(([kubeconfig, ...rest]) => [kubeconfig, ...rest.slice(0, 2)])).toEqual([
@@ -39,14 +39,14 @@ describe('a cordon', () => {
   });
 
   it('is found on every node that has one, asked now', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     expect(await passUntil(lab.handlers.listCordons(never))).toEqual([]);
     lab.runner.fault({ name: 'cordoned', node: intel });
     expect(await passUntil(lab.handlers.listCordons(never))).toEqual([{ address: intel, name: 'intel' }]);
   });
 
   it('that is not taken is told with the command to do it by hand', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     lab.setCordon.mockRejectedValueOnce(new AppError('permission', 'the API does not allow changes to it'));
     expect(await setCordon(lab, false)).toBe(
       'intel could not be uncordoned: the API does not allow changes to it; by hand: kubectl uncordon intel',
@@ -58,13 +58,13 @@ describe('a cordon', () => {
     const note = () => {
       throw new AppError('other', 'the audit log cannot be written');
     };
-    const lab = await startHandsLab({ note });
+    const lab = await startHandlerLab({ note });
     expect(await setCordon(lab, true)).toMatch(/audit log cannot be written; by hand: kubectl cordon intel$/);
     expect(lab.setCordon).not.toHaveBeenCalled();
   });
 
   it('is not asked for without a kubeconfig, a name, or the right to change anything', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const state = lab.begin();
     const node = nodeNamed(state, 'intel');
     const attempt = () => passUntil(lab.handlers.setCordon(node, false, never));
@@ -98,7 +98,7 @@ describe('a cordon', () => {
 it('the configuration is compared on the machine that the command goes to, wherever its address leads now', async () => {
   const digests = vi.fn(async () => ({ active: 'theirs', disk: 'theirs' }));
   const configurations = { digests } as unknown as HandlerOptions['configurations'];
-  const lab = await startHandsLab({ configurations });
+  const lab = await startHandlerLab({ configurations });
   const state = lab.begin();
   const configuration = { method: 'trial', from: 'old', to: 'new' } as const;
   const command = { program: 'talosctl', command: ['apply-config'], endpoint: intel, node: '192.168.1.202' };
@@ -123,7 +123,7 @@ it('the configuration is compared on the machine that the command goes to, where
 });
 
 it('what runs in an older version than Talos brings is found on any node', async () => {
-  const lab = await startHandsLab();
+  const lab = await startHandlerLab();
   const image = 'registry.k8s.io/coredns/coredns';
   lab.intercept = ({ command, nodes }) => {
     if (command[1] === 'bootstrapmanifestsconfigs') {
@@ -147,7 +147,7 @@ it('what runs in an older version than Talos brings is found on any node', async
 
 describe('the gate', () => {
   const command = ['make', 'smoke-test'];
-  async function gate(lab: HandsLab, plan: { soak?: number; gateCommand?: readonly string[] | null }) {
+  async function gate(lab: HandlerLab, plan: { soak?: number; gateCommand?: readonly string[] | null }) {
     const state = lab.begin(plan);
     const at = Date.now();
     const reason = await passUntil(lab.handlers.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, never));
@@ -155,7 +155,7 @@ describe('the gate', () => {
   }
 
   it('is a time to wait', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const { reason, seconds } = await gate(lab, { soak: 120 });
     expect(reason).toBeNull();
     expect(seconds).toBeCloseTo(120, 0);
@@ -164,8 +164,8 @@ describe('the gate', () => {
   });
 
   it('is a command that has passed', async () => {
-    const lab = await startHandsLab();
-    expect((await gate(lab, { gateCommand: command })).why).toBeNull();
+    const lab = await startHandlerLab();
+    expect((await gate(lab, { gateCommand: command })).reason).toBeNull();
     expect(lab.gateCalls).toMatchObject([
       {
         command,
@@ -182,7 +182,7 @@ describe('the gate', () => {
   });
 
   it('is tried again, and then it is over', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const failed = { kind: 'code', code: 1, signal: null, lastOutput: 'one\n\u001b[31mnot yet\n' } as const;
     lab.gateEnds.push(failed, { kind: 'too long', lastOutput: '' }, { ...failed, code: null, signal: 'SIGKILL' });
     const { reason } = await gate(lab, { gateCommand: command });
@@ -197,23 +197,23 @@ describe('the gate', () => {
   });
 
   it('is passed at a later try', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     lab.gateEnds.push({ kind: 'code', code: 7, signal: null, lastOutput: '' });
-    expect((await gate(lab, { gateCommand: command })).why).toBeNull();
+    expect((await gate(lab, { gateCommand: command })).reason).toBeNull();
     expect(lab.gateCalls).toHaveLength(2);
   });
 
   it('that cannot be started is not tried again', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     lab.gateEnds.push({ kind: 'not started', reason: 'spawn make ENOENT' });
-    expect((await gate(lab, { gateCommand: command })).why).toBe(
+    expect((await gate(lab, { gateCommand: command })).reason).toBe(
       'the gate command cannot be started: make: no such file or directory',
     );
     expect(lab.gateCalls).toHaveLength(1);
   });
 
   it('has never passed when it was aborted', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const state = lab.begin({ soak: 3600, gateCommand: command });
     const abort = new AbortController();
     const work = lab.handlers.gate(state.plan, nodeNamed(state, 'intel'), lab.notify, abort.signal);
@@ -227,12 +227,12 @@ describe('the gate', () => {
 const archive = createZipArchive([{ name: 'dmesg.log', text: 'up' }]);
 
 describe('a support bundle', () => {
-  const collect = (lab: HandsLab) =>
+  const collect = (lab: HandlerLab) =>
     passUntil(lab.handlers.collectSupport({ ...nodeNamed(lab.begin(), 'intel'), name: '../in tel' }, never));
-  const files = (lab: HandsLab) => readdirSync(path.join(lab.folder, 'support'));
+  const files = (lab: HandlerLab) => readdirSync(path.join(lab.folder, 'support'));
 
   it('is a private file', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     lab.intercept = ({ command }) => {
       if (command[0] !== 'support') return undefined;
       expect(command).not.toContain('--no-encryption');
@@ -248,7 +248,7 @@ describe('a support bundle', () => {
   });
 
   it('is encrypted for nobody, and told where something may be missing', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     updateSurvey(lab.surveyStore, (survey) => ({
       ...survey,
       cluster: {
@@ -268,7 +268,7 @@ describe('a support bundle', () => {
   });
 
   it('is none where nothing was written', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     lab.intercept = ({ command }) =>
       command[0] === 'support' ? Promise.resolve(answer({ exitCode: 1, stderr: 'error: full\n' })) : undefined;
     expect(await collect(lab)).toMatch(/^no support bundle from .*full/);
@@ -278,7 +278,7 @@ describe('a support bundle', () => {
 
 describe('the images of the configurations', () => {
   it('are read again, of the nodes that answer', async () => {
-    const lab = await startHandsLab();
+    const lab = await startHandlerLab();
     const { plan } = lab.begin();
     lab.runner.fault({ name: 'node-down', node: intel });
     await vi.advanceTimersByTimeAsync(60_000);
