@@ -25,7 +25,7 @@ const expansionByAlias: Readonly<Record<string, string>> = {
   status: 'nodes',
 };
 
-/** These commands write a file or change the cluster, so the user must type the real name. */
+/** These synonyms are only suggested, never run, because the commands write a file or change the cluster. */
 const etcdCommandBySynonym: Readonly<Record<string, readonly [name: string, word: string]>> = {
   backup: ['etcd snapshot', 'PATH'],
   snapshot: ['etcd snapshot', 'PATH'],
@@ -76,7 +76,7 @@ export const expandAlias = (word: string): readonly string[] | null =>
 export const findHelpPageForSynonym = (word: string): string | null =>
   getOwnValue(etcdCommandBySynonym, word)?.[0] ?? null;
 
-/** Returns null if no known name is similar. `commands` holds the names of the existing commands. */
+/** Suggests what to run instead of an unknown command. Returns null if no command or alias has a similar name. */
 export function unknownCommandHint(typed: string, commands: readonly string[]): string | null {
   const word = typed.toLowerCase();
   // The first of equally similar names wins, so talos-tui's own commands come first.

@@ -38,7 +38,7 @@ function parseDemoOption(name: string | undefined): DemoChoice | null {
   );
 }
 
-/** A higher redraw rate would not make the screen easier to read. */
+/** Redrawing more often than this would not make the screen easier to read. */
 const defaultFramesPerSecond = 2;
 
 function parseFramesPerSecond(text: string | undefined): number {
@@ -112,7 +112,7 @@ function expandAliases(argv: readonly string[]): readonly string[] {
   const typed = argv[at] ?? '';
   const expansion = commandNames.includes(typed) ? null : expandAlias(typed);
   if (expansion === null) return argv;
-  // Options go first, so that they also count before a `--`, and a later `--demo=NAME` wins.
+  // The alias's options go first, so that they precede any `--` and the user's own `--demo=NAME` overrides them.
   const options = expansion.filter((word) => word.startsWith('-'));
   const words = expansion.filter((word) => !word.startsWith('-'));
   return expandAliases([...options, ...argv.toSpliced(at, 1, ...words)]);

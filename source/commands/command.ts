@@ -12,7 +12,7 @@ export interface OptionSpec {
   readonly help: string;
 }
 
-/** This option is for commands that have no page on which the user could override a blocker. */
+/** The `--override` option is for commands without an interactive page on which to override a blocker. */
 export const overrideOption = {
   type: 'string',
   multiple: true,
@@ -47,7 +47,7 @@ export interface HelpPage<T extends OptionSpecs = OptionSpecs> {
   readonly options: T;
   /** Extra paragraphs, one per line, that appear only in this command's own help. */
   readonly details?: string;
-  /** Each subcommand has a page under its full name, e.g. `etcd snapshot`. Its options are also in `options`. */
+  /** The help pages of the subcommands, under full names such as `etcd snapshot`. `options` includes their options. */
   readonly subcommands?: readonly HelpPage[];
 }
 
@@ -59,7 +59,7 @@ export interface Command<T extends OptionSpecs, Request> extends HelpPage<T> {
   readonly group: CommandGroup;
   /** The positional arguments that shell completion offers. */
   readonly choices?: readonly string[];
-  /** The reason to reject `--once`, or null to allow it. The default reason is that the command prints once. */
+  /** Why `--once` is rejected, or null to allow it. If omitted, it is rejected because the command always prints once. */
   readonly refusesOnce?: string | null;
   /** If true, `--nodes` selects only the nodes to change, and the whole cluster is still read and checked. */
   readonly checksAllNodes?: boolean;

@@ -12,7 +12,7 @@ import { examplesByHelpPage } from './examples.ts';
 import { sharedOptions } from './options.ts';
 import { liveViewCommand } from './view/command.ts';
 
-/** The help must also fit small terminals. */
+/** The help wraps at this width, so that it fits small terminals. */
 const helpWidth = 80;
 const descriptionColumn = 27;
 

@@ -17,7 +17,7 @@ function shutDownWithError(error: unknown, { page }: ParsedArguments, shutdown: 
 /** Runs a command. The program exits only through the shutdown. */
 export async function main(args: ParsedArguments): Promise<void> {
   const { command, request, program } = args;
-  // Plain output leaves the terminal unchanged, and must not be mixed with escape sequences.
+  // Only a command that draws restores the terminal, because escape sequences must not end up in plain output.
   const restore = command.draws?.(request) ? restoreTerminal : () => true;
   const { debug } = program;
   const shutdown = createShutdown({ process, restoreTerminal: restore, print: printExitMessage, debug });

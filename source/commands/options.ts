@@ -87,7 +87,7 @@ const bareOptionExpansions: Readonly<Record<string, string>> = { '--demo': '--de
 const isBareOption = (word: string, next: string | undefined): boolean =>
   word === '--demo' || (word === '--folder' && (next === undefined || next.startsWith('-')));
 
-/** Returns true if `word` is the value of the preceding option, although parseArgs would not treat it so. */
+/** Returns true if `word` is the value of the preceding option but parseArgs would not recognise it as one. */
 const isDetachedValue = (option: string, word: string): boolean =>
   timeOptionNames.includes(option) ? /^-\d/.test(word) : option === '--demo' && demoNames.some((name) => name === word);
 
@@ -124,7 +124,7 @@ interface OptionToken {
   readonly inlineValue?: boolean | undefined;
 }
 
-/** Returns a clearer usage error than parseArgs would give, or null if the option is valid. */
+/** Returns a message for an invalid option that is clearer than the one from parseArgs, or null if it is valid. */
 function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own: OptionSpecs): string | null {
   const type = Object.hasOwn(allOptions, name) ? allOptions[name]?.type : undefined;
   if (type === undefined) return `unknown option ${sanitizeLine(rawName)}${similarOptionHint(name, own)}`;

@@ -10,7 +10,7 @@ export function createUsageError(message: string, hint?: string): AppError {
   return new AppError('configuration', message, hint);
 }
 
-/** If the error points to the general help, points it to the help of the command `name` (null for none). */
+/** Changes an error's hint from the general help to the help of the command `name`, unless `name` is null. */
 export function withCommandHelpHint(error: AppError, name: string | null): AppError {
   return error instanceof SeeHelpError && name !== null
     ? createUsageError(error.message, `see talos-tui ${name} --help`)

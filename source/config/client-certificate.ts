@@ -59,7 +59,7 @@ const algorithmByKeyType: Readonly<Record<string, { readonly id: Buffer; readonl
   rsa: { id: derSequence(derOid('2a864886f70d01010b'), encodeDer(0x05)), hash: 'sha256' },
 };
 
-/** The year has two digits until 2049. */
+/** Encodes a certificate time. The year has two digits up to 2049, and four digits after that. */
 function derTime(ms: number): Buffer {
   const text = new Date(ms).toISOString().replace(/[-:T]|\.\d+/g, '');
   return text < '2050' ? encodeDer(0x17, Buffer.from(text.slice(2))) : encodeDer(0x18, Buffer.from(text));

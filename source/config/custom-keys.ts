@@ -20,7 +20,7 @@ export const rebindableActionNames = [...new Set(defaultBindings.flatMap(({ name
 /** Escape goes back, Ctrl+C quits and Ctrl+Z suspends on every screen. */
 const reservedExitKeys: readonly string[] = ['escape', 'ctrl+c', 'ctrl+z'];
 
-/** Maps each action to the others that share one of its keys on the same screen. Null stands for a fixed key. */
+/** Maps each action to the actions that share a key with it on one screen. Null stands for a non-rebindable action. */
 function findKeyConflicts(customKeys: CustomKeysByAction): ReadonlyMap<string, ReadonlySet<string | null>> {
   const owners = new Map<string, string | null>();
   const found = new Map<string, Set<string | null>>();

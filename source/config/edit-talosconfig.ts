@@ -55,7 +55,7 @@ interface NewContextOptions {
 }
 
 /**
- * Parses a talosconfig, which may be empty. The key `contexts` is no proof, as a kubeconfig has it too.
+ * Parses a talosconfig, which may be empty. Several keys are checked, because a kubeconfig also has `contexts`.
  * @throws AppError `configuration` for any other kind of file
  */
 export function parseTalosconfigDocument(text: string, name = 'the file'): Document {

@@ -29,7 +29,7 @@ export interface TalosconfigPathOptions {
   readonly flag: string | undefined;
   readonly config: string | undefined;
   readonly configDirectory: string | undefined;
-  /** The path of the named file if the command can create it, in which case it may be missing. */
+  /** The path of an explicitly named talosconfig that the command can create. That file is allowed to be missing. */
   readonly newFile?: string | undefined;
 }
 

@@ -6,9 +6,9 @@ export interface JsonErrorDetails {
   readonly what: string;
 }
 
-/** No configuration is this deep. The limit keeps hostile files from exhausting the stack. */
+/** No real configuration is nested this deeply. The limit keeps hostile files from exhausting the stack. */
 const maxNestingDepth = 100;
-/** This includes no-break spaces from web pages. Each alternative starts differently, so there is no backtracking. */
+/** Also matches no-break spaces pasted from web pages. The alternatives start differently to avoid backtracking. */
 const whitespaceOrCommentPattern = /(?:[ \t\r\n\u00a0]+|\/\/[^\n]*|\/\*(?:[^*]|\*(?!\/))*\*\/)*/y;
 const stringPattern = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y;
 const literalPattern = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y;

@@ -42,8 +42,8 @@ function readKubeContexts(file: string): readonly KubeContext[] {
 const loopbackHostPattern = /^(?:localhost$|127\.|::1$)/;
 
 /**
- * Picks a context whose server is a machine of this cluster, or else the name that Talos would give it. kubectl rejects
- * an unknown context, so it never falls back to the current one.
+ * Picks a kubectl context whose server belongs to this cluster, or else the default name `admin@NAME`. That is safe
+ * even if no such context exists, because kubectl then fails instead of using its current context.
  * @param name - the name of the context in the talosconfig
  * @param addresses - the cluster's endpoints and nodes, as this machine reaches them
  */

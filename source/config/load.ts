@@ -24,7 +24,7 @@ export interface ConfigFile {
   readonly path: string;
   /** Relative paths in the file start at this folder. */
   readonly folder: string;
-  /** A file found in the working directory needs trust, because the user did not choose it. */
+  /** True if the file was found in the working directory. The user did not choose it, so it must be trusted first. */
   readonly fromWorkingDirectory: boolean;
   readonly text: string;
   /** The settings as they are written in the file, without defaults. */
@@ -50,7 +50,7 @@ export async function findConfigFile(places: HostEnvironment, flag: string | und
 /** Returns null if the working directory has no config.json, or if it belongs to another program. */
 export async function findWorkingDirectoryConfig(places: HostEnvironment): Promise<ConfigFile | null> {
   const path = join(places.workingDirectory, 'config.json');
-  // An unreadable file may belong to another program.
+  // A read error is ignored, because this config.json may belong to another program.
   const text = await readConfigurationFile(path, 'configuration file').catch(() => null);
   if (text === null || !hasTalosTuiSchema(text) || (await isTalosTuiCheckout(places.workingDirectory))) return null;
   return parseConfigFile(path, text, true);
@@ -108,7 +108,7 @@ async function parseConfigFile(path: string, text: string, fromWorkingDirectory:
   return { path, folder: dirname(path), fromWorkingDirectory, text, value };
 }
 
-/** These values repeat the schema's defaults for use without a config.json, as the schema is slow to load. */
+/** A copy of the schema's defaults, used when there is no config.json, because the schema is slow to load. */
 export const defaultConfigValues: Config = {
   talosctl: { path: 'talosctl', perMinor: {} },
   poll: {

@@ -7,7 +7,7 @@ import { getContextCa, parseClientCertificate, parseContextNames } from './talos
 
 /** The user's choices, and the data that a new context needs. */
 export interface ContextRenewalRequest {
-  /** The context name that the user gave, or null to use the cluster's own. */
+  /** The context name that the user gave, or null to use this cluster's existing context or the cluster name. */
   readonly named: string | null;
   /** If this is null, the old certificate's roles are used, or os:admin for a new context. */
   readonly roles: readonly string[] | null;

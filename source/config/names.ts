@@ -6,7 +6,7 @@ const maxShownValueLength = 80;
 /** Matches PEM, 40 or more base64 characters (except a plain hex digest), and a password in a URL. */
 const secretLikePattern = /-----BEGIN|(?<![\w+])(?![0-9a-f]+(?![\w+]))[\w+]{40,}|:\/\/[^/\s]*:[^/\s]*@/i;
 
-/** JSON escapes only ASCII control characters. These others would be invisible and make a value misleading. */
+/** Matches invisible characters, which could disguise a value. JSON.stringify escapes only the ASCII ones. */
 const invisibleCharacterPattern = /[\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 
 function escapeCodePoint(character: string): string {
@@ -74,8 +74,8 @@ export function checkContextName(name: string, from: string): void {
 }
 
 /**
- * Returns the name that was probably meant, or null. It may differ in style (`read_only` for readOnly) or in a few
- * letters, or be longer (`gate` for gateCommand).
+ * Returns the name that was probably meant, or null. The typed text may differ from it in style (`read_only` for
+ * readOnly) or in a few letters, or be only a part of it (`gate` for gateCommand).
  */
 export function findSimilarName(typed: string, names: readonly string[]): string | null {
   const normalized = normalizeSpelling(typed);

@@ -18,7 +18,7 @@ export interface PatchAnswerStore {
 
 /** `configPath` is the config.json in use, or null if there is none yet. */
 export function createPatchAnswerStore(places: HostEnvironment, configPath: string | null): PatchAnswerStore {
-  // The default search comes first, because only it marks the working directory's file as needing trust.
+  // Tries the default search first, because only that search marks a file in the working directory as needing trust.
   async function find(): Promise<ConfigFile | null> {
     const defaultFile = await findConfigFile(places, undefined).catch(() => null);
     return defaultFile?.path === configPath ? defaultFile : findConfigFile(places, configPath ?? undefined);

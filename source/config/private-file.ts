@@ -34,7 +34,7 @@ async function writeViaTemporaryFile(
   writeContent: FileContentWriter,
   putInPlace: (temporary: string) => Promise<void>,
 ): Promise<void> {
-  // The name is not the file's own name plus a suffix, because that could be too long.
+  // The temporary name is random, because the target's name plus a suffix could exceed the length limit.
   const temporary = join(dirname(path), `.talos-tui-${randomUUID()}`);
   const file = await open(temporary, 'wx', 0o600);
   try {

@@ -82,7 +82,7 @@ export function describeAllowedValues(schema: JsonSchemaNode): string {
   }
 }
 
-/** Further problems are only counted. */
+/** At most this many problems are described. The rest are only counted. */
 const maxReportedProblems = 20;
 
 /**

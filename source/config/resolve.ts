@@ -43,7 +43,7 @@ export function resolveJumpHost(
   const mode = chosen === 'auto' ? 'remote' : chosen;
   const rest = {
     mode,
-    // Forwarding is no fallback if the talosconfig is on the jump host, because it can be used only there.
+    // `auto` may fall back to forwarding only with a local talosconfig. One on the jump host works only there.
     ...(chosen === 'auto' && talosconfig === null && { mayForward: true as const }),
     talosctlPath,
     // If talosctl runs locally, it uses the local talosconfig.
@@ -63,8 +63,8 @@ function getContextOptions({ contexts }: Config, context: string | null): Contex
 }
 
 /**
- * Warns if config.json probably misspells a context, which would leave it unprotected. Other unknown names may belong
- * to another talosconfig.
+ * Warns of a context name in config.json that looks misspelt, because the real context would then not be read-only
+ * or marked as production. Names without a close match are ignored, as they may belong to another talosconfig.
  */
 function misspeltContextWarnings({ contexts }: Config, names: readonly string[]): readonly string[] {
   const open = names.filter((name) => !Object.hasOwn(contexts, name));
@@ -155,7 +155,7 @@ function toRemoteTalosctlPaths(
 }
 
 interface LoadedTalosconfig extends Pick<Settings, 'talosconfig' | 'searched'> {
-  /** Its `talosconfig` is set only if the talosconfig was read from the jump host. */
+  /** `jumpHost.talosconfig` is set only if the talosconfig was read from the jump host. */
   readonly jumpHost: JumpHostSettings | null;
 }
 
@@ -188,7 +188,7 @@ async function readUserTalosconfig(input: ResolveSettingsInput, config: Config):
   return { talosconfig, searched, jumpHost: jumpHost && { ...jumpHost, talosconfig: null } };
 }
 
-/** Returns null if the local talosconfig is sent to the jump host, as one from the command line always is. */
+/** Reads the talosconfig on the jump host. Returns null if a local one is used instead, e.g. with `--talosconfig`. */
 async function readRemoteTalosconfig(
   { flags, readRemote }: ResolveSettingsInput,
   config: Config,

@@ -29,7 +29,7 @@ export interface JumpHostSettings {
   readonly port: number | null;
   /** With `remote`, talosctl runs on the jump host. With `forward`, it runs locally through a tunnel. */
   readonly mode: 'remote' | 'forward';
-  /** This is set if the user chose no mode, so `forward` is used if the jump host cannot run talosctl. */
+  /** Set if the mode is `auto`. The connection may then fall back to `forward` if the jump host cannot run talosctl. */
   readonly mayForward?: true;
   /** The path of talosctl on the jump host. */
   readonly talosctlPath: string;

@@ -28,8 +28,8 @@ export function parseClientCertificate(crt: string | null): ClientCertificateInf
 }
 
 /**
- * Parses the subject's text, which has lines like "O=os:admin". `toLegacyObject` is avoided, because after it later
- * imports of Node's TLS lack `createSecureContext`, and Kubernetes cannot be reached.
+ * Parses the subject's text, which has lines like "O=os:admin". Do not use `toLegacyObject`: once it has been called,
+ * importing Node's TLS module yields no `createSecureContext`, which breaks the connection to Kubernetes.
  */
 function getSubjectOrganizations({ subject }: X509Certificate): string[] {
   const parts = subject.split(/\n| \+ (?=[\w.]+=)/);

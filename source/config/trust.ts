@@ -27,7 +27,7 @@ export const getTrustListPath = (host: HostEnvironment, { file }: TrustListFile)
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-/** A missing or unreadable list trusts nothing. */
+/** A missing or corrupt list counts as empty, so nothing is trusted. */
 async function readTrustList(
   host: HostEnvironment,
   list: TrustListFile,
@@ -108,7 +108,7 @@ export const trustConfigFile = (host: HostEnvironment, folder: string, text: str
 
 const trustedCommandsFile = { file: 'trusted-commands.json', what: 'list of trusted commands' } as const;
 
-/** SOPS decryption is trusted per file, so that a file stays allowed if the command lists other files too. */
+/** Returns the texts to trust. `sops --decrypt` gives one per file, so a file stays trusted if the file list changes. */
 function commandToTrustTexts(command: readonly string[]): readonly string[] {
   const [program, flag, ...files] = command;
   const hasFiles = files.length > 0 && !files.some((one) => one.startsWith('-'));

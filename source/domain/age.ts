@@ -5,7 +5,7 @@ import { dayMs, formatWholeUnit, hourMs, minuteMs } from './duration.ts';
  * `now` is the state's coarse clock, which lags by up to a minute.
  */
 
-/** Data that is older than this is shown as late. */
+/** Data that is older than this is shown as stale. */
 const maxFreshAgeMs = 90_000;
 
 /** The clock only advances in steps of this size, so events can be up to this far ahead of it. */
@@ -25,7 +25,7 @@ const staleAgeLabels: readonly (readonly [number, string])[] = [
   [maxFreshAgeMs, '2 min'],
 ];
 
-/** Returns the age of late data ("2 min", "5 min" … "12 h", "1 d"), or null if the data is not late. */
+/** Returns the age of stale data ("2 min", "5 min" … "12 h", "1 d"), or null if the data is fresh. */
 export function formatStaleAge(answeredAt: number | null, now: number): string | null {
   if (answeredAt === null || now - answeredAt <= maxFreshAgeMs) return null;
   const age = now - answeredAt;
@@ -53,7 +53,7 @@ export function formatUptime(bootedAt: number | null, now: number): string | nul
   return up < 10 * minuteMs ? '<10 min' : `${Math.floor(up / (10 * minuteMs)) * 10} min`;
 }
 
-/** A certificate that is valid for longer than this is not mentioned. */
+/** A certificate's expiry is mentioned only if it is fewer than this many days away. */
 const expiryWarningDays = 30;
 
 /** Returns text such as "expires in 3 days", or null if the expiry is far off or unknown. */

@@ -22,7 +22,7 @@ export function describeApiServerProblem(problem: ApiServerProblem): readonly [s
 
 export const noApiServerMessage = 'the Kubernetes API is down: no API server is serving';
 
-/** Returns true if all API servers are known not to serve. A restarting one may serve between restarts. */
+/** Returns true if every API server is stopped or not serving. One that keeps restarting may still serve at times. */
 export function isKubernetesApiDown(nodes: readonly NodeRecord[], { memberCount }: EtcdSummary): boolean {
   const problems = nodes.filter((node) => getNodeRole(node) === 'controlplane').map(getApiServerProblem);
   // With `--nodes`, there may be control planes that are not in the list.

@@ -2,7 +2,7 @@ import { talosctlLine } from './command-line.ts';
 import { getLastValue } from './loaded.ts';
 import { getNodeRole, type NodeRecord, type TalosService } from './node.ts';
 
-/** This describes a new cluster, but also applies briefly while a whole cluster boots. */
+/** This message is meant for a new cluster, but also appears briefly while all nodes of an existing one boot. */
 export const awaitingBootstrapMessage =
   'etcd has not started on any control plane: a new cluster waits for `talosctl bootstrap`';
 
@@ -15,11 +15,11 @@ export const getEtcdService = ({ facts }: NodeRecord): TalosService | undefined 
 /** Returns false if the services have not been read or do not include etcd. */
 export const isEtcdNotRunning = (node: NodeRecord): boolean => (getEtcdService(node)?.state ?? 'Running') !== 'Running';
 
-/** Without data, etcd tries to join others for 30 minutes (`EtcdJoinTimeout`) and then fails. A bootstrap is still accepted. */
+/** An etcd without data fails after trying to join for 30 minutes (`EtcdJoinTimeout`). It can still be bootstrapped. */
 export const hasGivenUpJoining = ({ state, message }: TalosService): boolean =>
   state === 'Failed' && message.includes('failed to build initial etcd cluster');
 
-/** Checks whether etcd seems to wait for a bootstrap or to join. `Preparing` also covers its image pull. */
+/** Returns true if etcd seems to be waiting for a bootstrap or to join. It may also still be pulling its image. */
 export function isEtcdWaitingToJoin(node: NodeRecord): boolean {
   const service = getEtcdService(node);
   return service !== undefined && (service.state === 'Preparing' || hasGivenUpJoining(service));

@@ -3,9 +3,9 @@ import type { NodeInventory } from './inventory.ts';
 import { getLastValue } from './loaded.ts';
 import type { NodeRecord } from './node.ts';
 
-/** Talos updates its CPU statistics every 30 s, and responses take time, so ignore smaller differences. */
+/** Clock differences below this size are ignored, because Talos refreshes the CPU sample's time only every 30 s. */
 const minClockSkewMs = 2 * minuteMs;
-/** With at least this many nodes, trust the majority: this computer's clock may be the wrong one. */
+/** With at least this many nodes, their median time is the reference, because this computer's clock may be wrong. */
 const minNodesForMajority = 3;
 
 /** Returns how far the node's clock was ahead of ours in its last CPU sample, or null if unknown. */

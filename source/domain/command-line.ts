@@ -13,7 +13,7 @@ const defaultFormatters: CommandFormatters = {
 
 let activeFormatters = defaultFormatters;
 
-/** Makes later commands target the open cluster (program/command-lines.ts). Only one is open at a time. */
+/** Makes all commands formatted from now on target the one open cluster (see program/command-lines.ts). */
 export function setCommandFormatters(formatters: CommandFormatters | null): void {
   activeFormatters = formatters ?? defaultFormatters;
 }

@@ -6,14 +6,14 @@ interface RemappableBinding {
   readonly name?: string;
   readonly keys: readonly string[];
   readonly focus: readonly string[];
-  /** If set, the action gives up a key that the user has assigned to another action, which had it first. */
+  /** If set, the action loses a default key when the user has assigned that key to another action. */
   readonly yields?: true;
 }
 
 /** Enter, Space, Tab, Escape, the arrows and similar keys cannot be remapped. */
 const isFixedKey = (key: string): boolean => key === ' ' || /^[a-z]{2,}$/.test(key);
 
-/** Returns the index of the key that the user can change, or -1. An unnamed action always keeps one key. */
+/** Returns the index of the key that a custom key replaces, or -1 if there is none. */
 function findMainKeyIndex({ name, keys }: RemappableBinding): number {
   return name === undefined && keys.some(isFixedKey) ? -1 : keys.findIndex((key) => !isFixedKey(key));
 }

@@ -134,7 +134,7 @@ export function buildDiskViews(readings: DiskReadings): readonly DiskView[] {
       const own = partitions
         ?.filter(({ path, parent }) => (parent ?? path) === disk.path)
         .toSorted((a, b) => compareNames(a.path, b.path));
-      // A whole disk is listed next to its partitions. The partitions already show its content.
+      // The entry for the whole disk is kept only if the disk has content but no partitions.
       const parts = own?.filter(({ parent, content }) => parent !== null || (own.length === 1 && content !== null));
       const health = readings.health?.find(({ id }) => id === disk.id);
       return {

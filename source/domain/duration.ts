@@ -21,10 +21,10 @@ export function formatCoarseDuration(ms: number): string {
   return ms < hourMs ? `${Math.floor(ms / minuteMs)} min` : `${Math.floor(ms / hourMs)} h`;
 }
 
-/** A real API server is down for about 50 s, and each new image must then run for 30 to 120 s. */
+/** The `image` estimate allows for about 50 s of API server downtime, plus 30 to 120 s that each new image must run. */
 const typicalDurationLabels = { reboot: '1 to 5 min', image: '1 to 3 min', setting: 'a few seconds' } as const;
 
-/** Describes how long a node takes from confirmation to verdict, based on this run's finished nodes, if any. */
+/** Describes how long one node takes from confirmation to result, based on the nodes finished in this run, if any. */
 export function describeTypicalDuration(
   durationsMs: readonly number[],
   work: keyof typeof typicalDurationLabels = 'reboot',

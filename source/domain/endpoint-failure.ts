@@ -51,8 +51,8 @@ export function explainEndpointFailure(
 }
 
 /**
- * Returns a node's failure while no endpoint works. Only an explicitly named node that is also an endpoint has failed
- * itself. The state of all other nodes is unknown.
+ * Returns the failure to show for a node while no endpoint works. A node keeps its own failure only if the user named
+ * it and it is also an endpoint. The state of all other nodes is unknown.
  */
 export function attributeNodeFailure(
   { trouble, endpoints }: { readonly trouble: Failure | null; readonly endpoints: readonly string[] },

@@ -151,7 +151,7 @@ function buildMemberView(
   };
 }
 
-/** Detects a machine that was replaced but is still listed elsewhere. etcd no longer expects it. */
+/** Detects a silent machine that etcd no longer expects, e.g. one that was replaced but is still listed as a node. */
 const hasLeftEtcd = ({ contact }: NodeRecord, { members, list }: EtcdSummary): boolean =>
   list === 'read' && members !== null && contact.failures >= failureThreshold;
 
@@ -177,7 +177,7 @@ export function buildMemberViews(
       node,
       context,
     );
-    // Two names of one machine are one member.
+    // A machine that is listed under two addresses still counts as one member.
     if (!views.has(view.key)) views.set(view.key, view);
   }
   const others = members.filter(({ id }) => !views.has(id));
@@ -231,7 +231,7 @@ export function getCorruptionScope(nodes: readonly NodeRecord[]): 'none' | 'some
   return raised.some(isClusterWideAlarm) ? 'unnamed' : 'some';
 }
 
-/** Returns true if enough members agree on a leader. Even if they are unhealthy, nothing is then lost. */
+/** Returns true if etcd has a quorum or a member sees a leader. No data is lost then, even if members are unhealthy. */
 export const isEtcdAlive = (nodes: readonly NodeRecord[], { quorum }: Pick<EtcdSummary, 'quorum'>): boolean =>
   quorum?.held === true || nodes.some((node) => (getFreshEtcdStatus(node)?.leaderId ?? null) !== null);
 
@@ -245,7 +245,7 @@ export function groupControlPlanes(nodes: readonly NodeRecord[]) {
   };
 }
 
-/** With exactly one known control plane, no other one can join it or hold old data. */
+/** If only one control plane is known, there is no other that could join it or still hold old etcd data. */
 export function hasSingleControlPlane(nodes: readonly NodeRecord[]): boolean {
   const { responding, silent } = groupControlPlanes(nodes);
   return responding.length + silent.length === 1;

@@ -34,7 +34,7 @@ function describeLostQuorum({ members, healthyVoters, list }: EtcdSummary, voter
     ({ learner, problem }) => !learner && (problem === 'leaderless' || problem === 'electing'),
   ).length;
   if (leaderless === 0 || healthyVoters !== 0) return `${healthyVoters} of ${voters} healthy, ${needed} needed`;
-  // There may be more or fewer known control planes than members.
+  // Without the member list there is no total to show, as the known control planes may not match the members.
   if (list !== 'read') return `${leaderless} running without a leader, member list unknown`;
   return `${leaderless} of ${voters} running, ${leaderless < needed ? `${needed} needed` : 'but no leader'}`;
 }

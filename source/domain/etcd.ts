@@ -71,7 +71,10 @@ export interface EtcdSummary {
 export const hasEtcdPartition = (volumes: readonly VolumeStatus[]): boolean =>
   volumes.some(({ name, path }) => name === 'ETCD' && path !== null);
 
-/** Deletes the data of etcd on a machine, and keeps its configuration. Without an ETCD partition, all of EPHEMERAL is deleted. */
+/**
+ * Returns the talosctl arguments that wipe etcd's data but keep the machine config. Without an ETCD partition, they
+ * wipe all of EPHEMERAL.
+ */
 export const wipeEtcdCommand = (hasPartition: boolean): readonly string[] => [
   ...['reset', '--graceful=false', '--reboot'],
   `--system-labels-to-wipe=${hasPartition ? 'ETCD' : 'EPHEMERAL'}`,
@@ -99,7 +102,7 @@ export function findEtcdMemberId(node: NodeRecord, members: readonly EtcdMember[
   const addresses = [toCanonicalHost(node.address), ...node.announced.addresses];
   const byAddress = members?.find(({ hosts }) => hosts.some((host) => addresses.includes(toCanonicalHost(host))));
   if (byAddress) return byAddress.id;
-  // If the node's known addresses match no member, a member with the same name is its replacement.
+  // If the node's addresses are known but match no member, a member with its name is a replacement machine.
   if (node.announced.addresses.length > 0) return null;
   const byName = (members ?? []).filter((member) => hostname !== null && member.hostname === hostname);
   return byName.length === 1 ? (byName[0]?.id ?? null) : null;
@@ -174,9 +177,9 @@ const getMemberKey = (node: NodeRecord, listed: readonly EtcdMember[] | null): s
   findEtcdMemberId(node, listed) ?? node.address;
 
 /**
- * Returns the member list. If it cannot be read, the members that report themselves are used, but only if every control
- * plane did, since too few members would make the quorum too small. Without a leader, etcd never lists its members, so
- * silent control planes then count as members.
+ * Returns the member list. If it cannot be read, it is built from the members' own reports, but only if every control
+ * plane reported, since a missing member would understate the quorum. Without a leader, etcd never lists its members,
+ * so silent control planes then count as members too.
  */
 function resolveMembers(
   listed: readonly EtcdMember[] | null,
@@ -191,7 +194,7 @@ function resolveMembers(
     if (!status && !isLeaderless) return null;
     if (!status && getNodeRole(node) === null) continue;
     const id = getMemberKey(node, null);
-    // Two names of one machine are one member.
+    // A machine that is listed under two addresses still counts as one member.
     if (!members.has(id)) {
       members.set(id, {
         id,
@@ -228,7 +231,7 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
     isPending: nodes.some(isAwaitingFirstStatus),
     list: getMemberListState(nodes, listed),
   };
-  // This only happens if the user named the nodes, so that those of other members are not read.
+  // A member has no known node only if the user named the nodes and left that one out.
   const isPartial = members?.some((member) => !nodesByMember.has(member.id)) ?? true;
   // If no member reports at all, it is unknown whether etcd has lost its quorum.
   if (!members || notAllowed || unknown.isPending || isPartial || statuses.length === 0) return unknown;
@@ -269,7 +272,7 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   };
 }
 
-/** Returns true if a member has named a leader since others fell silent. Earlier reports prove nothing. */
+/** Returns true if a member has reported a leader after the others fell silent. Earlier reports prove nothing. */
 function hasCurrentLeader(nodes: readonly NodeRecord[]): boolean {
   const silentSince = nodes
     .filter(({ contact, facts }) => contact.failures > 0 && getLastValue(facts.machineStatus) !== null)
@@ -292,7 +295,7 @@ export function describeTooFewRead({ members, quorum, readVoters }: EtcdSummary)
   return `only ${readVoters} of ${voters} etcd members could be read`;
 }
 
-/** Prefers the error of a control plane that otherwise responds over the reason why none responds. */
+/** Prefers the etcd error of a responding control plane to the connection error of a silent one. */
 function findStatusError(nodes: readonly NodeRecord[]): Failure | null {
   if (isAwaitingBootstrap(nodes)) {
     return { kind: 'unavailable', message: awaitingBootstrapMessage, hint: formatBootstrapHint() };

@@ -22,8 +22,8 @@ export interface FileSystem extends Omit<Mount, 'place'> {
 }
 
 /**
- * At 85 % the kubelet evicts pods (evictionHard) unless it can remove unused images. Image collection also starts at 85
- * %, or at 75 % in Talos 1.15 (imageGCHighThresholdPercent), but that alone needs no action.
+ * At 85 % the kubelet evicts pods (evictionHard), unless it can remove unused images. Removing images needs no action.
+ * It starts at 85 % too, or at 75 % in Talos 1.15 (imageGCHighThresholdPercent).
  */
 const usedPercentThresholds = { filling: 85, full: 95 } as const;
 
@@ -51,8 +51,8 @@ const sortVarFirst = (mountPoints: readonly string[]): readonly string[] =>
   mountPoints.toSorted((a, b) => Number(b === '/var') - Number(a === '/var'));
 
 /**
- * Lists each file system once, since a machine with many pods mounts the same few hundreds of times. Those that need
- * action come first, then those on a disk, then the rest, each group with the fullest first.
+ * Lists each file system once, although pods may mount it hundreds of times. Those that need action come first, then
+ * those on a disk, then the rest, each group with the fullest first.
  */
 export function listFileSystems(mounts: readonly Mount[]): readonly FileSystem[] {
   const groups = Map.groupBy(mounts, ({ device, totalBytes, availableBytes }) =>

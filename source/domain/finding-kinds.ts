@@ -3,13 +3,13 @@ import type { Health } from './health.ts';
 /** Defines how a kind of finding affects health, plans and runs. `npm run docs` copies it to docs/dev/findings.md. */
 export interface FindingKindRules<Name extends string = string> {
   /**
-   * The worst health that this problem can give the cluster. `apart` changes only the doctor's exit code, and `notice`
-   * is never a problem.
+   * The worst health that this problem can give the cluster. With `apart`, only the doctor's exit code changes. With
+   * `notice`, the finding never counts as a problem.
    */
   readonly health: Exclude<Health, 'healthy'> | 'apart' | 'notice';
   /**
-   * With `guard`, a dedicated check decides, e.g. from what remains without the node. `block` blocks an upgrade, but
-   * other plans only warn, because a reboot or a reset may be the fix.
+   * The effect on a plan that takes a node down. `guard` leaves the decision to a dedicated check. `block` blocks an
+   * upgrade, but only warns in other plans, because a reboot or a reset may be the fix.
    */
   readonly beforeDown: 'guard' | 'block' | 'warn' | 'ignore';
   /** `wait` delays verifying the node while it has the finding. `stop` stops the run if the finding is new. */
@@ -20,7 +20,7 @@ export interface FindingKindRules<Name extends string = string> {
   readonly causes?: readonly Name[];
   /** The mildest transition in which the finding is normal. Booting includes joining etcd and restarting the kubelet. */
   readonly normalWhile?: 'reconfigured' | 'joining' | 'booting';
-  /** Clusters often live with this problem for long, so it is listed last unless it causes others. */
+  /** Clusters often run with this problem for a long time, so it is listed last unless it causes others. */
   readonly isLasting?: true;
 }
 
@@ -157,7 +157,7 @@ const rulesByName = {
     normalWhile: 'booting',
   }),
   mtu: noticeKind,
-  // No rule finds these three any more. The names are still valid in config.json.
+  // No check produces these three any more. They stay because config.json may still name them.
   dhcp: noticeKind,
   flannel: noticeKind,
   'load-balancer': noticeKind,

@@ -34,7 +34,7 @@ export type PastChange = AuditedOperation & {
   readonly end: 'succeeded' | 'failed' | 'unknown';
   /** The node's address, or null if the change concerns no single node. */
   readonly node: string | null;
-  /** The machine's node ID and its cluster's key. Both are null in old lines, and if they were unknown. */
+  /** The machine's node ID and its cluster's key. They are null in old audit lines, or if unknown at the time. */
   readonly machine: string | null;
   readonly clusterKey: string | null;
   /** Whether the machine restarts. If `waits` is true, the command only succeeds once it is back. */
@@ -184,7 +184,7 @@ export interface ClusterSelector {
   readonly names: readonly string[];
 }
 
-/** A line without a key belongs to the next cluster that logged under its name, or else to the name's current owner. */
+/** A line without a cluster key gets the key of the next line with the same cluster name, or is matched by name. */
 function filterClusterLines(lines: readonly AuditLine[], { clusterKey, names }: ClusterSelector): readonly AuditLine[] {
   const nextKey = new Map<string, string>();
   const isOwn = (line: AuditLine): boolean => {
@@ -214,7 +214,7 @@ export function listPastChanges(lines: readonly AuditLine[], cluster: ClusterSel
   return changes;
 }
 
-/** The finder accepts a machine's listed address or any other address that it has. */
+/** Returns a function that finds a machine by its listed address or by any other address that it has. */
 export function createMachineFinder(nodes: readonly NodeRecord[]): (address: string) => NodeRecord | undefined {
   const others = nodes.flatMap((node) => node.announced.addresses.map((one) => [toCanonicalHost(one), node] as const));
   const byOther = new Map(others);
@@ -223,9 +223,9 @@ export function createMachineFinder(nodes: readonly NodeRecord[]): (address: str
 }
 
 /**
- * Returns the changes that still concern the cluster, each with its machine's current address. It drops changes to a
- * machine whose address now belongs to another, and old lines about an unlisted address, which may come from another
- * cluster of the same name.
+ * Returns the changes that still concern the cluster, each with its machine's current address. A change is dropped if
+ * its address now belongs to a different machine. So is an old one without a cluster key whose address is not listed,
+ * as it may come from another cluster of the same name.
  */
 export function mapChangesToNodes(changes: readonly PastChange[], nodes: readonly NodeRecord[]): readonly PastChange[] {
   const findMachine = createMachineFinder(nodes);

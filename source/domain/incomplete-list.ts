@@ -42,8 +42,8 @@ export function explainIncompleteList(
 }
 
 /**
- * Explains why workers may be missing unnoticed: discovery is off or lists only control planes, and Kubernetes is
- * unreadable. This can be normal, so it interrupts no screen. A lack of workers is ignored if no node responds.
+ * Explains why workers could be missing from the list: discovery is off or lists only control planes, and Kubernetes is
+ * unreadable. This can be normal, so it is no alert. A lack of workers is ignored if no node responds.
  */
 export function explainUncertainList(
   nodes: readonly NodeRecord[],

@@ -87,7 +87,7 @@ export interface NextBootVersion {
   readonly state: 'did not boot' | 'installed' | 'either' | 'default unknown';
 }
 
-/** Only the first boot should have started the new version. A later one shows that the default works. */
+/** Checks that the machine has booted exactly once since the upgrade. A second boot shows that the default works. */
 function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: UnbootedUpgrade): boolean {
   return first !== undefined && second === undefined && first - at < (hasFailed ? hourMs : 24 * hourMs);
 }

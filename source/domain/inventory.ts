@@ -99,7 +99,7 @@ export function buildAddressHints(nodes: readonly NodeRecord[], lists: Membershi
   };
 }
 
-/** Large clusters may have hundreds of named nodes in a few networks. */
+/** A few hosts are enough, because even hundreds of named nodes are in only a few networks. */
 const maxNearbyHosts = 32;
 
 const isReachable = ({ contact, sources }: NodeRecord): boolean =>
@@ -179,7 +179,7 @@ function hasLeftCluster(
 
 const listSources: readonly NodeSource[] = ['members', 'etcd', 'kubernetes'];
 
-/** The Node object of a machine that left discovery may stay forever. */
+/** Kubernetes entries only match rows that came from Kubernetes, as a Node object can outlive its machine. */
 function canMatchNode(node: NodeRecord | undefined, { source }: ListedMachine): boolean {
   return source !== 'kubernetes' || (node?.sources.includes('kubernetes') ?? false);
 }
@@ -188,7 +188,7 @@ function isNamedByUser({ sources }: NodeRecord): boolean {
   return sources.includes('configuration') || sources.includes('talosconfig');
 }
 
-/** Nodes that the user named stay even if they are an alias of a machine, since a virtual IP can move. */
+/** Drops extra rows for the same machine. Rows that the user named always stay, since a virtual IP can move. */
 function withoutAliases(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
   const named = nodes.filter(isNamedByUser).map(({ facts }) => getLastValue(facts.identity));
   const seen = new Set(named);
@@ -201,7 +201,7 @@ function withoutAliases(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
   });
 }
 
-/** A node that is only listed and has not reported its identity may be an alias of another machine. */
+/** A node that the user did not name, and that has not reported its identity, may be an alias of another machine. */
 function isUnidentified(node: NodeRecord): boolean {
   return !isNamedByUser(node) && getLastValue(node.facts.identity) === null;
 }
@@ -214,7 +214,7 @@ function dedupeByAddress(nodes: readonly NodeRecord[]): readonly NodeRecord[] {
 
 /** Finds the rows of a listed machine by any of its names, without scanning all rows. */
 interface NodeIndex {
-  /** The indexes are sorted, and the first row represents the machine. */
+  /** Returns the row indexes in ascending order. The first row represents the machine. */
   find(listed: ListedMachine): readonly number[];
   put(node: NodeRecord, index: number): void;
 }

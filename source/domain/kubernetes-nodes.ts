@@ -24,8 +24,8 @@ export function getKubernetesName(node: NodeRecord): string | null {
 }
 
 /**
- * Builds the merge patch that cordons or uncordons a Node. It removes the annotations with which Talos and talosctl
- * 1.15 mark their own cordons, since a leftover one would make them lift somebody else's next cordon.
+ * Builds the merge patch that cordons or uncordons a Node. It also removes the annotations that mark a cordon by Talos
+ * or talosctl 1.15, since a leftover one would make them lift the next cordon that somebody else sets.
  */
 export const buildCordonPatch = (isCordoned: boolean): object => ({
   // In a merge patch, null removes a field.
@@ -65,8 +65,8 @@ export function listKubernetesOnlyNodes({
 }
 
 /**
- * Returns true if discovery is off or lists only some machines. Otherwise, a Node that only Kubernetes has belongs to a
- * machine that left, since the object stays until somebody deletes it.
+ * Returns true if discovery is off or lists only some machines. If discovery is complete, a Node that only Kubernetes
+ * lists belongs to a machine that has left, since Node objects stay until somebody deletes them.
  */
 export function isDiscoveryPartial(lists: MembershipLists): boolean {
   return (lists.members ?? []).length === 0 || listKubernetesOnlyNodes(lists).some(({ ready }) => ready);

@@ -100,7 +100,7 @@ export interface EtcdStatus {
 
 /** CPU seconds since boot, from `get cpustat`. Talos refreshes them every 30 s and increments `version`. */
 export interface CpuSample {
-  /** The kernel's own counters in /proc/stat have none. */
+  /** This is missing for a sample that was read from the kernel's own counters in /proc/stat. */
   readonly version?: number;
   readonly busySeconds: number;
   /** The time of the sample in epoch milliseconds by the node's clock, or null if it is not reported. */
@@ -268,7 +268,7 @@ export function createNodeRecord(address: string, sources: readonly NodeSource[]
 /** An unresponsive node is reported only as such, because its last readings may be outdated. */
 export const isUnresponsive = ({ contact }: NodeRecord): boolean => contact.failures >= failureThreshold;
 
-/** An example is Talos in Docker. */
+/** Returns true if Talos runs in a container, e.g. in Docker. */
 export function isContainerNode(node: NodeRecord): boolean {
   return getLastValue(node.facts.version)?.platform === 'container';
 }

@@ -28,9 +28,9 @@ const isSharedLink = (link: string, platform: string | null): boolean =>
   link === 'lo' || (link === 'external' && platform === 'azure');
 
 /**
- * Returns the addresses that stay with a machine whatever happens to the others: `host`, where it responds now, if that
- * is one, or else its kubelet's, which are never a virtual IP. A virtual IP has no network of its own
- * (192.168.1.100/32), but neither have the addresses of some clouds.
+ * Returns the addresses that cannot move to another machine: `host` (where it responds now) if that is stable, or else
+ * the kubelet's addresses, which are never a virtual IP. A /32 address such as 192.168.1.100/32 may be a virtual IP,
+ * but some clouds assign such addresses too.
  * @param listed - the result of `get addresses`
  * @param kubeletAddresses - the result of `get nodeips`
  */

@@ -25,7 +25,7 @@ export function isNonNodeEndpoint(
   );
 }
 
-/** Each endpoint that does not respond costs a few seconds. */
+/** The number is limited because each endpoint that does not respond costs a few seconds. */
 const maxFallbackEndpoints = 2;
 
 /**

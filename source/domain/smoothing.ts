@@ -1,6 +1,6 @@
 import type { MemoryUsage } from './node.ts';
 
-/** Smaller changes, in percentage points, are noise and would make the display flicker constantly. */
+/** Changes below this many percentage points are not shown, because they would make the display flicker. */
 const minVisibleChangePercent = 3;
 
 /** Keeps the shown percentage until the value has changed enough. Null means unknown. */

@@ -22,7 +22,7 @@ const formatFileTimestamp = (at: number): string => new Date(at).toISOString().r
 const formatBackupPrefix = ({ name }: SnapshotOwner, at: number): string =>
   `etcd-${name}-${formatFileTimestamp(at).replace(/\.\d+/, '')}`;
 
-/** These changes save a snapshot first. The reason in its name distinguishes it from the user's own snapshots. */
+/** A snapshot is saved before these changes. Its file name includes the reason, to tell it from the user's snapshots. */
 export type PreChangeSnapshotReason = 'replace' | 'wipe';
 
 /**

@@ -23,7 +23,7 @@ function splitAtRestore<T extends DatedSnapshot>(all: readonly T[]): readonly [r
 
 const compareByTime = (one: DatedSnapshot, other: DatedSnapshot): number => one.at - other.at;
 
-/** The date of a snapshot from the future is meaningless, so its revision decides its position. */
+/** Snapshots dated in the future are placed by their revision, because their dates cannot be trusted. */
 function insertByRevision<T extends DatedSnapshot>(past: readonly T[], future: readonly T[]): readonly T[] {
   return future.reduce((all, one) => {
     const index = all.findLastIndex(({ revision }) => revision > 0 && revision < one.revision);
@@ -48,8 +48,8 @@ export interface OutdatedSnapshots {
 }
 
 /**
- * Finds what to delete once `newest` is verified. If the revision went back, etcd was restored or is new and perhaps
- * empty, so the last good snapshots must not be replaced by its own.
+ * Finds what to delete once `newest` is verified. A drop in revision means that etcd was restored or recreated and may
+ * be empty, so snapshots from before the drop are never deleted in favour of later ones.
  * @param newest - the snapshot just saved; it is not in `others` and always stays, whatever its date
  * @param keep - the number of snapshots to retain, including `newest`
  */

@@ -25,7 +25,7 @@ export function formatConfigNewCommand(role: string, controlPlane: string | null
 /** This talos-tui command creates a talosconfig from the cluster's secrets. */
 export const formatTalosconfigCommand = (): string => talosTuiLine('talosconfig');
 
-/** This is the only option left once the certificate has expired. */
+/** Once the client certificate has expired, a new talosconfig can be created only from the cluster's secrets. */
 export const expiredTalosconfigRemedy = (): string =>
   `create a new talosconfig from the cluster’s secrets: ${formatTalosconfigCommand()}`;
 

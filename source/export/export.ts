@@ -8,7 +8,7 @@ import { createOpener, type ExportedLines, type OpenerOptions, type ProgramKind,
 
 const formatLineCount = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
 
-/** A problem includes a remedy. A failed save leaves no incomplete file behind. */
+/** The result is a success message, or an error message with a remedy. A failed save leaves no incomplete file. */
 type SaveResult = { readonly sentence: string } | { readonly problem: string };
 
 /**
@@ -48,7 +48,7 @@ async function isFolder(path: string): Promise<boolean> {
 }
 
 /**
- * Copies the text to the terminal's clipboard and to copied.txt in the state folder, which works everywhere.
+ * Copies the text to the terminal's clipboard and, as a fallback, to copied.txt in the state folder.
  * @returns a sentence that says which of the two succeeded
  */
 async function copyText(

@@ -1,4 +1,4 @@
-// This file starts the user's pager and editor, which share our terminal. talosctl/ starts all other programs.
+// This file starts the user's pager and editor, which share our terminal. All other programs are started in talosctl/.
 import { spawn } from 'node:child_process';
 
 export type ProgramExit =
@@ -20,7 +20,7 @@ export type StartProgram = (
   environment: Readonly<Record<string, string | undefined>>,
 ) => ForegroundProgram;
 
-/** This must be shorter than the 1 s that the shutdown allows the screen. */
+/** This delay must be below 1 s, which is how long talos-tui waits for the screen to close when it quits. */
 const forceKillDelayMs = 500;
 
 /** The program runs in our process group, so that Ctrl+Z and the shell's `fg` apply to both processes. */

@@ -104,7 +104,7 @@ export interface PatchFolder {
   readonly path: string;
   readonly secrets: FolderSecretsFile;
   readonly patches: readonly PatchFile[];
-  /** This is set if a patch cannot be read or has an unknown target, so that no configuration is complete. */
+  /** This is set if a patch cannot be read or its nodes are unknown. No node's configuration is then complete. */
   readonly lost: FolderFileError | null;
   readonly mistakes: readonly FolderFileError[];
   readonly written: ClusterValues;

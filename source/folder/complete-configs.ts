@@ -42,7 +42,7 @@ const installerImageFields = [
 ];
 const kubeletImageFields = [mainDocumentField('machine', 'kubelet', 'image'), documentField('KubeletConfig', 'image')];
 
-/** A running version has no field of its own, so the fields of the image that sets it are used. */
+/** A difference in a running version has no configuration field, so it is located at the image that sets that version. */
 function getDifferenceFields({ kind, name, path: steps }: ConfigDifference): readonly FieldReference[] {
   if (kind === 'running') return steps[0] === 'Kubernetes' ? kubeletImageFields : installerImageFields;
   return [{ kind, name, path: steps.map((step) => (typeof step === 'string' ? step : (step.index ?? -1))) }];
@@ -94,7 +94,7 @@ export interface FolderEntries {
 export const formatFolderError = ({ file, line, reason }: FolderFileError): string =>
   `${file}${line === null ? '' : `, line ${line}`}: ${reason}`;
 
-/** This names no key, because CLI commands print it too. */
+/** This remedy mentions no keyboard shortcut, because CLI commands print it too. */
 export const correctFileRemedy = 'Correct it there.';
 
 /** Says how to retry once a cause outside the folder is fixed. It suits both the UI and CLI commands. */
@@ -139,13 +139,13 @@ const mainDocumentId = { kind: 'v1alpha1', name: null } as const;
 /** Besides `machine`, the main document or a patch for it may have these keys. SOPS adds the last one. */
 const otherMainDocumentKeys = ['version', 'debug', 'persist', 'cluster', '$patch', 'sops'];
 
-/** Kubernetes documents have other API versions. Helm values may have a `cluster` key too, but among other keys. */
+/** Tells Talos documents from Kubernetes ones (other API versions) and Helm values (`cluster` among unrelated keys). */
 export const isTalosDocument = ({ value }: ConfigurationDocument): boolean =>
   value.apiVersion === 'v1alpha1' ||
   'machine' in value ||
   ('cluster' in value && Object.keys(value).every((name) => otherMainDocumentKeys.includes(name)));
 
-/** Marks a complete configuration with an invalid machine type as broken. Unrelated files may have that field too. */
+/** Marks a file with an invalid `machine.type` as broken, but only if it otherwise looks like a Talos configuration. */
 function checkMachineType(file: FileReadResult): FileReadResult {
   if (!isParsedFile(file) || getConfigurationFacts(file.documents).role !== null) return file;
   const [type, version, cluster] = [['machine', 'type'], ['version'], ['cluster']].map((path) =>
@@ -216,8 +216,8 @@ function canPatchApply(target: PatchTarget | null, { file, hostname, role, addre
 }
 
 /**
- * Patches next to complete configurations get merged, e.g. with `talosctl apply-config --config-patch`. So a file that
- * lacks their values is only a part of its node's configuration.
+ * Patches next to complete configurations are assumed to be merged in, e.g. by `talosctl apply-config --config-patch`.
+ * A configuration that lacks their values is therefore marked as partial.
  * @param isFor - tests whether a patch is for an entry's node; returns undefined if that is unknown
  */
 export function withAdjacentPatches(

@@ -90,7 +90,7 @@ async function readClusterInfo(
   };
 }
 
-/** Yields the configuration of each node that responds, endpoint first. A load balancer only leads to other nodes. */
+/** Yields the configuration of each node that responds, trying the endpoint itself first. It may be a load balancer. */
 async function* readNodeConfigurations(client: TalosClient, nodes: readonly string[], via: RequestOptions) {
   const itself = toCanonicalHost(via.endpoint);
   for (const node of new Set([itself, ...nodes])) {

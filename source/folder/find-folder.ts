@@ -44,7 +44,7 @@ async function findSingleClusterFolder(level: string, hasConfigs: ConfigFolderTe
 
 /**
  * Searches for a folder of machine configurations, from this folder upwards.
- * @param hasConfigs - tests a folder. A searched folder may be a large repository's root, so only its own files count.
+ * @param hasConfigs - tests a folder; `levels` is 1 for `from` and its parents, which may hold a large repository
  */
 export async function findConfigFolder(from: string, hasConfigs: ConfigFolderTest): Promise<string | null> {
   for (const level of await listFoldersUpToRepoRoot(from)) {

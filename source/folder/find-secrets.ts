@@ -14,7 +14,7 @@ const toUnencryptedText = (value: unknown): string | null =>
 const isControlPlaneConfig = ({ documents }: ParsedFile): boolean =>
   getConfigurationFacts(documents).role === 'controlplane';
 
-/** A complete control plane configuration has all of the cluster's secrets, but one made for display has no keys. */
+/** Only a control plane configuration with the CA key has the cluster's secrets. A redacted copy has no keys. */
 const hasCaKey = ({ documents }: ParsedFile): boolean =>
   Boolean(getDocumentValue(documents, 'v1alpha1', 'machine', 'ca', 'key'));
 

@@ -97,7 +97,7 @@ export function getGenConfigInputs({
   return { ...values, clusterName: values.clusterName, endpoint: values.endpoint, kubernetesVersion };
 }
 
-/** The folder's own values take precedence, so that an upgraded node shows up as a difference. */
+/** The folder's values override the reported ones, so that a node upgraded since then shows up as a difference. */
 export function withFolderValues(
   reported: GenConfigInputs | { readonly missing: string },
   { clusterName, endpoint, talosVersion, kubernetesVersion }: ClusterValues,

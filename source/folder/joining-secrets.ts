@@ -41,7 +41,7 @@ export function fillBundlePlaceholders(bundle: SecretsBundle): string | null {
 export const fillSecretsPlaceholders = (text: string): string | null =>
   fillBundlePlaceholders(parse(text) as SecretsBundle);
 
-/** Each of these lists fields of `cluster` and the document kinds that hold them since Talos 1.14. */
+/** Each of these settings objects lists fields of `cluster`, and the document kinds that hold them since Talos 1.14. */
 const identitySettings = { fields: ['id', 'secret'], kinds: ['DiscoveryIdentityConfig'] };
 const encryptionSettings = {
   fields: ['secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
@@ -97,7 +97,7 @@ export function withClusterSecrets(generated: string, running: string, hasPlaceh
   const parts = [
     identitySettings,
     ...(getDocumentValue(own, 'v1alpha1', 'machine', 'type') === 'worker' ? [] : [encryptionSettings]),
-    // talosctl enables discovery, which is invalid without a cluster ID.
+    // A cluster without an ID keeps its own discovery settings, because talosctl enables discovery, which needs an ID.
     ...(getConfiguredClusterId(theirs) ? [] : [discoverySettings]),
   ];
   const [fields, kinds] = [parts.flatMap((part) => part.fields), parts.flatMap((part) => part.kinds)];

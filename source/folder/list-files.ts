@@ -7,7 +7,7 @@ import type { LineFinder } from '../talosctl/parse/configuration-documents.ts';
 import { explainError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
-/** These limits are far above any real configuration folder. They keep a wrong path from being read for minutes. */
+/** These limits are far above any real configuration folder, and stop a wrong path from causing a very long scan. */
 const folderLimits = { entries: 10_000, files: 2000, levels: 6 } as const;
 
 export interface ListedFile {

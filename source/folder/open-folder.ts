@@ -61,7 +61,7 @@ export interface ConfigFolder {
   read(cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading>;
   /** Forces the next read to render everything again, because the output may depend on more than the folder's files. */
   again(): void;
-  /** Returns where values are defined in the folder as of the last read, or null if only a program knows. */
+  /** Returns a locator for where values are defined, as of the last read. It is null if a command generates the values. */
   written(): FolderSourceLocator | null;
   /**
    * Writes the values that the folder lacks into a new file, and returns it (null if there is nothing to write).
@@ -124,7 +124,7 @@ async function hasConfigurations(
 
 /** Returns true if the folder, whatever its name, has patches directly in it or in patches/. */
 async function hasLoosePatches(folder: string, readFiles: FileReader, signal: AbortSignal): Promise<boolean> {
-  // Such a folder is only a part of its parent folder.
+  // A folder in or named patches/ or nodes/ does not count, because it belongs to the configuration folder above it.
   if (/[\\/](?:patches|nodes)(?:[\\/][^\\/]+)?$/.test(folder)) return false;
   const list = await listFiles(folder, yamlFilePattern, signal, 2).catch(() => null);
   const near = list && 'files' in list ? list.files.filter(({ file }) => /^(?:patches[\\/])?[^\\/]+$/.test(file)) : [];

@@ -131,7 +131,7 @@ export type SecretsResult =
     }
   | DecryptionFailure;
 
-/** Names every encrypted file. The user must allow each first, because a file decides which key servers SOPS calls. */
+/** Returns a sops command with all encrypted files. The user must allow it, as a file can name the key servers to call. */
 export function buildSopsCommand({ secrets, patches }: PatchFolder): readonly string[] {
   const files = [secrets, ...patches].filter(({ documents }) => hasSopsMetadata(documents));
   return files.length === 0 ? [] : ['sops', '--decrypt', ...new Set(files.map(({ file }) => file))];

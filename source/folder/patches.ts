@@ -41,7 +41,7 @@ export function parsePatchTarget(file: string): PatchTarget | null | undefined {
   return targetByFileName[first] ?? null;
 }
 
-/** A patch next to complete configurations may have any name. Returns null if the name suggests no target. */
+/** Guesses the target of a freely named patch from its file name. Returns null if the name suggests none. */
 export function guessPatchTarget(file: string): PatchTarget | null {
   const [, controlPlane, worker] = /(?:(control-?plane)|(worker))[^\\/]*$/i.exec(file) ?? [];
   return parsePatchTarget(file) ?? (controlPlane ? 'controlplane' : worker ? 'worker' : null);

@@ -52,7 +52,7 @@ async function runTalosctl(
 
 /**
  * Decrypts the folder's secrets only for as long as `use` runs.
- * @param selectPatches - picks the patches that are also used
+ * @param selectPatches - picks the patches to decrypt and pass to `use`
  * @throws AppError if the folder has no secrets or SOPS cannot decrypt them
  */
 async function withDecryptedFolder<T>(

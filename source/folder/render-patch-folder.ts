@@ -80,7 +80,7 @@ function collectSecretStrings(value: unknown): readonly string[] {
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(collectSecretStrings) : [];
 }
 
-/** These settings come from `cluster.yaml` rather than a patch. The endpoint is also a name in certificates. */
+/** Maps settings to the `cluster.yaml` field that sets them. `sans` maps to the endpoint, which certificates include. */
 const valuesFieldBySetting: Partial<Record<ToolSetting, keyof ClusterValues>> = {
   clusterName: 'clusterName',
   endpoint: 'endpoint',
@@ -132,7 +132,7 @@ function buildPartialConfig(
 const findPatchBlocker = (folder: PatchFolder, own: readonly PatchFile[]): PartialReadReason | undefined =>
   findUnreadablePatch(folder, own) ?? own.find(({ closed }) => closed)?.closed;
 
-/** While any patch's nodes are only guessed, no node is known to match the folder. */
+/** While the nodes of any patch are only guessed, no node can be reported as matching the folder. */
 function findGuessedPatchBlocker({ assignments }: PatchFolder): PartialReadReason | null {
   const guess = assignments?.patches.find(isGuessedAssignment);
   if (!guess) return null;
@@ -254,11 +254,11 @@ export async function renderPatchFolder(
   const used = 'documents' in secrets ? secrets : await extractClusterSecrets(running, tools, signal);
   const render = used && !('missing' in given) ? createConfigRenderer(folder, used, given, tools, signal) : null;
 
-  // Secrets that the folder never had are not reported as missing.
+  // A folder without a secrets file is not reported as locked.
   const locked = folder.secrets.isAbsent ? null : closed;
   const uncertainty = locked ?? findGuessedPatchBlocker(folder);
 
-  /** If talosctl refuses a patch, the others are compared without it. */
+  /** If talosctl refuses one patch, the node is compared with the remaining patches only. */
   async function renderComplete({ own, its, role, toPartial }: NodeRenderJob): Promise<NodeRenderResult> {
     const fail = (problem: string): NodeRenderResult => {
       const reason = folder.secrets.isAbsent && render ? { reason: problem, next: correctFileRemedy } : closed;

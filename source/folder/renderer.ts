@@ -64,7 +64,7 @@ interface CachedTask<T> {
 export interface Renderer {
   /** The output is cached in memory. */
   render(request: RenderRequest, signal: AbortSignal): Promise<RenderOutcome>;
-  /** Caches a task that runs several programs or renders all nodes at once. */
+  /** Runs a task once per key and caches its result. Use it for several programs, or to render all nodes at once. */
   keep<T>(task: CachedTask<T>, signal: AbortSignal): Promise<T>;
   /** Returns true if the task with this key has finished or is running. */
   knows(key: string): boolean;
@@ -74,7 +74,7 @@ export interface Renderer {
   forget(): void;
 }
 
-/** Each render runs in its own process. */
+/** Renders are limited, because each one starts a process. */
 const maxParallelRenders = 2;
 
 export function createRenderer(run: ProgramRunner): Renderer {
@@ -169,7 +169,7 @@ function parseUnknownField(stderr: string): string | null {
 }
 
 /**
- * Returns the first line of the program's error, since the others follow from it, with secrets removed.
+ * Returns the first line of the program's error, without secrets. Later lines are usually consequences of the first.
  * @param secrets - strings to remove even if they do not look like secrets
  */
 function extractSafeErrorLine(stderr: string, secrets: readonly string[] = []): string | null {

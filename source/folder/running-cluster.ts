@@ -35,7 +35,7 @@ export const getShortNodeName = ({ hostname, address }: RunningNode): string =>
 export const hasRunningNodeName = ({ hostname, address }: RunningNode, name: string): boolean =>
   name === address || (hostname !== null && [getShortHostname(hostname), hostname].includes(name.toLowerCase()));
 
-/** `talosctl gen config` needs these besides secrets and patches, because its defaults are for a new cluster. */
+/** `talosctl gen config` needs these values besides secrets and patches, because its defaults only suit a new cluster. */
 export interface GenConfigInputs {
   readonly clusterName: string;
   readonly endpoint: string;

@@ -41,7 +41,7 @@ export const missingKeyFailure = {
   next: 'Give SOPS the key, e.g. with SOPS_AGE_KEY_FILE, and start talos-tui again.',
 };
 
-/** Without the key, SOPS and the programs that use it print a long list of what they tried. */
+/** Matches the long list of attempts that SOPS, or a program that uses it, prints when the key is missing. */
 export const isMissingKeyError = (stderr: string): boolean =>
   /0 successful groups required|(?:error getting|failed to get) (?:the )?data key|no identity matched/i.test(stderr);
 

@@ -7,8 +7,8 @@ import { AppError } from '../text/errors.ts';
 import { decryptOrThrow } from './sops.ts';
 
 /**
- * Reads the Talos CA and its key, all that a new talosconfig needs, from the cluster's secrets or a control plane's
- * configuration. Nothing is written to disk.
+ * Reads the Talos CA and its key from the cluster's secrets or a control plane's configuration. They are enough to
+ * create a new talosconfig. Nothing is written to disk.
  * @throws AppError if the file cannot be read or decrypted, or has no such CA
  */
 export async function readTalosAuthority(

@@ -22,7 +22,7 @@ function replaceVersion(line: string, { from, to }: VersionUpdate): string | nul
   return old.test(line) && !line.includes('@sha256:') ? line.replace(old, to) : null;
 }
 
-/** The capture group makes `split` keep the line endings, so each line is followed by its own. */
+/** The capture group makes `split` keep the line endings: its result alternates between lines and endings. */
 const lineEndPattern = /(\r\n|\n|\r)/;
 
 /** Reads each file once. A file that is not UTF-8 is treated as empty, because editing it would lose bytes. */

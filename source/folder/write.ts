@@ -20,7 +20,7 @@ export async function findUncommittedFiles(
 ): Promise<readonly string[]> {
   const uncommittedFiles: string[] = [];
   for (const { path: file, before } of changes) {
-    // `git status` would miss links to elsewhere, other repositories, and whatever its settings hide.
+    // `git status` is not used, as it misses symlink targets, other repositories and files hidden by settings.
     const args = ['cat-file', '--filters', `HEAD:./${path.basename(file)}`];
     const folder = path.dirname(file);
     const { exitCode, stdout } = await run({ file: 'git', arguments: args, folder, timeoutMs: gitTimeoutMs, signal });
@@ -35,7 +35,7 @@ async function overwriteFile(file: string, text: string): Promise<void> {
   const { mode, uid, gid } = await stat(real);
   await replaceFileAtomically(real, async (handle) => {
     await handle.writeFile(text);
-    // This keeps the file's owner under sudo. Other users may not be allowed to change it, so failure is ignored.
+    // This keeps the file's owner under sudo. Without root, chown may be refused, so a failure is ignored.
     await handle.chown(uid, gid).catch(() => {});
     await handle.chmod(mode & 0o777);
   });

@@ -20,7 +20,7 @@ import {
   createFrameReader,
 } from './step-scripts.ts';
 
-/** Retries continue for as long as the step's result can still be retrieved. */
+/** Retries have no limit: they continue as long as the step's result may still be on the jump host. */
 const retryDelayMs = 3000;
 const maxCleanupAttempts = 5;
 /** The supervisor passes the step's input on this descriptor. */
@@ -33,8 +33,8 @@ const printError = (text: string): void => void writeSync(2, `${text}\n`);
 type RemoteStep = Extract<JumpStepRequest, { mode: 'remote' }>;
 
 /**
- * Uses the connection of a running talos-tui, or else a separate login. A refused login means that a password is
- * needed, and more attempts could lock the account, so it then waits for a talos-tui connection.
+ * Uses the connection of a running talos-tui, or a separate login if there is none. After a refused login, it only
+ * waits for a talos-tui connection: a password is needed, and more attempts could lock the account.
  */
 function createJumpHostAccess(sshTarget: SshTarget) {
   let isRefused = false;
@@ -53,7 +53,7 @@ function createJumpHostAccess(sshTarget: SshTarget) {
 
 type JumpHostAccess = ReturnType<typeof createJumpHostAccess>;
 
-/** Retries until the step has definitely started, which happens only once. Returns false if it cannot start. */
+/** Retries until the step has definitely started; a retry never starts it twice. Returns false if it cannot start. */
 async function startRemoteStep(
   access: JumpHostAccess,
   { step, program, arguments: args, talosconfig, hasInput }: RemoteStep,

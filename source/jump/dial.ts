@@ -8,7 +8,7 @@ import { buildTunnelArgs, type SshTarget } from './jump-host.ts';
 const maxStderrLength = 1024;
 
 /**
- * Returns a connection from the jump host to this address at once. If connecting fails, the stream emits an error.
+ * Returns a stream to this address via the jump host, without waiting. If connecting fails, the stream emits an error.
  * @param to - "host:port", with an IPv6 address in brackets
  */
 export function dialViaJumpHost(sshTarget: SshTarget, to: string): Duplex {
@@ -40,7 +40,7 @@ export function dialViaJumpHost(sshTarget: SshTarget, to: string): Duplex {
     if (code === 0) stream.push(null);
     else fail(stderrTail.trim().split('\n').at(-1) || 'ssh has exited');
   });
-  // Whoever uses the connection sees the error in its own request. If nobody does, the error does not matter.
+  // A request that uses the connection gets the error itself. On an unused connection, it can be ignored.
   stream.on('error', () => {});
   return stream;
 }

@@ -15,7 +15,7 @@ export interface SshTarget {
   readonly controlPath: string;
   /** If true, only the shared connection is used, because a separate login was refused. */
   readonly isOnlyShared?: boolean;
-  /** Options that undo the user's settings for a tunnel; see `findSshOverrides`. */
+  /** These options undo tunnel-only settings in the user's ssh configuration; see `findSshOverrides`. */
   readonly overrides?: readonly string[];
 }
 
@@ -45,14 +45,17 @@ const destinationArguments = ({ destination, port }: SshTarget['host']): readonl
   destination,
 ];
 
-/** What a Host for tunnels may set, as `ssh -G` prints it, and the option that undoes it. With them, no command of ours would run. */
+/**
+ * These settings of a tunnel-only ssh Host would keep our commands from running. Each entry pairs the setting, as `ssh
+ * -G` prints it, with the option that undoes it.
+ */
 const tunnelSettings = [
   [/^sessiontype (?!default$)/m, 'SessionType=default'],
   [/^stdinnull yes$/m, 'StdinNull=no'],
   [/^forkafterauthentication yes$/m, 'ForkAfterAuthentication=no'],
 ] as const;
 
-/** `ssh -G` connects to nothing, but it runs the user's `Match exec` commands. In ms. */
+/** `ssh -G` connects to nothing, but needs a timeout because it runs the user's `Match exec` commands. */
 const configurationTimeoutMs = 5000;
 
 /** OpenSSH before 8.7 rejects these options, so each is passed only if the user's configuration needs it. */
@@ -62,7 +65,7 @@ export function findSshOverrides(host: SshTarget['host']): readonly string[] {
     stdio: ['ignore', 'pipe', 'ignore'],
     timeout: configurationTimeoutMs,
   });
-  // A missing ssh has no output, and is reported by the first connection.
+  // If ssh is not installed, there is no output. The first connection attempt reports that problem.
   return tunnelSettings.filter(([pattern]) => pattern.test(stdout ?? '')).map(([, option]) => option);
 }
 
@@ -109,7 +112,7 @@ export function buildForwardOnlyArgs(
   ];
 }
 
-/** The order `exit` ends the background connection at once, and `stop` ends it when nobody uses it any more. */
+/** `exit` ends the background connection at once, while `stop` ends it when nobody uses it any more. */
 export function buildControlArgs({ host, controlPath }: SshTarget, order: 'exit' | 'stop'): readonly string[] {
   return [...toOptionArguments([`ControlPath=${controlPath}`]), '-O', order, ...destinationArguments(host)];
 }
@@ -156,7 +159,10 @@ export const getControlSocketPath = (folder: string): string => path.join(folder
 
 const isOwnedByUser = (folder: string): boolean => lstatSync(folder).uid === process.getuid?.();
 
-/** Returns this socket, or else that of another talos-tui of this user to the same host, or null if neither exists. */
+/**
+ * Returns `own` if that socket exists. If not, returns the socket of this user's other talos-tui that is connected to
+ * the same host, or null.
+ */
 export function findLiveControlSocket(own: string): string | null {
   if (existsSync(own)) return own;
   const folder = path.dirname(own);

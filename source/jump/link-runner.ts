@@ -14,8 +14,8 @@ import { runRemoteCommand } from './session.ts';
 /** This code always means that ssh itself failed, because remote programs never exit with it (scripts.ts). */
 const sshFailureExitCode = 255;
 /**
- * An SSH server allows 10 sessions per connection (MaxSessions): our keeper script, these calls and streams, and one
- * for a step or a file. Further streams use their own connections.
+ * An SSH server allows 10 sessions per connection (MaxSessions). We use one for the folder keeper script, four for
+ * calls, four for streams, and one for a step or a file. Any more streams open their own connections.
  */
 const maxConcurrentCalls = 4;
 const maxSharedStreams = 4;
@@ -66,8 +66,8 @@ const isShortStream = ([name, ...args]: readonly string[]): boolean =>
   name === 'version' || (name === 'logs' && !args.includes('-f'));
 
 /**
- * Streams use the shared connection up to its limit, and then their own. A login that is refused because it needs a
- * password is not retried, because that could lock the account.
+ * Streams use the shared connection up to its limit; beyond that, each opens its own. A login that is refused because
+ * it needs a password is not retried, as that could lock the account.
  */
 function createStreamFollower(
   inner: TalosctlRunner,
@@ -147,7 +147,7 @@ export function withFileTransfer(runner: TalosctlRunner, link: SshLink): Talosct
     return failure ? { ...response, stdout, exitCode: null, failure } : { ...response, stdout };
   }
 
-  /** This handles output that must not be stored locally. It is briefly kept in the private remote folder. */
+  /** Fetches output that must not be stored locally. The output is briefly kept in the private remote folder. */
   async function runAndFetchText({ file: _, ...call }: RunnerCall): Promise<CallResult> {
     const remotePath = newRemotePath();
     const response = await runner.run(withRemotePath(call, privateFileArgument, remotePath));

@@ -22,7 +22,7 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
   readonly folder: string;
   /**
    * Connects for the first time, and resolves to `up` or `lost`.
-   * @param isInteractive - ssh may prompt on the terminal, which nothing else uses until then
+   * @param isInteractive - ssh may prompt on the terminal, which nothing else uses until this call resolves
    */
   open(isInteractive: boolean): Promise<LinkState>;
   /** Resolves to `up` once connected, to the failure if the user must act, or to null if the signal aborts. */
@@ -40,7 +40,7 @@ const retryDelaysSeconds = [1, 2, 4, 8, 15, 30] as const;
 const pingIntervalMs = 15_000;
 const pingTimeoutMs = 10_000;
 
-/** The result for a caller that waits for the connection; null while it must keep waiting. */
+/** Returns the result for a caller that waits for the connection, or null while it must keep waiting. */
 function getWaitResult(state: LinkState): 'up' | Failure | null {
   if (state.kind === 'up') return 'up';
   return state.kind === 'lost' && state.retryInSeconds === null ? state.failure : null;

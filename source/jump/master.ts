@@ -35,7 +35,7 @@ const maxStderrLength = 8192;
 
 /**
  * @param folder - our private folder on the jump host
- * @param isInteractive - ssh may use the terminal for prompts and messages; nothing else uses it until then
+ * @param isInteractive - ssh may prompt and print on the terminal, which nothing else uses while it connects
  */
 export function startSshMaster(
   sshTarget: SshTarget,
@@ -45,13 +45,13 @@ export function startSshMaster(
 ): SshMaster {
   const ssh = spawn('ssh', [...buildMasterArgs(sshTarget, isInteractive), buildKeeperCommand(folder)], {
     stdio: ['pipe', 'pipe', 'pipe'],
-    // In its own session, ssh cannot prompt and does not receive Ctrl+C.
+    // A detached ssh has no terminal, so it cannot prompt and does not receive Ctrl+C.
     detached: !isInteractive,
   });
   let sshOutput = '';
   let line = '';
   let isConnected = false;
-  /** This is true once our remote script runs. Until then, the last line comes from another program. */
+  /** This is true once our remote script runs. Before that, any output comes from another program. */
   let hasStarted = false;
   let last = '';
   ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
@@ -90,7 +90,7 @@ export function startSshMaster(
       const ended = new Promise<void>((resolve) => ssh.once('exit', () => resolve()));
       ssh.stdin.end();
       await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, cleanupTimeoutMs).unref())]);
-      // A running step may still be using the connection, and ssh exits after that step.
+      // A running step may still use the connection, so ssh is left to exit by itself after that step.
       ssh.stdout.destroy();
       ssh.stderr.destroy();
       ssh.unref();

@@ -15,7 +15,7 @@ import {
 import type { RemoteWorker, RemoteWorkerPool } from './workers.ts';
 
 const sshFailureExitCode = 255;
-/** A remote program has one second to exit. This timeout also allows time for the response to arrive. */
+/** An interrupted remote program gets one second to exit. The rest is time for the response to arrive. */
 const interruptTimeoutMs = 3000;
 
 const cancelledStreamEnd: StreamResult = { stderr: '', exitCode: null, durationMs: 0, failure: cancelledFailure };

@@ -1,7 +1,7 @@
 import { buildScriptCommand, readLinesScript, talosctlEnvExports } from './scripts.ts';
 
 /**
- * A mutating step runs on the jump host, which may not have Node.js, in its own session. Its output and exit code go to
+ * A mutating step runs in its own session on the jump host, which may not have Node.js. Its output and exit code go to
  * this private folder. The folder is named after the step, so repeated requests start it only once.
  */
 
@@ -51,7 +51,7 @@ else
   sh -c "$s" sh "$d" "$t" "$@" >/dev/null 2>&1 </dev/null &
 fi`;
 
-/** @param program - the remote talosctl; `args` must name the talosconfig as `talosconfigOf(step)` */
+/** @param program - the remote talosctl; `args` must name the talosconfig as `getStepTalosconfigPath(step)` */
 export const buildStartStepCommand = (step: string, program: string, args: readonly string[]): string =>
   buildScriptCommand(startStepScript, [getStepFolder(step), program, ...args]);
 
@@ -107,7 +107,10 @@ for i in 1 2 3 4 5; do
 done
 kill -KILL "$p"`;
 
-/** The command kills the program, and its children if it has its own process group, but not its supervisor. */
+/**
+ * The command kills the program but not its supervisor. If the program has its own process group, its children are
+ * killed too.
+ */
 export const buildStopStepCommand = (step: string): string => buildScriptCommand(stopStepScript, [getStepFolder(step)]);
 
 export const buildCleanupStepCommand = (step: string): string =>

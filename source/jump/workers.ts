@@ -140,7 +140,7 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
 }
 
 export interface RemoteWorkerPool {
-  /** Resolves to a free session, or the first to become free, or null if the signal aborts first. */
+  /** Resolves to a free session, waiting for one if necessary. Resolves to null if the signal aborts first. */
   take(signal: AbortSignal): Promise<RemoteWorker | SessionFailure | null>;
   /** Returns the session to the pool once the caller's program has ended. */
   giveBack(worker: RemoteWorker): void;
@@ -158,7 +158,7 @@ const loginTimeoutMs = 60_000;
 
 /**
  * @param open - starts a session that runs `workerCommand`
- * @param maxOpenSessions - at most this many stay open; there are more only while all are in use
+ * @param maxOpenSessions - how many sessions are kept open; extra ones are closed as soon as they are idle
  */
 export function createWorkerPool(
   open: () => ChildProcessWithoutNullStreams,

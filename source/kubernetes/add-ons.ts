@@ -41,7 +41,7 @@ const persistentVolumeSchema = z.object({
   spec: z.object({ csi: z.object({ driver: textSchema }).nullish() }).nullish(),
 });
 
-/** A driver does not need a CSIDriver object, so the volumes are also read. */
+/** A CSI driver can work without a CSIDriver object, so driver names are also collected from the volumes. */
 async function readCsiDrivers(read: ResourceReader): Promise<readonly CsiDriver[]> {
   const [declared, volumes] = await Promise.all([
     read('storage.k8s.io/v1', 'csidrivers', z.object({ metadata: metadataSchema })),
@@ -139,7 +139,7 @@ async function readUpgraders(read: ResourceReader): Promise<readonly UpgradeCont
   return upgraders.flat(2);
 }
 
-/** Returns null if the cluster does not serve the group. If it serves only other versions, the first is used. */
+/** Returns null if the cluster lacks the API group. If it lacks only this version, the first served one is used. */
 function resolveApiPath(api: string, groups: VersionsByApiGroup): string | null {
   const [group = '', version] = api.split('/');
   if (version === undefined) return `/api/${api}`;

@@ -16,7 +16,7 @@ export type { ApiRequestOptions, Dialer } from './requests.ts';
 
 export interface KubernetesClient {
   readonly connection: ApiConnection;
-  /** Returns the server's clock at its last response, in ms since the epoch, or local time if it has sent none. */
+  /** Returns the time of the server's last response by its own clock (ms since the epoch), or local time if unknown. */
   readonly now: () => number;
   /**
    * Sends a GET and returns the parsed JSON, or null for status 410 (an expired page of a list).

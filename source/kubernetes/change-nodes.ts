@@ -27,7 +27,7 @@ export function listNodes(kubeconfig: string, limits: ApiRequestOptions): Promis
   return withKubernetesClient(kubeconfig, limits, (api) => readResourceList(api, nodesListRequest));
 }
 
-/** Node names follow RFC 1123. With an empty name or only dots, the path would refer to all Nodes. */
+/** Node names follow RFC 1123. A name that is empty or only dots would make the URL refer to all Nodes. */
 const nodeNamePattern = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 
 /**

@@ -6,7 +6,7 @@ import type { ApiConnection } from './kubeconfig.ts';
 
 const maxServerMessageLength = 200;
 
-/** A server may echo the token, even with invisible characters inside it, so it is redacted after sanitising. */
+/** A server may echo the token with invisible characters in it, so the text is sanitised before redacting. */
 function sanitizeAndRedactToken({ token }: ApiConnection, text: string): string {
   const line = sanitizeLine(text);
   return sanitizeMessage(token === null ? line : line.replaceAll(token, '…'));

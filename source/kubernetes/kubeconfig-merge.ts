@@ -33,7 +33,7 @@ const conflictingFieldsByKind: Readonly<Record<EntryPlan['kind'], readonly strin
 
 const emptyKubeconfigYaml = 'apiVersion: v1\nkind: Config\nclusters: []\nusers: []\ncontexts: []\n';
 
-/** Preserves the file's style. The library has one default for indenting lists, but two styles are common. */
+/** Detects the file's style so that it can be kept. Lists may be indented or not, and both styles are common. */
 function detectYamlStyle(text: string): ToStringOptions {
   if (text.trimStart().startsWith('{')) {
     // A JSON file stays JSON.
@@ -90,7 +90,7 @@ function writeEntry(document: Document, entry: EntryPlan, values: KubeconfigFiel
     return;
   }
   const content = existingEntry.get(kind, true);
-  // Any other entry is replaced entirely, because another cluster's settings do not apply to this one.
+  // An entry that is not renewed is replaced entirely, as it may hold another cluster's settings.
   if (change === 'renewed' && isMap(content)) renewEntry(content, kind, values);
   else existingEntry.set(kind, document.createNode(values));
 }
@@ -101,7 +101,7 @@ function getUntouchedContent(content: ReturnType<typeof readKubeconfigContent>, 
     list.filter(({ name }) => name !== entry.name || entry.change === 'unchanged');
   return {
     ...content,
-    // These fields are ignored because an empty file gains them.
+    // These fields are left out of the comparison, because the merge adds them to an empty file.
     apiVersion: undefined,
     kind: undefined,
     'current-context': undefined,

@@ -6,7 +6,7 @@ import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { readKubeconfig } from './kubeconfig.ts';
 
-/** Only `offered` may be shown to the user. The entries contain secrets. */
+/** Only `offered` may be shown to the user. The other fields contain secrets. */
 export interface ClusterKubeconfig {
   readonly offered: AdminKubeconfigInfo;
   readonly cluster: KubeconfigFields;

@@ -36,7 +36,7 @@ const userSchema = z.object({
   'client-certificate-data': z.base64().nullish(),
   'client-key-data': z.base64().nullish(),
   token: z.string().nullish(),
-  // These fields are only read to explain why they are not supported.
+  // These login methods are not supported. They are only read so that the error can say so.
   exec: z.unknown().optional(),
   'auth-provider': z.unknown().optional(),
 });

@@ -66,7 +66,7 @@ const containerStatusesSchema = nullableListSchema(
   }),
 );
 
-/** Reports containers that are waiting, not ready or restarted. Events only explain a waiting pod for the first hour. */
+/** Reports containers that are waiting, not ready or restarted. Events are not enough, as they expire in an hour. */
 export const podWarningsSchema = z
   .object({
     metadata: z.object({

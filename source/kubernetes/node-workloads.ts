@@ -87,7 +87,7 @@ const daemonSetsListRequest = {
 /**
  * Lists the DaemonSet pods and static pods of a node.
  * @param node - the node's name in Kubernetes
- * @param expected - the NAMESPACE/NAME of DaemonSets; one with no pod on the node may have been deleted
+ * @param expected - the NAMESPACE/NAME of DaemonSets; those without a pod here are checked for having been deleted
  * @throws AppError with a remedy and without secrets
  */
 export function listWorkloads(

@@ -24,7 +24,7 @@ interface ListRequest<T extends z.ZodType> {
   readonly item: T;
 }
 
-/** A pod takes up to 20 kB, and a page is parsed in one go. */
+/** Pages are kept small, because a pod's JSON can be 20 kB and each page is parsed in one go. */
 const itemsPerPage = 250;
 
 /** This allows 250,000 items, which is more than any cluster has, and stops a server whose list never ends. */
@@ -109,7 +109,7 @@ export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptio
       readResourceList(api, nodesListRequest),
       readResourceList(api, podsListRequest),
       readResourceList(api, budgetsListRequest),
-      // If the lists arrive, the API server is responding, so a failure here only makes the storage unknown.
+      // Discovery may fail without failing the report. The state of the storage is then unknown.
       discoverApiGroups(api).catch(toDiscoveryFailure),
     ]);
     const core = { nodes: nodeItems, pods: running, budgets: budgetItems, now: api.now() };

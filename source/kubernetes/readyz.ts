@@ -12,15 +12,15 @@ import { getTunnelFactory } from './requests.ts';
 /** Every Talos API server's certificate has this name, whatever its address (secrets/kubernetes_cert_sans.go). */
 const tlsServerName = 'kubernetes';
 
-/** The list of all checks is about 2,000 characters long. */
+/** This is ample, because a response that lists all checks is only about 2,000 characters long. */
 const maxResponseLength = 64 * 1024;
 
 interface ReadyzLimits extends ApiRequestOptions {
-  /** This is a shorter timeout for establishing the connection. */
+  /** This timeout covers only establishing the connection, and is shorter than `timeoutMs`. */
   readonly connectMs?: number;
 }
 
-/** `openApi` is not used, because it goes to the cluster endpoint, which responds as long as any API server does. */
+/** Targets one API server. The usual client goes to the cluster endpoint, which responds as long as any server does. */
 function createReadyzRequest(
   connection: ApiConnection,
   serverUrl: URL,
@@ -41,7 +41,7 @@ function createReadyzRequest(
       ...(tunnel ? { socket: tunnel() } : { host: getBareHostname(serverUrl), port: getUrlPort(serverUrl) }),
       servername: tlsServerName,
       secureContext: tls.context,
-      // Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the check.
+      // Without this, NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the certificate check.
       rejectUnauthorized: true,
     });
   return https.request({ ...options, createConnection });

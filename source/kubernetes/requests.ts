@@ -27,12 +27,12 @@ export interface ApiRequestOptions {
 export function getTunnelFactory(connection: ApiConnection, dial: Dialer | undefined): (() => Duplex) | null {
   const { url, tls } = connection;
   if (dial) return () => dial(`${url.hostname}:${getUrlPort(url)}`);
-  // Without TLS, a proxy would see the token.
+  // A proxy is only used with TLS, because it could read the token in plain HTTP.
   const proxy = tls && (connection.proxy ?? getProxyFromEnvironment(url, process.env));
   return proxy && (() => openApiTunnel(connection, proxy));
 }
 
-/** Further requests wait for a free connection. */
+/** Requests beyond this limit wait for a free connection. */
 const maxConnections = 3;
 
 function createAgent(connection: ApiConnection, { dial, signal }: ApiRequestOptions): http.Agent {
@@ -43,7 +43,7 @@ function createAgent(connection: ApiConnection, { dial, signal }: ApiRequestOpti
     ? new https.Agent({
         ...pool,
         secureContext: tls.context,
-        // Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the check.
+        // Without this, NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the certificate check.
         rejectUnauthorized: true,
         ...(tls.serverName === null ? {} : { servername: tls.serverName }),
       })
@@ -64,7 +64,7 @@ function createAgent(connection: ApiConnection, { dial, signal }: ApiRequestOpti
   return agent;
 }
 
-/** A timeout is needed because a machine that is off never responds, instead of refusing the connection. */
+/** A machine that is off does not refuse the connection but stays silent, so a timeout is needed. */
 const connectTimeoutMs = 5000;
 
 function sendRequest(url: URL, options: http.RequestOptions, body?: string): Promise<http.IncomingMessage> {

@@ -102,7 +102,7 @@ export const nodeSchema = z
     }),
   );
 
-/** The kubelet, the CNI and node-problem-detector set these conditions. Others may be good when true. */
+/** These conditions of the kubelet, the CNI and node-problem-detector mean a problem when true. Others may not. */
 const problemConditionPattern =
   /^(?:(?:Disk|Memory|PID)Pressure|NetworkUnavailable|KernelDeadlock|ReadonlyFilesystem)$/;
 
@@ -140,7 +140,7 @@ export const ownerReferencesSchema = nullableListSchema(
 /** The kubelet marks the mirror pod of a static pod with this (`kubetypes.ConfigMirrorAnnotationKey`). */
 const mirrorPodAnnotation = 'kubernetes.io/config.mirror';
 
-/** A pod may take this long to stop unless it specifies otherwise. */
+/** A pod gets this much time to stop, unless it sets its own grace period. */
 const defaultGraceSeconds = 30;
 
 const requirementsSchema = nullableListSchema(

@@ -33,8 +33,8 @@ export function getStatusCauseMessage(
 }
 
 /**
- * Only the message shows that an admission webhook or policy denied the request, because they choose the code and
- * reason themselves (k8s.io/apiserver, pkg/admission/plugin).
+ * Detects a denial by an admission webhook or policy from the message alone, because these choose their own status code
+ * and reason (k8s.io/apiserver, pkg/admission/plugin).
  */
 export const isAdmissionDenial = (text: string): boolean =>
   /^admission webhook "[^"]*" denied the request|ValidatingAdmissionPolicy '.*denied request: /.test(

@@ -54,7 +54,7 @@ export async function discoverApiGroups(api: KubernetesClient): Promise<ApiDisco
     );
     return { groups: new Map(groups) };
   } catch (error) {
-    // A proxy may forward only some paths. The lists themselves then show what is installed.
+    // A proxy may not forward /apis. In that case, requesting each list directly shows what is installed.
     if (isAppErrorOfKind(error, 'unimplemented')) return { groups: null };
     if (isAppErrorOfKind(error, 'permission', 'parse', 'other', 'output-limit')) return toDiscoveryFailure(error);
     throw error;
@@ -86,7 +86,7 @@ async function readSystemObjects(
   }
 }
 
-/** Returns null if only the system's CRDs are left. */
+/** Returns null if the system has none of its identifying objects, i.e. only its CRDs are left. */
 async function readStorageSystem(system: StorageSystem, sources: ObjectReaders): Promise<StorageReading | null> {
   const read = (isMarker: boolean) =>
     Promise.all(

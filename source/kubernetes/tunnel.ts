@@ -8,7 +8,7 @@ import { createApiError } from './failures.ts';
 import type { ApiConnection } from './kubeconfig.ts';
 import { getBareHostname, getUrlPort } from './proxy.ts';
 
-/** Reads exactly this many bytes. Nothing follows the proxy's response, because in TLS the client speaks first. */
+/** Reads exactly `count` bytes. No server data can follow the proxy's response, as in TLS the client speaks first. */
 type ByteReader = (count: number) => Promise<Buffer>;
 
 /** Requests a connection to the server from the proxy. Returns the reason for a failure, or null on success. */
@@ -78,7 +78,7 @@ function connectToProxy(proxy: URL): Socket {
   });
 }
 
-/** The kind is always `no-route`, as this says nothing about the API server. The proxy's password is omitted. */
+/** The kind is always `no-route`, as a proxy failure says nothing about the API server. The password is omitted. */
 function createProxyError(connection: ApiConnection, proxy: URL, reason: string): AppError {
   const hint =
     connection.proxy === null

@@ -110,7 +110,7 @@ export async function resolveClusterSetup(
       ? await resolveRealCluster(options, places, handOver, null)
       : // The simulator is imported lazily, because a real cluster does not need it.
         await (await import('./practice/practice-setup.ts')).createPracticeSetup(options, demo, places);
-  // The output of CLI commands also mentions keys of the live view.
+  // Key bindings are set for CLI commands too, because their output mentions keys of the live view.
   setCustomKeys(setup.settings.keys);
   if (demo !== null) configureCommandLines(null);
   return setup;
@@ -128,7 +128,7 @@ async function resolveNodeAddresses(
   return resolveNodeAddresses({ settings, transport, remembered });
 }
 
-/** @param origin - the program's startup options, if another context is being opened now */
+/** @param origin - the options that the program started with; null unless another context is being opened */
 async function resolveRealCluster(
   options: ProgramOptions,
   places: HostEnvironment,

@@ -20,7 +20,7 @@ const withFlags = (words: ShellWords, flags: readonly FlagEntry[]): ShellWords =
 /** Another talos-tui process needs these flags to open the same cluster. */
 let talosTuiFlags: readonly FlagEntry[] = [];
 
-/** `trust --folder` may have no value, so that flag stays last. */
+/** In `trust --folder`, the flag may have no value. It then stays last, so that no other flag is taken as its value. */
 function formatTalosTuiCommand(words: ShellWords): string {
   const isBare = words.at(-1) === '--folder';
   const named = withFlags(isBare ? words.slice(0, -1) : words, talosTuiFlags);
@@ -33,7 +33,7 @@ const formatKubectlCommand = (context: string, words: ShellWords): string =>
 /** Prefers the original file, because the copy on a jump host is deleted when the program exits. */
 const getPermanentTalosconfig = ({ talosconfig, jump }: TalosctlIdentity): string => jump?.sentFrom ?? talosconfig;
 
-/** Returns null for a talosconfig on the jump host, which only config.json can name; the flag takes local files. */
+/** Returns null for a talosconfig on the jump host, because --talosconfig only accepts local files. */
 const getLocalTalosconfig = (identity: TalosctlIdentity): string | null =>
   identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined ? null : getPermanentTalosconfig(identity);
 
@@ -142,7 +142,7 @@ export function configureCommandLines(cluster: CommandLineContext | null): void 
     context,
     endpoints,
   ];
-  // An address behind a jump host may belong to a different machine on the local network.
+  // Behind a jump host, addresses are not compared, as the same address may be another machine locally.
   const addresses = identity.jump ? [] : [...listed, ...nodes];
   let kubeContext: string | undefined;
   setCommandFormatters({

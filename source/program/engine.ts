@@ -91,7 +91,7 @@ export function clusterStateFromSettings(settings: Settings, remembered: Remembe
   });
 }
 
-/** Rereads a talosconfig that was replaced at run time, since talosctl uses its new certificate from then on anyway. */
+/** Rereads a talosconfig that was replaced while we run, because talosctl already uses its new certificate. */
 async function reloadTalosconfig(
   store: ClusterStore,
   feed: ClusterFeed,
@@ -134,7 +134,7 @@ function openLogs(
   return { log, archive, logTail };
 }
 
-/** A similar round-trip time does not count as an update. */
+/** Returns true if the link stayed up and its round-trip time barely changed, so no update is needed. */
 function isLinkStateSimilar(before: LinkState | undefined, now: LinkState): boolean {
   if (before?.kind !== 'up' || now.kind !== 'up') return false;
   const [previous = null, roundTrip] = [before.roundTripMs, now.roundTripMs];
@@ -155,7 +155,7 @@ function syncJumpHostState(store: ClusterStore, { getState, subscribe, sshTarget
 /** This is imported lazily, because TLS and HTTP are not needed earlier. */
 const importKubernetesReader = () => import('../kubernetes/read-kubernetes.ts');
 
-/** Storage is only read once Kubernetes has responded, so even a snapshot can afford this timeout. */
+/** Storage is only read once Kubernetes has responded, so this timeout is acceptable even for a one-time report. */
 const storageTimeoutMs = 10_000;
 
 /** Storage is read with the kubeconfig of a request that Kubernetes has just responded to. */
@@ -168,7 +168,7 @@ function openStorageWatch(store: ClusterStore, { transport, settings, showsHealt
   };
   const requestReadyz: ReturnType<typeof createReadyzChecker> = async (kubeconfig, ...rest) => {
     const response = await createReadyzChecker(transport)(kubeconfig, ...rest);
-    // If the user has named the nodes, the Node objects are never listed.
+    // Storage is normally read after listing the Node objects, but that is skipped if the user named the nodes.
     if (settings.nodesFrom === 'configuration' && response.kind === 'serving') readStorage(kubeconfig);
     return response;
   };
@@ -189,7 +189,10 @@ function createKubeconfigReader(
   };
 }
 
-/** An API server that has lost etcd takes 2 s to report it. Behind a firewall, a snapshot waits for the full timeout. */
+/**
+ * An API server that has lost etcd takes 2 s to say so. A one-time report gets a shorter timeout, because behind a
+ * firewall it has to wait for all of it.
+ */
 const readyzTimeoutsMs = { usual: 8000, snapshot: 3000 };
 
 interface EngineOptions {
@@ -203,7 +206,7 @@ interface EngineOptions {
   readonly beforeKubernetes: () => Promise<void>;
   /** This is false for a single snapshot, in which everything is read only once. */
   readonly keepUpdated: boolean;
-  /** If true, storage is read, and with `keepUpdated` the API servers are checked even if nothing suggests a problem. */
+  /** If true, storage is read. With `keepUpdated`, the API servers are also checked, even with no sign of a problem. */
   readonly showsHealth?: boolean;
   /** If true, storage is read even without `showsHealth`. */
   readonly readsStorage?: boolean;

@@ -44,7 +44,7 @@ export function prefetchCalls(runner: TalosctlRunner, calls: readonly [RunnerCal
   const responses = calls.map((call) => {
     const abort = new AbortController();
     const response = runner.run({ ...call, signal: abort.signal });
-    // A rejected call is forgotten, because it will be rejected again when it is really made.
+    // A failed prefetch is dropped. The real call then runs again and reports the error itself.
     response.catch(() => started.delete(getCallKey(call)));
     started.set(getCallKey(call), { answer: response, abort });
     return response;
@@ -70,7 +70,7 @@ export interface StartupPrefetch {
   readonly machineStatus: Promise<CallResult>;
 }
 
-/** Starts the first talosctl calls while the rest of the program loads, which takes longer. */
+/** Starts the first talosctl calls early, so that they run while the rest of the program is still loading. */
 export async function prefetchStartupCalls(transport: Transport, settings: Settings): Promise<StartupPrefetch> {
   const calls = listStartupCalls(settings);
   const { runner, firstAnswer } = prefetchCalls(transport.open(settings.talosctlPath), calls);

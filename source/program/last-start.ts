@@ -26,7 +26,7 @@ export interface SavedStart extends Omit<LastStart, 'remembered'> {
   readonly sources: ConfigFileStamps;
 }
 
-/** A start whose key hashes to the same file replaces the earlier one. */
+/** Start keys are hashed into this many cache files. On a collision, the newer entry replaces the older one. */
 const maxCacheFiles = 64;
 const maxFileBytes = 200_000;
 /** Together with the flags, these variables decide which configuration is read. */

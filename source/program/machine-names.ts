@@ -28,8 +28,8 @@ export interface NameLookupContext {
 }
 
 /**
- * An endpoint may be a tunnel or load balancer, which cannot be addressed as a node. Known nodes are therefore queried
- * through it too.
+ * Lists the [endpoint, node] pairs to try. An endpoint may be a tunnel or load balancer rather than a node, so known
+ * nodes are also queried through the first endpoint.
  */
 function listEndpointNodePairs({ settings, remembered }: NameLookupContext): readonly (readonly [string, string])[] {
   const { endpoints, nodes, talosconfig } = settings;
@@ -88,7 +88,7 @@ function buildNodeRecords(lists: MembershipLists, { endpoints }: Settings): read
   return ids.flatMap((id) => byId[id] ?? []);
 }
 
-/** A machine that is off may be in no list. Its old address is used only if no other machine has it now. */
+/** Looks up the address from the last start, as a machine that is off may be unlisted. It is used only if still free. */
 function findCachedAddress(name: string, remembered: RememberedNodes, machines: readonly NodeRecord[]): string | null {
   const matches = Object.entries(remembered)
     .map(([address, one]) => ({ ...createNodeRecord(address, []), announced: { ...one, addresses: [] } }))

@@ -29,7 +29,7 @@ import { openPodReports } from './tabs/pod-reports.ts';
 import { openTimeline } from './timeline/timeline.ts';
 import type { UpgradeServices } from './upgrade/upgrade.ts';
 
-/** In these conditions, a node's configuration differs from what it was before. */
+/** These node conditions mean that a run has changed the node's configuration. */
 const configChangeConditions: readonly NodeCondition[] = ['configured', 'staged', 'on trial', 'reverted'];
 
 /** Returns a string that changes whenever a run changes a node's configuration. */
@@ -56,7 +56,7 @@ export function watchAppliedConfigs(
   });
 }
 
-/** Provides the data for the tabs of the node screen. It stops with the engine at the latest. */
+/** Provides the data for the tabs of the node screen. Reading stops when the engine does, if not before. */
 function openTabsSource(engine: Engine, setup: ClusterSetup): TabsSource {
   const { store: cluster, feed: channel, client, beforeStop } = engine;
   const { settings } = setup;
@@ -86,7 +86,7 @@ function openTabsSource(engine: Engine, setup: ClusterSetup): TabsSource {
   };
 }
 
-/** Scheduled jobs may save snapshots while the live view is open. */
+/** The newest snapshot is looked up again at this interval, as a scheduled job may have saved one. */
 const snapshotCheckIntervalMs = 60_000;
 
 /** Rendering gets the last value read, so that it never waits for a slow or remote disk. */

@@ -15,7 +15,7 @@ export interface StartCacheEntry {
   readonly kept: Omit<SavedStart, 'names'>;
 }
 
-/** The entry lets the next start work before it reads its configuration. It is null with a jump host or Omni. */
+/** The entry lets the next launch call talosctl before reading its configuration. It is null with a jump host or Omni. */
 export function buildStartCacheEntry(
   at: HostEnvironment,
   flags: SettingsFlags,
@@ -45,7 +45,7 @@ export function buildStartCacheEntry(
   return { file: getStartCachePath(at, key), kept };
 }
 
-/** Saves only the names of the nodes that are shown first, out of those of the whole cluster. */
+/** Saves the entry with the names of the initially shown nodes only, not those of the whole cluster. */
 export function saveStartCacheEntry({ file, kept }: StartCacheEntry, { at, nodes }: SavedNodeNames): Promise<void> {
   const names = { at, nodes: nodes.filter(([address]) => kept.nodes.includes(address)) };
   return saveForNextStart(file, { ...kept, names });

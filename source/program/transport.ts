@@ -11,9 +11,9 @@ import { privateFileArgument } from '../talosctl/private-file.ts';
 import { createProcessRunner } from '../talosctl/process-runner.ts';
 import type { CallTarget, TalosctlRunner } from '../talosctl/runner.ts';
 
-/** Defines how the cluster is reached: by talosctl on this machine, on a jump host, or through one. */
+/** Defines how the cluster is reached: directly, by talosctl on a jump host, or by a tunnel through a jump host. */
 export interface Transport {
-  /** This is the program that is started on this machine. It may not be installed. */
+  /** This is the program to start on this machine. It might not be installed. */
   readonly file: string;
   /** @throws Error if there is no talosconfig, so check that first; `open` and `step` throw it too */
   readonly identity: TalosctlIdentity;
@@ -25,7 +25,7 @@ export interface Transport {
   readonly dial: Dialer | null;
   /** This is the connection to the jump host, or null if there is none. */
   readonly link: SshLink | null;
-  /** A practice cluster's names and addresses mean nothing in the real network. */
+  /** This marks a practice cluster, whose names and addresses mean nothing in the real network. */
   readonly isPractice?: true;
 }
 

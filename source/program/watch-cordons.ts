@@ -6,8 +6,8 @@ import type { RunDriver } from '../state/run/run-driver.ts';
 import type { Engine } from './engine.ts';
 
 /**
- * Tracks in the survey the cordons that our runs left behind. Once one is seen to be lifted, a later cordon of that
- * node counts as deliberate. Returns a stop function.
+ * Tracks which cordons our runs left behind, and stores them in the survey. Once such a node is seen uncordoned, any
+ * later cordon of it counts as deliberate. Returns a stop function.
  */
 export function watchCordons(
   { store, surveyStore }: Pick<Engine, 'store' | 'surveyStore'>,
@@ -46,7 +46,7 @@ export function watchCordons(
     } catch {
       // The next talos-tui process tries again.
     }
-    // The older Kubernetes reading is updated too, or its cordon would now look like an administrator's.
+    // The cached Kubernetes report is updated too. If it still showed the cordon, that would look like an admin's.
     updateSurvey(surveyStore, (survey) => ({
       ...survey,
       ownCordons: known.filter((address) => !lifted.includes(address)),

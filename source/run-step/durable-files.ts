@@ -84,7 +84,7 @@ export function writeJsonAtomically(file: string, value: unknown): void {
 /** Replaces the file with text of any length. @throws any file system error */
 export function writeTextAtomically(file: string, text: string): void {
   const temporary = `${file}.new`;
-  // The path may hold a leftover of a killed process, or a link that someone planted.
+  // The path is cleared first, as it may hold a file left by a killed process, or a link that someone planted.
   rmSync(temporary, { force: true });
   const descriptor = openSync(temporary, 'wx', 0o600);
   try {

@@ -2,9 +2,9 @@ import { tryReadJsonFile } from './durable-files.ts';
 import { getProcessStatus } from './process-identity.ts';
 import { findWriterPids, getStepFiles, readStepState, type StepCommand, type StepState } from './step-state.ts';
 
-/** talosctl gets this long to exit after SIGTERM, because a hung process may never exit. */
+/** talosctl gets this long to exit after SIGTERM. It is then killed, because a hung process may never exit. */
 const killDelayMs = 5000;
-/** A killed process gets this long to disappear, and the supervisor to record its exit. */
+/** After SIGKILL, this is how long to wait for the process to end and for the supervisor to record that. */
 const exitTimeoutMs = 5000;
 /** This applies if talosctl runs on a jump host and is killed there (jump/step-scripts.ts). */
 const remoteExitTimeoutMs = 12_000;
@@ -15,7 +15,7 @@ function signalStep(folder: string, name: 'SIGTERM' | 'SIGKILL'): boolean {
   const state = readStepState(folder);
   if (state.kind !== 'running') return false;
   const { child } = state;
-  // talosctl leads its own process group. This is checked just before signalling, as PIDs are reused.
+  // The PID is checked just before signalling, as PIDs are reused. Negated, it addresses talosctl's process group.
   const isAlive = child !== null && getProcessStatus(child) === 'alive';
   const pids = isAlive ? [-child.pid] : findWriterPids(getStepFiles(folder).stdout);
   for (const pid of pids) {

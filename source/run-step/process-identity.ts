@@ -58,7 +58,7 @@ export function readStartTimeFromPs(pid: number): string | 'gone' {
   }
 }
 
-/** Adds a hash of systemd's machine ID, as many machines are called "localhost". The ID itself is never saved. */
+/** Returns the host name plus a hash of the machine ID, as many hosts are "localhost". The raw ID is never saved. */
 function getHostId(): string {
   try {
     const id = readFileSync('/etc/machine-id', 'utf8').trim();

@@ -23,7 +23,7 @@ export interface GateOptions {
 
 /** Only this many characters at the end of the output are retained. */
 const maxOutputLength = 4096;
-/** The command gets time to exit after SIGTERM, then time to close pipes that another process may hold. */
+/** After SIGTERM, the command gets this long to exit. Its pipes then get `closeDelayMs` to close. */
 const killDelayMs = 2000;
 const closeDelayMs = 500;
 
@@ -81,8 +81,8 @@ function createTerminator(child: ChildProcess): {
 }
 
 /**
- * Runs the gate command once, without a shell or standard input. It leads its own process group, which is stopped as a
- * whole, and also when talos-tui exits.
+ * Runs the gate command once, without a shell or standard input. Its whole process group is stopped on a timeout, on an
+ * abort, or when talos-tui exits.
  * @param command - the program and its arguments
  */
 export async function runGateCommand(command: readonly string[], options: GateOptions): Promise<GateResult> {

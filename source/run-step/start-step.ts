@@ -17,7 +17,7 @@ function getSupervisorPath(): string {
 /** @throws file system errors; EEXIST if the step was started before */
 function createStepFolder(folder: string, command: StepCommand): StepFiles {
   makePrivateFolderSync(path.dirname(folder));
-  // Not `recursive`: each directory stands for exactly one start.
+  // Without `recursive`, this fails if the directory exists, so a step is never started twice.
   mkdirSync(folder, { mode: 0o700 });
   const files = getStepFiles(folder);
   writeJsonAtomically(files.step, command);
@@ -25,7 +25,7 @@ function createStepFolder(folder: string, command: StepCommand): StepFiles {
   return files;
 }
 
-/** Node.js prints an error above its stack trace and its own version last, so the error line is searched for. */
+/** Searches for the line with the error, because Node.js prints a stack trace and its own version after it. */
 function readSupervisorError(files: StepFiles): string | null {
   try {
     const text = readFileSync(files.complaints, 'utf8').trim();
@@ -70,7 +70,7 @@ function hasStartResult(files: StepFiles): boolean {
 
 /**
  * Hands the command to a supervisor that outlives us, and waits until talosctl runs. The folder must not exist yet, so
- * that a step is never started twice. If talos-tui is interrupted, `settleStep` later finds the outcome.
+ * that a step is never started twice. If talos-tui is interrupted, `withdrawPendingStep` later finds the outcome.
  * @param input - an open file for a command with `hasInput`; the supervisor gets its own descriptor for it
  * @returns the resulting state: `running`, already `ended`, or definitely `not started`
  * @throws file system errors, in which case nothing was or will be started

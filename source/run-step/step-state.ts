@@ -12,7 +12,7 @@ export interface StepCommand {
   readonly environment: Readonly<Record<string, string>>;
   /** If true, the command reads an unnamed file on descriptor 3, whose content must not be saved in a folder. */
   readonly hasInput?: boolean;
-  /** If true, the command relays a program on another machine, which would continue unseen if it were killed. */
+  /** If true, the command only relays a program on another machine. Killing the relay would leave that one running. */
   readonly isElsewhere?: boolean;
 }
 

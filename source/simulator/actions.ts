@@ -76,8 +76,8 @@ export interface RebootAction {
 }
 
 /**
- * `rolled back` boots the previous version whatever was installed, and `old chosen` does so for this boot only.
- * `maintenance` boots without a machine configuration.
+ * `rolled back` boots the previous version regardless of what was installed, and `old chosen` does so for this boot
+ * only. `maintenance` boots without a machine configuration.
  */
 export type RebootOutcome = 'well' | 'never' | 'rolled back' | 'old chosen' | 'not ready' | 'etcd lost' | 'maintenance';
 
@@ -135,7 +135,7 @@ export function isPullAction(action: RecordedAction): action is PullAction {
   return 'image' in action;
 }
 
-/** Cordons and uncordons are fault actions too, like everything that the user breaks. */
+/** Cordons and uncordons also count as fault actions, as does anything else that the user breaks. */
 export function isFaultAction(action: RecordedAction): action is FaultAction {
   return 'fault' in action || 'clear' in action;
 }
@@ -151,8 +151,8 @@ export interface EtcdMembership {
   /** This has 16 hexadecimal digits. In the state `waits`, it is the ID that the member will get. */
   readonly id: string;
   /**
-   * A `removed` member still has its data. One that `waits` has lost its data and joins when it can. A `stranded` one
-   * runs with the data of a cluster that no longer exists.
+   * `removed`: no longer a member, but still has its data. `waits`: has lost its data, and joins when it can.
+   * `stranded`: runs with the data of a cluster that no longer exists.
    */
   readonly state: 'member' | 'removed' | 'waits' | 'stranded';
   /** These member IDs belonged to the node's lost data. They are still listed, but nothing runs them. */

@@ -64,7 +64,7 @@ export interface CommandLine {
   readonly onlyNew: boolean;
   /** This is the number of past entries to print. It is negative for all, and null if not given. */
   readonly tail: number | null;
-  /** `--merge=false` writes a separate kubeconfig. */
+  /** This is true with `--merge=false`, which writes a separate kubeconfig. */
   readonly apart: boolean;
   readonly force: boolean;
   /** This is in ms. */
@@ -73,7 +73,7 @@ export interface CommandLine {
   readonly waitTimeout: number | null;
   readonly controlPlaneNodes: readonly string[];
   readonly workerNodes: readonly string[];
-  /** Selects the namespace whose images `image` works on. */
+  /** Selects the containerd namespace for the `image` command. */
   readonly namespace: string | null;
   /** This is the file that `support` writes, or null if none was named. */
   readonly archive: string | null;
@@ -196,7 +196,7 @@ const switchKeysByFlag: Readonly<Record<string, string>> = {
   '--manifests-no-prune': 'no-prune',
   '--with-docs=false': 'no-docs',
   '--with-examples=false': 'no-examples',
-  // For commands other than `dmesg`, this flag takes a value.
+  // `--tail` is a switch only for `dmesg`. For other commands, it takes a value.
   '--tail': 'onlyNew',
 };
 
@@ -298,7 +298,7 @@ const hasInsecureShorthand = (argv: readonly string[]): boolean =>
 function findValueKey(flag: string, argv: readonly string[]): string | undefined {
   // For these commands `-i` means `--insecure`. For `upgrade` it names the image.
   if (flag === '-i' && hasInsecureShorthand(argv)) return undefined;
-  // For other commands, `-f` means `--follow`.
+  // `-f` names the file for `apply-config`. For other commands, it means `--follow`.
   if (flag === '-f' && argv.includes('apply-config')) return 'file';
   return flag === '--tail' && argv.includes('dmesg') ? undefined : valueKeysByFlag[flag];
 }

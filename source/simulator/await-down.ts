@@ -50,7 +50,7 @@ interface ShutdownSequence {
   /** This is how long the machine takes to go down, in ms. */
   readonly takes: number;
   readonly lines: readonly (readonly string[])[];
-  /** With `hangs`, the last group of lines is never reached. A list holds the final lines of a failure. */
+  /** `down`: the machine goes down. `hangs`: the last group of lines is never printed. An array: a failure's lines. */
   readonly ending: 'down' | 'hangs' | readonly string[];
   /** This is null if talosctl does not wait for the machine to come back. */
   readonly returnPollIntervalMs: number | null;
@@ -110,10 +110,10 @@ async function waitUntilNodeIsBack(
   }
 }
 
-/** This many characters of the reboot output are printed before the cut. */
+/** With the `upgrade-output-cut` fault, the reboot output stops after this many characters. */
 const outputCutLength = 1200;
 
-/** With the fault, talosctl's output stops mid-line while the node goes down. The command continues silently. */
+/** With the `upgrade-output-cut` fault, output stops mid-line as the node goes down. The command continues silently. */
 export function withTruncatedOutput(call: TalosctlCall): TalosctlCall {
   const address = call.world.byName.get(getTargetNodes(call)[0] ?? '')?.node.address ?? '';
   if (!isFaultActive(call.world.faults, 'upgrade-output-cut', address)) return call;

@@ -6,11 +6,11 @@ import { isFaultActive } from './faults.ts';
 import { rebootSequenceLines } from './shutdown-lines.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
-/** These count from the request. In an upgrade, the node drains and installs before it goes down. */
+/** These delays are measured from the request. An upgrade takes longer, as the node first drains and installs. */
 const rebootDelaysMs = { away: 3000, booting: 20_000, running: 32_000 } as const;
 const upgradeRebootDelaysMs = { away: 13_000, booting: 30_000, running: 42_000 } as const;
 
-/** As in the recordings, three attempts fail before the node responds again. */
+/** As in the recorded talosctl output, three attempts fail and the fourth reaches the node. */
 const reconnectAttempts = 4;
 
 /** `upgrades` says whether this call (`here`) or an earlier one (`before`) installs a new version. */

@@ -137,7 +137,7 @@ export function bootLines(world: World, state: SimulatedNodeState, isHealthy: bo
   ];
 }
 
-/** The result formats a stage with its unmet conditions: services, static pods if `hasPods`, and always the node. */
+/** Returns a formatter for a stage and its unmet conditions: services, static pods (if `hasPods`) and node readiness. */
 function createStageFormatter(
   { scenario }: World,
   { node, hostname }: SimulatedNodeState,

@@ -47,7 +47,7 @@ export interface TalosctlCall {
   readonly files: CallerFileSystem;
   /** Resolves to true after the delay, or to false as soon as talosctl is told to exit. */
   readonly pause: (milliseconds: number) => Promise<boolean>;
-  /** Forces exit code 1 whatever is printed, as talosctl does from 1.14 on if one of several nodes fails. */
+  /** Forces exit code 1 regardless of the output, as talosctl does from 1.14 on if one of several nodes fails. */
   readonly failInPart: () => void;
   readonly record: (action: RecordedAction) => void;
 }
@@ -157,7 +157,7 @@ function findHandshakeError({ world, hasTalosconfig }: TalosctlCall): string | n
   return formatUnavailableError('error reading server preface: remote error: tls: expired certificate');
 }
 
-/** The result is in ms since the epoch. One fault moves it to yesterday, and another to the near future. */
+/** Returns the client certificate's expiry, in ms since the epoch. Faults can move it to yesterday or to soon. */
 export function getCertificateExpiry({ scenario, faults, now }: World): number {
   const hasFault = (name: FaultName): boolean => faults.some((fault) => fault.name === name);
   if (hasFault('certificate-expired')) return Math.min(scenario.certificateExpiresAt, now - dayMs);
@@ -198,7 +198,7 @@ export async function waitForDials(call: TalosctlCall, nodes: readonly string[])
   if (stuck) await call.wait(call.world.scenario.dialTimeout);
 }
 
-/** From 1.14 on, each node's error is a line with its name. Older versions print `legacyText`. */
+/** From talosctl 1.14 on, the error line names the node. For older versions, `legacyText` is returned. */
 export function formatNodeError({ world }: TalosctlCall, target: string, error: string, legacyText: string): string {
   return isTalosctlAtLeast(14, world.scenario) ? `error from node ${target}: ${error}` : legacyText;
 }

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import type { SimulatedNode } from './scenario.ts';
 
-/** Few calls need crypto or zlib, and loading them would noticeably slow down all the others. */
+/** crypto and zlib are loaded lazily, because few calls need them and loading them noticeably slows the start. */
 const lazyRequire = createRequire(import.meta.url);
 
 export function sha256(data: string | Uint8Array): Buffer {

@@ -189,7 +189,7 @@ function createFleetNode(index: number, now: number): SimulatedNode {
   };
 }
 
-/** Overnight, intel went down for four minutes and m1mac's kernel killed a pod's process for lack of memory. */
+/** Adds last night's incidents: the node intel was down for four minutes, and m1mac had an out-of-memory kill. */
 export function withOvernightIncidents(scenario: Scenario): Scenario {
   const { startedAt, nodes } = scenario;
   const back = startedAt - 5 * hourMs;

@@ -2,7 +2,7 @@ import type { ApplyAction, ConfigurationAction, RecordedAction } from './actions
 import type { ConfigureAction } from './bare/life-cycle-actions.ts';
 import type { SimulatedNode } from './scenario.ts';
 
-/** Holds a node's configurations from `at` on. A null value means the configuration of its scenario. */
+/** Holds a node's active and on-disk configurations from time `at` on. Null means the scenario's original one. */
 export interface NodeConfigurationState {
   readonly at: number;
   readonly active: ApplyAction | null;
@@ -11,7 +11,7 @@ export interface NodeConfigurationState {
 
 interface RunningTrial {
   readonly ends: number;
-  /** This configuration was active before the trial, and may itself have been a trial. */
+  /** This configuration was active before the `try`-mode apply, and may itself have been applied in `try` mode. */
   readonly before: ApplyAction | null;
 }
 

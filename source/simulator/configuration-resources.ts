@@ -7,7 +7,7 @@ import {
 import { buildStaticPodResources } from './static-pods.ts';
 import type { SimulatedNodeState } from './world-state.ts';
 
-/** Talos sets these by itself, as recorded. Each has its current value and the kernel's default. */
+/** Talos sets these sysctls by itself on the recorded machines. Each entry is [current value, kernel default]. */
 const talosSysctls: Readonly<Record<string, readonly [current: string, standard: string]>> = {
   'kernel.kexec_load_disabled': ['1', '0'],
   'kernel.kptr_restrict': ['2', '0'],

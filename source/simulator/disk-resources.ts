@@ -69,7 +69,7 @@ function listVolumeStatuses(state: SimulatedNodeState): readonly SimulatedResour
   return [...systemVolumes, resourceSinceBoot(state, 'u-data', { errorMessage, phase: 'failed', type: 'partition' })];
 }
 
-/** The result is empty for an unencrypted volume, and always in the recordings. */
+/** Returns no fields for an unencrypted volume, or with `life` off, as the recorded machines reported none. */
 function getEncryptionFields(
   { life, installed }: SimulatedNodeState,
   label: string,
@@ -100,7 +100,7 @@ function listDiscoveredVolumes(state: SimulatedNodeState): readonly SimulatedRes
   return [...partitions, ...wholeDisks];
 }
 
-/** Lists the contents of a disk that the current Talos installation did not write. */
+/** Lists the volumes on a disk other than the current Talos installation's system disk. */
 function listAttachedVolumes(state: SimulatedNodeState, { id, bytes, content, partitions }: AttachedDisk) {
   return [
     toDiscoveredVolume(state, { id, content, bytes }, null),

@@ -68,7 +68,7 @@ function toSimulatedDisk({ content: _, partitions: __, ...disk }: AttachedDisk):
   return { isReadOnly: false, ...disk };
 }
 
-/** These disks are for Kubernetes storage. They need `life` on, because the recorded machines had none. */
+/** Lists the disks for Kubernetes storage. They appear only with `life` on, as the recorded machines had none. */
 export function listUserDisks({
   node,
   installed,

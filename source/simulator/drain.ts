@@ -52,7 +52,7 @@ const readyTimeoutMs = 300_000;
 const readyPollIntervalMs = 1000;
 
 /**
- * Waits until the node is Ready and uncordons it, whoever cordoned it. Returns false on failure.
+ * Waits until the node is Ready, then uncordons it no matter who cordoned it. Returns false on failure.
  * @param isBack - false if the reboot timed out; then only the waiting message is printed, as recorded
  */
 export async function uncordonFromClient(call: TalosctlCall, target: string, isBack: boolean): Promise<boolean> {
@@ -91,7 +91,7 @@ function reportIfApiDown(call: TalosctlCall, { hostname }: SimulatedNodeState, o
 /** `drain` is the node's own drain, and `down` is the time from then until the node is off. */
 export const shutdownDurationsMs = { drain: 1500, down: 3000 } as const;
 
-/** The node cordons and drains itself. After its next boot, it lifts only a cordon that it set. */
+/** The node cordons and drains itself. After its next boot, it uncordons only if it was the one that cordoned. */
 export function recordSelfDrain(call: TalosctlCall, state: SimulatedNodeState, at: number): void {
   const { world } = withCurrentWorld(call);
   const { address: node } = state.node;

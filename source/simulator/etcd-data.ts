@@ -30,7 +30,10 @@ const isEtcdWrite = (action: RecordedAction): boolean =>
   ('fault' in action && action.fault === 'cordoned') ||
   ('clear' in action && action.clear === 'cordoned');
 
-/** Revisions only grow, and only with a leader. A restored etcd continues from its snapshot, a new one from 1. */
+/**
+ * The revision grows only while there is a leader. It starts from the snapshot's after a restore, or from 1 in a newly
+ * bootstrapped etcd.
+ */
 export function getRevisionAt(
   { startedAt, life }: Scenario,
   actions: readonly RecordedAction[],
@@ -127,7 +130,7 @@ export const formatSnapshotInfo = (data: SimulatedEtcdData, keys = 201): string 
   `hash ${getSnapshotHash(data)}, revision ${data.revision}, total keys ${keys}, total size 45056`;
 
 /**
- * A snapshot of a real cluster gives empty data, because nothing in it concerns the simulator.
+ * Reads the simulator's data from a snapshot. A real cluster's snapshot has none, so it gives empty data.
  * @returns talosctl's error if the file is not an etcd database, e.g. because it is encrypted
  */
 export function parseSimulatedSnapshot(file: Buffer): SimulatedEtcdData | { readonly error: string } {
@@ -143,7 +146,7 @@ export function parseSimulatedSnapshot(file: Buffer): SimulatedEtcdData | { read
   }
 }
 
-/** Only the node checks this, not talosctl. A database copied from a disk has no checksum. */
+/** The checksum is verified by the node, not by talosctl. A database copied from a disk has none. */
 export function hasValidChecksum(file: Buffer): boolean {
   const end = file.length - checksumBytes;
   return sha256(file.subarray(0, end)).equals(file.subarray(end));

@@ -56,8 +56,8 @@ function applyActionToMember(
 }
 
 /**
- * If a cluster already exists, the bootstrapped node starts a separate one and is lost to the first. Otherwise the old
- * cluster's members are no longer listed anywhere.
+ * If an etcd cluster is already running, the bootstrapped node forms a separate one and counts as removed. If none is
+ * running, the old cluster's members are no longer listed anywhere.
  */
 function applyBootstrap(
   one: EtcdMembership,
@@ -166,7 +166,7 @@ function electLeader(leader: string | null, voters: readonly string[] | null): s
   return leader && voters?.includes(leader) ? leader : (voters?.[0] ?? null);
 }
 
-/** Returns member IDs, or null if too few voters run for quorum. Stale members count but never run. */
+/** Returns the running voters' IDs, or null without quorum. Stale members raise the quorum but never run. */
 function listRunningVoters({ faults, members }: FaultPeriod): readonly string[] | null {
   const isVoter = ({ address, state }: EtcdMembership) =>
     state === 'member' && !nonVotingFaults.some((name) => isFaultActive(faults, name, address));
@@ -187,8 +187,8 @@ function listRunningVoters({ faults, members }: FaultPeriod): readonly string[] 
 const healthCheckDelayMs = 8000;
 
 /**
- * Returns when the running members were unhealthy, as recorded on real machines. The machines in the other recordings
- * did not notice, so this applies only with `life` on.
+ * Returns the periods in which running members fail their health check for lack of a leader. Real machines behave this
+ * way but some recorded ones did not, so this applies only with `life` on.
  */
 export const listUnhealthyPeriods = ({ leaderless }: SimulatedRaftState, now: number): readonly TimeInterval[] =>
   leaderless

@@ -126,7 +126,7 @@ const shutdownKinds = [
   { fault: 'resetting', sequence: 'reset', stage: 'RESETTING' },
 ] as const;
 
-/** A shutdown comes from one of the `shutdownKinds` faults. A boot without one implies a reboot just before it. */
+/** Shutdowns come from the `shutdownKinds` faults. A boot that no such fault precedes counts as a sudden reboot. */
 function listShutdowns({ history }: World, address: string): readonly ShutdownInfo[] {
   const requested = shutdownKinds.flatMap(({ fault, ...shutdownInfo }) =>
     findFaultIntervals(history, fault, address).map((stretch) => ({ ...shutdownInfo, ...stretch })),
@@ -155,7 +155,7 @@ function listShutdownEvents(
   ];
 }
 
-/** If the kubelet fails after the command, the fault supplies the final events. */
+/** If the kubelet fails after the command, its final events come from the `service-failed` fault instead. */
 function listServiceCommandEvents(sequence: ServiceTransition): readonly EventWithoutBoot[] {
   const { service, at, settledAt, phase, events, coming } = sequence;
   const [first, ...rest] = [...events, ...coming].map((event) => createServiceEvent(service, event));
@@ -165,7 +165,7 @@ function listServiceCommandEvents(sequence: ServiceTransition): readonly EventWi
   return [first, unready, ...rest, ...(isHealthy ? [createStatusEvent('RUNNING', [], settledAt)] : [])];
 }
 
-/** A stream knows crash loop events this far ahead. With `life` on, the world changes sooner than that. */
+/** Crash loop events are generated this far ahead. With `life` on, a stream recomputes them before they run out. */
 const crashLoopLookaheadMs = 15 * 60_000;
 
 function listEventsWhileRunning(world: World, state: SimulatedNodeState): readonly EventWithoutBoot[] {
@@ -181,7 +181,7 @@ function listEventsWhileRunning(world: World, state: SimulatedNodeState): readon
       createStatusEvent('RUNNING', unmet, from),
     ];
     if (!held.some((stretch) => stretch.to === to) || !Number.isFinite(to)) return failureEvents;
-    // A command restarted the kubelet, and produces its own events.
+    // If a service command restarted the kubelet, that command already produces the recovery events.
     if (state.serviceTransitions.some(({ service, at }) => service === 'kubelet' && at === to)) return failureEvents;
     const recovery = listKubeletRecoveryEvents(to).map((event) => createServiceEvent('kubelet', event));
     return [...failureEvents, ...recovery, createStatusEvent('RUNNING', [], to)];

@@ -36,8 +36,8 @@ const hostileOutputText =
 
 /**
  * Runs a command and corrupts its output. The JSON of `get cpustat` and `get extensions` is cut in half, and noise is
- * added to tables, events and stderr. Host names (see `getWorldAt`) and logs (see `faultLogGenerators`) are made hostile
- * elsewhere.
+ * added to tables, events and stderr. Host names and logs get their control characters elsewhere (see `getWorldAt` and
+ * `faultLogGenerators`).
  */
 async function runWithGarbageOutput(call: TalosctlCall, run: (call: TalosctlCall) => Promise<number>): Promise<number> {
   const [command] = call.line.words;

@@ -190,7 +190,7 @@ export const faultDescriptions = Object.fromEntries(
   faultNames.map((name) => [name, faultsByName[name].seen]),
 ) as Readonly<Record<FaultName, string>>;
 
-/** Such a fault never names a node. */
+/** A cluster-wide fault never names a node. */
 export function isClusterWideFault(name: FaultName): boolean {
   return faultsByName[name].where === 'cluster';
 }

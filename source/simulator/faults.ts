@@ -24,7 +24,7 @@ export function resolveFault(scenario: Scenario, fault: Fault): ActiveFault | { 
   return { problem: `the practice cluster has no node ${JSON.stringify(fault.node)}; it has ${known}` };
 }
 
-/** With bare machines, this is the last one that is waiting for a configuration. */
+/** Returns the node for a fault that names none: the last bare machine awaiting a configuration, or the last node. */
 function getDefaultFaultNode({ nodes, bare = [] }: Scenario): string | null {
   const waiting = bare.findLast(({ kind }) => kind === 'waiting')?.node;
   return (waiting ?? nodes.at(-1))?.address ?? null;
@@ -33,7 +33,7 @@ function getDefaultFaultNode({ nodes, bare = [] }: Scenario): string | null {
 /** Maps each fault name to the affected addresses. A null entry stands for all nodes. */
 type FaultIndex = ReadonlyMap<FaultName, ReadonlySet<string | null>>;
 
-/** Faults are looked up dozens of times per node, which adds up in a large cluster. */
+/** The index is cached because faults are looked up dozens of times per node, which adds up in a large cluster. */
 const faultIndexCache = new WeakMap<readonly ActiveFault[], FaultIndex>();
 
 function getFaultIndex(faults: readonly ActiveFault[]): FaultIndex {

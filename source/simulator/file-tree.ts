@@ -76,7 +76,7 @@ export function getTotalBytes({ bytes, entries = [] }: SimulatedFile): number {
   return entries.reduce((sum, entry) => sum + getTotalBytes(entry), bytes);
 }
 
-/** A longer chain of links is treated as a loop. */
+/** A chain of more links than this is treated as a loop. */
 const maxSymlinkDepth = 20;
 
 /** Follows links, and returns the target under its own name. Returns null if nothing is at the path. */
@@ -97,7 +97,7 @@ export function findSimulatedFile(root: SimulatedFile, path: string, links = max
 
 const ephemeralSelinuxLabel = 'system_u:object_r:ephemeral_t:s0';
 
-/** These are shares of the used space that nothing else accounts for. Image layers take the rest. */
+/** The web log and user data take these shares of /var's otherwise unexplained usage. Image layers take the rest. */
 const diskUsageShares = { log: 0.24, data: 0.1 } as const;
 const imageLayerCount = 24;
 
@@ -316,7 +316,7 @@ function buildSysFolder({ now }: World, state: SimulatedNodeState): SimulatedFil
   );
 }
 
-/** The kernel generates /proc and /sys, so `read` knows more files there than this tree has. */
+/** Builds the root of the file tree. `read` also serves generated files in /proc and /sys that are not in it. */
 export function buildRootFolder(world: World, state: SimulatedNodeState): SimulatedFile {
   const make = createFileTreeBuilder(state.bootedAt, 'system_u:object_r:rootfs_t:s0');
   return make.folder(

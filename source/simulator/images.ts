@@ -26,7 +26,7 @@ interface SimulatedImage {
   readonly bytes: number;
 }
 
-/** A machine's initial images are dated this long before its boot. */
+/** A machine's initial images appear to have been pulled this long before it booted. */
 const initialPullLeadMs = 4000;
 
 /** Talos deletes an unused system image after this long (constants.ImageGCGracePeriod). */

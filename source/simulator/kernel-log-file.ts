@@ -64,7 +64,7 @@ function shutdownLogLines({ way: cause, at }: NonNullable<BootRecord['after']>):
   ].map((message) => createDmesgLine(at, 'talos', message));
 }
 
-/** Only the last routine lines of each boot are included. */
+/** Only this many of the last routine log lines are kept for each boot. */
 const maxRoutineLinesPerBoot = 60;
 
 /** Builds /var/log/kernel.log, which holds all boots of a machine in order. */

@@ -79,7 +79,7 @@ async function startHttpServer(getContext: () => RequestContext, plane: string |
     if (targetNode && !isApiServerServing(targetNode, world)) request.socket.resetAndDestroy();
     else void handleRequest(request, response, context);
   });
-  // Idle connections stay open. A request that raced with a close would be reset, and look like an outage.
+  // Idle connections are never closed, as a request that arrived during the close would look like an outage.
   server.keepAliveTimeout = 0;
   server.on('connection', (socket) => socket.unref());
   const port = await listenOnLoopback(server);

@@ -68,7 +68,7 @@ function listStaleNodeObjects(state: SimulatedNodeState): readonly object[] {
   return [buildNodeObject({ ...state, hostname, kubernetesReady: false, cordoned: false })];
 }
 
-/** talos-tui requests only warning events. */
+/** Only warning events are simulated, because talos-tui requests no others. */
 function listWarningEvents({ faults, now }: World): readonly object[] {
   if (!faults.some(({ name }) => name === 'pod-security')) return [];
   const message =
@@ -161,7 +161,7 @@ const maxUnavailableShare = 0.25;
 
 /** Returns how many web pods are healthy, and how many their budget requires. */
 function countWebPods({ faults, ...world }: World): { readonly healthy: number; readonly desired: number } {
-  // The pod of a machine that was switched off or wiped is running elsewhere by now.
+  // Machines that were switched off or wiped are not counted, as their pods run elsewhere by now.
   const nodes = listRegisteredNodes({ faults, ...world }).filter(
     ({ has }) => !has('powered-off') && !has('maintenance'),
   );

@@ -152,7 +152,7 @@ function mergeLogSources(eventLines: readonly SimulatedLogLine[], allSeries: rea
 interface LogLineSeries {
   readonly at: (number: number) => number;
   readonly line: (number: number) => SimulatedLogLine | null;
-  /** Returns the number of the last line that can exist at `time`. Lines with lower numbers are never later. */
+  /** Returns the highest line number that can exist at `time`. Line times never decrease as the number grows. */
   readonly lastBy: (time: number) => number;
   /** Nothing was written before this time. */
   readonly since: number;
@@ -232,7 +232,7 @@ interface FaultLogGenerator {
   readonly text: (at: number, number: number) => string;
 }
 
-/** This is too long for bufio.Scanner. */
+/** This line is too long for Go's bufio.Scanner, which talosctl uses to read logs. */
 const oversizedLineText = 'x'.repeat(65_536);
 
 const faultLogGenerators: readonly FaultLogGenerator[] = [

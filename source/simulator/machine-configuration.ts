@@ -29,7 +29,7 @@ export function getNodeConfigurationText(
   });
 }
 
-/** As with `talosctl gen config`, images are pinned. Otherwise they would follow each new Talos's default. */
+/** Images are pinned, as in `talosctl gen config`. Unpinned images would change with each Talos version's default. */
 function componentYamlLines({ components = {} }: ConfigurableMachine, version: string): readonly string[] {
   const parts = {
     apiServer: 'kube-apiserver',
@@ -177,7 +177,7 @@ export function getFactorySchematicSpec({ scenario }: World, { installed }: Simu
   return { schematicId: schematic, flavor, apiUrl: imageFactoryUrl };
 }
 
-/** Each machine has its own file, or shares one by role. The address replaces a host name that is not plain. */
+/** Returns ROLE.yaml for a shared file, and otherwise HOSTNAME.yaml, or ADDRESS.yaml if the host name is unusual. */
 function getConfigFileName({ hostname, address, role }: SimulatedNode, isShared: boolean): string {
   if (isShared) return `${role}.yaml`;
   return `${/^[a-z0-9][a-z0-9.-]*$/.test(hostname) ? hostname : address.replaceAll(':', '-')}.yaml`;

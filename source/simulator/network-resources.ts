@@ -4,7 +4,7 @@ import type { SimulatedLink } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
-/** The address is stable per machine. Virtual links get a locally administered one, as the kernel gives them. */
+/** The MAC address is stable per machine. Virtual links get a locally administered address, as in the kernel. */
 function makeMacAddress({ node }: SimulatedNodeState, { name, kind, hardware }: SimulatedLink): string {
   if (name === 'lo') return '00:00:00:00:00:00';
   // A bond has the address of its first port.

@@ -24,7 +24,7 @@ function getFaultsCausedByConfig(active: ApplyAction | null): readonly FaultName
   ];
 }
 
-/** Sets and clears faults as the node's configuration changes. A boot clears some, so they are set again. */
+/** Sets and clears faults as the node's configuration changes. Lasting faults are set again, as a boot may clear them. */
 function listConfigFaultActions(node: string, configStates: readonly NodeConfigurationState[]): readonly FaultAction[] {
   return configStates.flatMap(({ at, active }, index) => {
     const now = getFaultsCausedByConfig(active);
@@ -39,7 +39,7 @@ function listConfigFaultActions(node: string, configStates: readonly NodeConfigu
 /** Each phase of the `rebooting` fault starts this long after the fault is set. */
 export const rebootPhaseOffsetsMs = { away: 3000, booting: 20_000, running: 32_000 } as const;
 
-/** Returns all periods up to `now`, oldest first. The last period is the current one. */
+/** Returns the periods between fault changes up to `now`, oldest first. The last period is the current one. */
 export function buildFaultHistory(
   scenario: Scenario,
   actions: readonly RecordedAction[],

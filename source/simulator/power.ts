@@ -81,7 +81,7 @@ export function expandReboot(action: RebootAction): readonly FaultAction[] {
 /** This is the time from power-on or configuration to a running node, before scaling by `pace`. */
 const bootDurationMs = 12_000;
 
-/** Each of these faults keeps a machine from running. The machine boots when the last one is cleared. */
+/** Each of these faults keeps a machine from running. The machine boots once none of them is active. */
 const bootBlockingFaults: readonly FaultName[] = ['powered-off', 'maintenance'];
 
 /**

@@ -24,7 +24,7 @@ interface PracticeFolderPaths {
   readonly talosconfig: string;
   /** This file exists only while the simulated Kubernetes API is running. */
   readonly kubeconfig: string;
-  /** This file lists the address of each control plane's API server while that is running. */
+  /** This file lists the address of each control plane's API server while the simulated Kubernetes API runs. */
   readonly apiServers: string;
   /** This folder has mode 0700, and holds the machine configurations as a user would store them. */
   readonly configuration: string;
@@ -46,7 +46,7 @@ export function readScenario(directory: string): Scenario {
   return JSON.parse(readFileSync(getPracticePaths(directory).scenario, 'utf8')) as Scenario;
 }
 
-/** The reader returns the same array until a new action is recorded, and its last result if the folder is gone. */
+/** The reader returns the same array until a new action is recorded. If the folder is gone, it keeps that array. */
 export function createActionReader(directory: string): () => readonly RecordedAction[] {
   const { actions: file } = getPracticePaths(directory);
   let size = 0;
@@ -67,8 +67,8 @@ export function appendAction(directory: string, action: RecordedAction): void {
 }
 
 /**
- * Returns a function that polls the actions and the clock. An action dated before the previous poll but first seen now
- * is moved to just after that poll, so that a stream misses nothing.
+ * Returns a function that polls the actions and the clock. If a new action is dated before the previous poll,
+ * its time is moved to just after that poll, so that a stream does not miss it.
  * @param read - returns all actions, as the same array until there is a new one
  */
 export function createActionObserver(

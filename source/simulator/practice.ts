@@ -42,11 +42,11 @@ export interface PracticeCluster {
   readonly environment: Readonly<Record<string, string>>;
   /** Activates the fault. Throws AppError if the cluster has no such node. */
   readonly applyFault: (fault: Fault) => void;
-  /** Clears the given fault (on every node if it names none), or all faults if none is given. */
+  /** Clears the given fault, on every node if the fault names no node. Without an argument, clears all faults. */
   readonly clearFaults: (fault?: Fault) => void;
   /** Returns all active faults, whoever set them. `node` is an address, or null for the whole cluster. */
   readonly activeFaults: () => readonly Fault[];
-  /** Returns the client certificate's role and expiry (ms since the epoch). The talosconfig has no real one. */
+  /** Returns the simulated client certificate's role and expiry (epoch ms). The talosconfig has only a placeholder. */
   readonly certificate: () => { readonly role: string; readonly notAfter: number };
   /** Returns the fingerprint that a machine in maintenance mode shows on its console, or null if it is unknown. */
   readonly fingerprint: (address: string) => string | null;
@@ -114,7 +114,7 @@ export function createPracticeCluster(options: {
       const requested = resolveFaultOrThrow(scenario, fault);
       const isActive = activeFaults().some(({ name, node }) => name === requested.name && node === requested.node);
       (isActive ? clearFaults : applyFault)(requested);
-      // Touching the talosconfig makes it look replaced, since the certificate's role may have changed.
+      // A cluster-wide fault may change the certificate's role, so the talosconfig is touched to look replaced.
       if (requested.node === null && existsSync(files.talosconfig))
         utimesSync(files.talosconfig, new Date(), new Date());
     },

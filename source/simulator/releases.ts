@@ -12,7 +12,7 @@ import type { SimulatedNode } from './scenario.ts';
 import { listSchematicExtensions } from './schematics.ts';
 import type { InstalledRelease, MachineReleases } from './world-state.ts';
 
-/** Returns a machine's releases at `now`. An installation takes effect at the next boot, whatever causes it. */
+/** Returns a machine's releases at `now`. An installed release takes effect at the next boot of any kind. */
 export function getMachineReleases(
   node: SimulatedNode,
   actions: readonly RecordedAction[],
@@ -42,7 +42,7 @@ function applyInstall(
 ): MachineReleases {
   const { running, before, next } = releases;
   if (install !== null) return { ...releases, next: getImageRelease(install, running, posted) };
-  // A rollback makes the other installation the default, and that may be the running one.
+  // A rollback boots the other release on the disk. If an install is pending, that is the release running now.
   return next ? { running, before: next, next: null } : { ...releases, next: before };
 }
 

@@ -94,7 +94,7 @@ function listUnmetConditions(state: SimulatedNodeState): readonly UnmetCondition
   ];
 }
 
-/** Covers services that a user started or stopped. Only the kubelet takes a while to become healthy. */
+/** Lists problems of services that a user started or stopped. Only the kubelet takes a while to become healthy. */
 function listManualServiceProblems({ serviceTransitions, has }: SimulatedNodeState): readonly string[] {
   if (has('image-missing')) return ['kubelet not running'];
   const last = new Map(serviceTransitions.map((course) => [course.service, course]));
@@ -150,7 +150,7 @@ export function buildNodeStatus(state: SimulatedNodeState): SimulatedResource {
   };
 }
 
-/** Returns the image's schematic file if it was posted to the factory or lists only these extensions. */
+/** Returns the image's schematic text if it was posted to the factory or can be rebuilt from the extensions. */
 function findSchematicText({ installed: { extensions, schematic }, releases }: SimulatedNodeState): string | null {
   const text = releases.running.contents ?? buildSchematicYaml(extensions);
   return hashSchematic(text) === schematic ? text : null;

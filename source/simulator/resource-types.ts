@@ -1,4 +1,4 @@
-/** These are the recorded types of `get rd`, used for every version: type|display|namespace|aliases|columns. */
+/** The types from a recording of `get rd`, used for all versions. Format: type|display|namespace|aliases|columns. */
 const listedTypeRecords: readonly string[] = [
   'AddressStatuses.net.talos.dev|AddressStatus|network|address addresses addressstatus as|Address={.address};Link={.linkName}',
   'Affiliates.cluster.talos.dev|Affiliate|cluster|affiliate|Hostname={.hostname};Machine Type={.machineType};Addresses={.addresses}',

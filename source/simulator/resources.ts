@@ -36,7 +36,7 @@ const resourceBuildersByType: ResourceBuildersByType = {
   machinestatuses: (state) => [buildMachineStatus(state)],
   machinetypes: (state) => [resourceSinceBoot(state, 'machine-type', state.node.role)],
   kubeletspecs: (state) => {
-    // The port changes at each boot. Only the configuration conversion reads it.
+    // The port changes at each boot. The app reads this URL only when it converts a configuration.
     const staticPodURL = `http://127.0.0.1:${32_768 + (Math.floor(state.bootedAt / 1000) % 28_000)}`;
     const spec = {
       config: state.life && parseMinorVersion(state.node.talosVersion) >= 14 ? { staticPodURL } : {},
@@ -164,7 +164,7 @@ const factoryKeyFingerprint = [0, 1, 2, 3, 4, 5, 6, 7]
   .join('')
   .replaceAll(/..(?=.)/g, '$&:');
 
-/** Returns fields that the recordings lack. They are added only if the scenario has `life` set. */
+/** Returns fields that the recordings lack. They are added only to a cluster that simulates activity (`life`). */
 function getExtraSecurityFields(state: SimulatedNodeState): Readonly<Record<string, string>> {
   if (!state.life) return {};
   return {

@@ -32,7 +32,7 @@ export interface NetworkCard {
 
 export type NetworkPort = Pick<SimulatedLink, 'name' | 'hardware'>;
 
-/** Describes a machine's components, for scenarios that specify more than its size. */
+/** Describes a machine's components, for scenarios that need more detail than its cores and memory. */
 export interface SimulatedHardware {
   readonly board: SmbiosBoardInfo;
   readonly devices: readonly PciDevice[];
@@ -113,7 +113,7 @@ export interface SimulatedNode {
   readonly memoryMegabytes: number;
   /** The typical share of CPU time in use, from 0 to 1. The simulated load varies around it. */
   readonly load: number;
-  /** The time is in ms since the epoch. */
+  /** The time of the last boot, in ms since the epoch. */
   readonly bootedAt: number;
   /** This is set if the previous boot ended in a crash, and holds the times of that boot and of the crash. */
   readonly crash?: { readonly bootedAt: number; readonly at: number };
@@ -161,7 +161,7 @@ export interface Scenario {
   /** The value of `.cluster.controlPlane.endpoint` in every machine configuration. */
   readonly clusterEndpoint: string;
   readonly nodes: readonly SimulatedNode[];
-  /** These machines join the cluster as they are configured. If this is missing, all nodes exist from the start. */
+  /** These machines join the cluster once they get a configuration. If omitted, all nodes exist from the start. */
   readonly bare?: readonly BareMachine[];
   /** The target cluster's certificate authority, as in the talosconfig. It is only used with `bare`. */
   readonly authority?: string;
@@ -169,14 +169,14 @@ export interface Scenario {
   readonly context?: string;
   /** The bootstrap time in ms since the epoch, or null before the bootstrap. It is only used with `bare`. */
   readonly bootstrappedAt?: number | null;
-  /** If set, all control planes share one configuration and all workers another, so neither sets a hostname. */
+  /** If set, all control planes share one configuration and all workers another. Neither file sets a hostname. */
   readonly sharesConfigurations?: true;
   /** If set, the cluster runs Longhorn, Rook-Ceph and CloudNativePG. */
   readonly storage?: true;
-  /** The talosconfig's endpoints. One that is not a node's address acts as a load balancer and always responds. */
+  /** The talosconfig's endpoints. An endpoint that is not a node acts as a load balancer and always responds. */
   readonly endpoints: readonly string[];
   readonly role: 'os:admin' | 'os:operator' | 'os:reader';
-  /** The time is in ms since the epoch. */
+  /** The expiry of the client certificate, in ms since the epoch. */
   readonly certificateExpiresAt: number;
   /** The timeout for connecting to a black-holed machine, in ms. The real talosctl uses 20 000. */
   readonly dialTimeout: number;
@@ -308,7 +308,7 @@ function createHomelabNodes(now: number): readonly SimulatedNode[] {
   ];
 }
 
-/** The tag is the running version, because an upgrade is assumed to update the configurations too. */
+/** The tag is the running Talos version, because upgrades are assumed to have updated the configurations too. */
 function getFactoryInstallerImage(schematic: string): string {
   return `factory.talos.dev/metal-installer/${schematic}:v1.13.1`;
 }

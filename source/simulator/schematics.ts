@@ -42,7 +42,7 @@ export const listSchematicExtensions = (
     ([, name]) => [...running, ...practiceFactoryExtensions].find((one) => one.name === name) ?? [],
   );
 
-/** A schematic can only be edited if its ID is the hash of its contents, which the recorded IDs are not. */
+/** Replaces the recorded schematic IDs with hashes of the contents, because editing a schematic requires such an ID. */
 export function withHashedSchematics(scenario: Scenario): Scenario {
   const nodes = scenario.nodes.map((node) => {
     if (node.schematic === null) return node;

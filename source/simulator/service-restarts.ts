@@ -8,13 +8,13 @@ export interface ServiceRestart {
   readonly at: number;
 }
 
-/** These count from the service's exit. Talos waits 5 s before it restarts a service. */
+/** Both delays are measured from the service's exit. Talos waits 5 s before it restarts a service. */
 export const restartDelaysMs = { started: 5000, healthy: 6000 } as const;
 
-/** A service restarts every 6 to 9 minutes, the first one a few minutes after the start. */
+/** Some service restarts every 6 to 9 minutes. The first restart comes a few minutes after the simulation starts. */
 const restartScheduleMs = { first: 120_000, every: 450_000, spread: 90_000 } as const;
 
-/** Returns the restarts that start up to `until`, oldest first. There are none unless `life` is on. */
+/** Returns the restarts up to the time `until`, oldest first. There are none unless `scenario.life` is set. */
 export function listServiceRestarts(scenario: Scenario, until: number): readonly ServiceRestart[] {
   const result: ServiceRestart[] = [];
   if (!scenario.life || scenario.nodes.length === 0) return result;

@@ -99,7 +99,7 @@ function buildService({ id }: ServiceDefinition, state: SimulatedNodeState, now:
   };
 }
 
-/** The hang of the `reboot-hangs` fault starts this long after the boot. */
+/** With the `reboot-hangs` fault, the machine starts to hang this long after it booted. */
 export const rebootHangDelayMs = 30 * 60_000;
 
 /** A shutdown or reset stops these services first, and they stay stopped if the machine hangs. */
@@ -122,7 +122,7 @@ function findStuckServiceState(state: SimulatedNodeState, id: string): Pick<Serv
   return { state: 'Failed', message };
 }
 
-/** While Talos retries the pull, the service stays in Preparing and gives no reason. */
+/** Talos retries a failing image pull for this long. Meanwhile the service stays in Preparing and gives no reason. */
 const imagePullTimeoutMs = 20 * 60_000;
 
 /** Returns the start-up events that the service has reached since the last boot, newest first. */
@@ -150,13 +150,13 @@ export function listServiceBootEvents(state: SimulatedNodeState, id: string): re
   return all.map((event, index) => (index < reached ? { ...event, at: Math.max(event.at, bootFinishedAt) } : event));
 }
 
-/** Returns the index of the last event before the boot completes, when etcd prepares and the kubelet waits. */
+/** Returns the index of the newest event of a booting node, on which etcd is preparing and the kubelet is waiting. */
 function findBootingEventIndex(id: string, events: readonly ServiceEvent[]): number {
   if (id === 'etcd') return events.findIndex(({ state }) => state === 'Preparing') + 1;
   return id === 'kubelet' ? events.findIndex(({ state }) => state === 'Waiting') : 0;
 }
 
-/** etcd and the kubelet never start for the first time while the clock is wrong. */
+/** While the clock is wrong, the first start of etcd and the kubelet waits for time sync. */
 function isWaitingForTimeSync(
   { clockOff, withoutCluster, booting, etcdWaits }: SimulatedNodeState,
   id: string,
@@ -173,7 +173,7 @@ function findFirstBootEventIndex(id: string, events: readonly ServiceEvent[]): n
 
 function listEventsSinceBoot(state: SimulatedNodeState, id: string, now: number): readonly ServiceEvent[] {
   const transitions = state.serviceTransitions.filter(({ service }) => service === id);
-  // The result is reversed to put the newest first, because the caller sorts by time only.
+  // The result is reversed so that the newest comes first among simultaneous events. The caller sorts by time only.
   const fromQuorum = id === 'etcd' ? listQuorumEvents(state) : [];
   const commanded = transitions.flatMap(({ events }) => events);
   return [...listSpontaneousEvents(state, id, transitions, now), ...fromQuorum, ...commanded].toReversed();
@@ -196,7 +196,7 @@ function listSpontaneousEvents(
       ...listKubeletCrashEvents(state, kubeletChangedAt ?? state.bootFinishedAt ?? state.bootedAt, now, 16),
     ];
   }
-  // A kubelet that a command restarted already has its own events.
+  // If a command restarted the kubelet, that command's transition already provides the recovery events.
   const isCommanded = transitions.some(({ at }) => at === kubeletChangedAt);
   if (kubeletChangedAt === null || isCommanded) return known;
   return [...known, ...listKubeletRecoveryEvents(kubeletChangedAt).slice(-1)];

@@ -35,7 +35,7 @@ const upgradeTasks: readonly SequenceTask[] = [
 ];
 
 interface RebootLineOptions {
-  /** If true, the node installs before it goes down, as it does up to Talos 1.12. */
+  /** If true, the upgrade is installed as part of the shutdown sequence, as in Talos 1.12 and earlier. */
   readonly upgrades: boolean;
   readonly powerCycle?: boolean;
 }

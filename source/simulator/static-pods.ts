@@ -60,10 +60,10 @@ export function buildStaticPodResources(state: SimulatedNodeState): readonly Sim
   });
 }
 
-/** After a change, the old status remains until `told`, then the pod is unready until `done`. `pace` scales both. */
+/** After a change, the pod keeps its old status for `told` ms and is then unready until `done`. `pace` scales both. */
 const podRestartTimesMs = { told: 12_000, done: 25_000 } as const;
 
-/** A pod restarts when its container or the kubelet changes. An API server also restarts for a new scheduler. */
+/** A pod restarts when its container or the kubelet changes. An API server also does so for a new scheduler image. */
 function findLastPodRestart(state: SimulatedNodeState, name: StaticPodName) {
   const own = findActiveConfigChange(state, (node) => buildContainerSpec(state, name, node));
   const scheduler = findActiveConfigChange(state, (node) => buildContainerSpec(state, 'kube-scheduler', node).image);
@@ -80,7 +80,7 @@ function findLastPodRestart(state: SimulatedNodeState, name: StaticPodName) {
 /** An API server that cannot reach etcd exits after this time, which is scaled by `pace`. */
 const apiServerCrashDelayMs = 22_000;
 
-/** Counts the exits of a changed API server under `api-server-never-serves`. Returns null if it is unaffected. */
+/** Counts how often the `api-server-never-serves` fault made a reconfigured API server exit. Null if unaffected. */
 export function countApiServerExits(state: SimulatedNodeState, { now, scenario }: World): number | null {
   if (!state.has('api-server-never-serves')) return null;
   const [own, first] = [state.node, state.declared].map((node) => buildContainerSpec(state, 'kube-apiserver', node));
@@ -106,7 +106,7 @@ function getNeverServesFields(state: SimulatedNodeState, world: World): object {
   };
 }
 
-/** The container has always just restarted when it is read, so it counts as ready. */
+/** The crash-looping container is always reported as just restarted, so it counts as ready. */
 function getCrashLoopFields(state: SimulatedNodeState, { now }: World): object {
   if (!state.has('api-server-crashes')) return {};
   const at = (ago: number): string => new Date(now - ago).toISOString().replace(/\.\d+/, '');

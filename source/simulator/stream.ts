@@ -25,11 +25,11 @@ export interface NodeSubscription {
 }
 
 export interface StreamReader {
-  /** Reads a healthy node's output after `from`, up to and including `to`. `world` dates from the last change. */
+  /** Reads a healthy node's output after `from`, up to and including `to`. `world` is rebuilt only on a change. */
   readonly read: (subscription: NodeSubscription, world: World, from: number, to: number) => Promise<void> | void;
   /** This is called once for each node that fails. */
   readonly lost: (error: string, target: string) => void;
-  /** Returns whether the connection should break spontaneously now. The last read is then incomplete. */
+  /** Returns whether to simulate a broken connection now, which leaves the last read incomplete. */
   readonly isCut?: (world: World, now: number) => boolean;
 }
 

@@ -126,7 +126,7 @@ export interface World {
   /** The periods from the scenario's start to `now`. */
   readonly history: readonly FaultPeriod[];
   readonly faults: readonly ActiveFault[];
-  /** The service restarts up to `now`, except those that fell in a disruptive fault of their node. */
+  /** The service restarts up to `now`, except those during a fault that disrupts their node, such as a reboot. */
   readonly restarts: readonly ServiceRestart[];
   readonly nodes: readonly SimulatedNodeState[];
   /** Each node is indexed by both its address and its hostname. */

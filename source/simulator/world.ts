@@ -18,7 +18,7 @@ import { listServiceTransitions } from './service-actions.ts';
 import { listServiceRestarts, restartDelaysMs, type ServiceRestart } from './service-restarts.ts';
 import type { ObservedRestart, ResourceRevision, ServiceTransition, SimulatedNodeState, World } from './world-state.ts';
 
-/** The world is cached because many calls request it for the same time. */
+/** The last world is cached, because many calls ask for the world at the same point in time. */
 let cachedWorld: { readonly declared: Scenario; readonly world: World } | null = null;
 
 export function getWorldAt(declared: Scenario, actions: readonly RecordedAction[], now: number): World {
@@ -177,7 +177,7 @@ function buildNodeState(original: SimulatedNode, past: WorldHistory): SimulatedN
   };
 }
 
-/** Other machines keep sending to a powered-off machine for this long, before scaling by `pace`. */
+/** After a power-off, packets to the machine are silently dropped for this long, before scaling by `pace`. */
 const blackholeAfterPowerOffMs = 20_000;
 
 /** As recorded, packets to a powered-off machine are dropped at first, and later there is no route to it. */

@@ -18,7 +18,7 @@ import { applyAddressChange } from './updates.ts';
 export interface AddressFinder {
   /** Reports that a node is slow or not responding. `failures` counts consecutive failed attempts. */
   lost(address: string, failures: number): void;
-  /** Searches for a node that something is waiting for, twice a minute however long it has been offline. */
+  /** Searches for a node that an operation is waiting for. Runs at most twice a minute, and never backs off. */
   seek(address: string): void;
   /** Looks for better addresses after the cluster's member lists have been read. */
   review(): void;
@@ -34,7 +34,7 @@ export interface AddressFinderOptions {
   readonly onFound: (address: string) => void;
 }
 
-/** The number is limited because each search needs a process. */
+/** Concurrency is limited because each search starts a talosctl process. */
 const maxConcurrentSearches = 4;
 const maxAddressesPerSearch = 4;
 /** The member lists are re-read for unresponsive nodes at most this often. */
@@ -85,7 +85,7 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
   const { store, channel, timeoutMs, readLists, onFound } = options;
   const limit = pLimit(maxConcurrentSearches);
   const searching = new Set<string>();
-  /** These addresses failed, and are not tried again while the machine responds at its current one. */
+  /** These candidate addresses failed, and are not retried while the machine responds at its current address. */
   const tried = new Set<string>();
   let listsReadAt = Number.NEGATIVE_INFINITY;
   const lastSearchTimes = new Map<string, number>();

@@ -8,8 +8,8 @@ import type { ClusterStore } from './store.ts';
 import type { ClusterListName } from './updates.ts';
 
 /**
- * Groups nodes that have just responded (for the first time, again, or after a reboot), so that each kind of
- * value takes one call for all of them instead of one per node.
+ * Groups nodes that have just responded (for the first time, after an outage, or after a reboot), so that each
+ * kind of value is read with one call for the whole group instead of one call per node.
  */
 export interface ArrivalBatcher {
   /** Marks a request to this node as pending, so that other nodes may wait briefly for it. */
@@ -17,7 +17,7 @@ export interface ArrivalBatcher {
   /** Marks the request as succeeded, failed or slow, so that other nodes stop waiting for it. */
   settle(address: string): void;
   add(address: string): void;
-  /** Resolves when no request is pending, or after a timeout, because unresponsive nodes are retried forever. */
+  /** Resolves when no request is pending. It also has a timeout, because unresponsive nodes are retried forever. */
   whenSettled(): Promise<void>;
   stop(): void;
 }
@@ -87,7 +87,7 @@ const deferredFacts: readonly FactName[] = [
 /** Each talosctl occupies a CPU while it starts, so running more at once delays the first responses. */
 const maxConcurrentArrivalReads = 4;
 
-/** The later reads wait at most this long for the etcd status. */
+/** The reads of the deferred facts wait at most this long for the etcd status. */
 const etcdStatusWaitMs = 1000;
 
 /** Above this many nodes, each `get` takes a second or more, because it reads them one after another. */
@@ -108,7 +108,7 @@ function saveAnnouncedWorkerFacts(
   facts.note('machineType', new Map(workers.map(([address]) => [address, 'worker'])));
   facts.note('etcdMemberId', new Map(workers.map(([address]) => [address, null])));
   facts.note('identity', new Map(workers));
-  // The list includes a member's domain if it has one, and only the node knows where its hostname ends.
+  // Names with a dot are skipped: they may include a domain, and only the node knows where its hostname ends.
   const members = (getLastValue(store.getState().members) ?? []).filter(({ hostname }) => !hostname.includes('.'));
   const names = new Map(members.map(({ nodeId, hostname }) => [nodeId, hostname]));
   const named = workers.flatMap(([address, nodeId]) => {
@@ -166,7 +166,7 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     await roles;
     // This is not awaited, because without quorum each member takes seconds to reject the request.
     void readList('etcdMembers').then(afterLists);
-    // The cluster's health needs this status and few nodes have it, but a hanging member must not delay the rest.
+    // The etcd status is read early, as the cluster's health needs it. The wait is limited in case a member hangs.
     const etcd = Promise.race([facts.read('etcdStatus', addresses), abortableDelay(etcdStatusWaitMs)]);
     await Promise.all([...priorityReads, names, etcd]);
   }

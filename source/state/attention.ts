@@ -1,12 +1,12 @@
-/** Somebody counts as looking for this long after the start or a key. In ms. */
+/** The user is assumed to be watching for this long after start-up or a key press. */
 const attentionAfterKeyMs = 90_000;
-/** The focus counts longer, but not for good, because a terminal keeps it all night. In ms. */
+/** The same after the terminal gains focus. This expires too, because a terminal can keep the focus all night. */
 const attentionAfterFocusMs = 300_000;
 
-/** Whether somebody is looking at the screen. Reads that only serve the eye pause while nobody is. */
+/** Tracks whether the user is watching the screen. Reads that are only for display pause while nobody is. */
 export interface Attention {
   isWatched(): boolean;
-  /** Somebody has pressed a key. */
+  /** Call this when the user presses a key. */
   wake(): void;
   setFocus(hasFocus: boolean): void;
   stop(): void;

@@ -89,7 +89,7 @@ const auditLineSchema = z.object({
 /** Only the end of the log is read, because it may cover years. */
 const maxTailBytes = 512_000;
 
-/** Returns this program's changes to the cluster, oldest first, or nothing if the log cannot be read. */
+/** Returns the changes that talos-tui made to the cluster, oldest first. The list is empty if the log is unreadable. */
 export function readAuditedChanges(stateFolder: string, cluster: ClusterSelector): readonly PastChange[] {
   const lines = readFileTail(path.join(stateFolder, 'audit.jsonl')).split('\n');
   return listPastChanges(

@@ -1,7 +1,7 @@
-/** A call that the endpoint fans out is limited only by the length of a command line. */
+/** When the endpoint forwards a call to the nodes, their number is limited only by the command line's length. */
 export const maxNodesPerCall = 1000;
 
-/** If many nodes are slow, this machine or the link is busy, and a process per node would make that worse. */
+/** If many nodes are slow, this computer or the link is overloaded, and a process per node would make that worse. */
 const maxSlowBatches = 8;
 
 export interface BatchCandidate {

@@ -50,7 +50,7 @@ export function createFailoverChannel(
   endpoints: EndpointSelector,
   events: ChannelCallbacks,
 ): FailoverChannel {
-  /** `isRequired` is false for optional reads, whose failure does not mean that talosctl cannot do others. */
+  /** `isRequired` is false for optional reads, whose failure is not reported as a general failure of talosctl. */
   function recordOutcome<T>(reading: Reading<T>, endpoint: string, isRequired = true): void {
     if (reading.endpointAnswered) {
       endpoints.answered(endpoint, Date.now());
@@ -101,7 +101,7 @@ export function createFailoverChannel(
       const read = (one: string): ReturnType<typeof client.readFact<typeof fact>> =>
         client.readFact(fact, nodes, { endpoint: one, timeoutMs, ...(signal ? { signal } : {}) });
       if (endpoint === undefined) return readWithFailover(listCandidateEndpoints(nodes), read);
-      // An explicit endpoint gets no failover, and its failure says nothing about the current endpoint.
+      // A caller-chosen endpoint gets no failover, and its failure says nothing about the endpoint in use.
       const reading = await read(endpoint);
       if (reading.endpointAnswered) recordOutcome(reading, endpoint);
       return reading;

@@ -1,7 +1,7 @@
 import { type ClusterStore, updateStore } from './store.ts';
 
 const clockTickIntervalMs = 60_000;
-/** After a suspend, old data looks current until the next check. */
+/** Checks are frequent, because after a system suspend the stale data looks current until the next check. */
 const suspendCheckIntervalMs = 5000;
 /** If a check runs this late, the machine was suspended. */
 const suspendThresholdMs = 30_000;

@@ -27,7 +27,7 @@ export interface ContactTracker {
   /** Records the result of a batch read. Nodes that did not respond will be tried individually. */
   heard(addresses: readonly string[], reading: ProbeResult): void;
   isSlow(address: string): boolean;
-  /** Records how long a single-node batch took, which decides whether the node counts as slow. */
+  /** Records how long a read of this node alone took, which decides whether the node counts as slow. */
   recordSoloResponse(address: string, durationMs: number): void;
   /** Retries unresponsive nodes now instead of after their delay. */
   retryUnresponsive(): void;
@@ -53,8 +53,8 @@ export function isUnreachableError(error: NodeFailure): boolean {
 }
 
 /**
- * Returns whether a machine status read got no response from the node, which is then not known to be up. A permission
- * error or an unparsable reply counts as a response.
+ * Returns whether this error from a machine status read means that the node did not respond. A permission error
+ * or an unparsable reply counts as a response.
  */
 export function isNoResponseError(error: NodeFailure): boolean {
   return !error.answered && error.kind !== 'parse';
@@ -104,7 +104,7 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
     else onLost(node.address, contact.failures);
   }
 
-  /** While the whole cluster is unreachable, one node's failure also counts for the parked nodes. */
+  /** While the whole cluster is unreachable, one node's failure also counts for the nodes whose retries are paused. */
   function failParked(error: NodeFailure): void {
     const failed = retries.parked().flatMap((address) => {
       const node = nodeAt(address);

@@ -23,7 +23,7 @@ export function createEndpointSwitcher(options: EndpointSwitcherOptions): { impr
       const better = endpoints.better((one) => !isNonNodeEndpoint(one, selectNodes(nodes), listed));
       const node = nodes.ids.find((id) => nodes.byId[id]?.contact.state === 'answering');
       if (better === null || node === undefined) return;
-      // Distrusting it first means that only one caller tries it, and that none retries soon after a failure.
+      // The endpoint is marked as failed in advance, so that only one caller tries it and none retries it too soon.
       endpoints.distrust(better);
       const reading = await channel.readFact('machineStatus', [node], { endpoint: better, timeoutMs });
       if (reading.values.size === 0) return;

@@ -16,7 +16,7 @@ export interface EndpointSelector {
   answered(endpoint: string, at: number): void;
   /** Records that the endpoint itself failed, so that another is used from now on. */
   failed(endpoint: string): void;
-  /** Returns a preferred endpoint to try if the current one is not preferred, or null if there is none. */
+  /** If the current endpoint fails `isPreferred`, returns one that passes it. Returns null if there is no better one. */
   better(isPreferred: (endpoint: string) => boolean): string | null;
   use(endpoint: string): void;
   /** Avoids a failed endpoint for a while, and for longer after each failure. */
@@ -30,7 +30,7 @@ export const endpointTrustWindowMs = 30_000;
 /** A failed endpoint is avoided for this long. The time doubles with each failure. */
 const initialBackoffMs = 300_000;
 const maxBackoffMs = 3_600_000;
-/** The first requests have been answered within this time. */
+/** Responses within this time of the very first one count as part of start-up. */
 const startupWindowMs = 1500;
 
 function getFirstEndpoint(endpoints: readonly string[]): string {

@@ -173,7 +173,7 @@ export async function readSnapshotRevision(file: string): Promise<number | null>
   return state?.kind === 'complete' ? state.revision : null;
 }
 
-/** Kubernetes stores its nodes under this prefix. The final character only marks the end of the name. */
+/** Kubernetes stores its nodes under this prefix. The pattern's last character class detects the end of the name. */
 const nodeKeyPattern = /\/registry\/minions\/([a-z0-9.-]{1,253})[^a-z0-9.-]/g;
 const maxKeyLength = 300;
 

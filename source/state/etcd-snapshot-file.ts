@@ -34,7 +34,7 @@ export interface VerifiedSnapshot {
 
 export interface SnapshotFailure {
   readonly problem: string;
-  /** This is set if only the path is wrong, so the cluster was not contacted. */
+  /** This is set if the problem is the target path rather than the cluster. */
   readonly isRefused?: true;
   /** This is set if this computer could not write the file. */
   readonly writeError?: unknown;
@@ -149,8 +149,8 @@ function describeBadDatabase(
 }
 
 /**
- * Checks that etcd can be restored from this file, which talosctl finds out only after the control planes are wiped.
- * `name` is shown to the user if the file is a decrypted copy. File system errors are thrown.
+ * Checks that etcd can be restored from this file. talosctl would only notice a bad file after the control planes
+ * are wiped. `name` replaces the path in messages, for a decrypted copy. File system errors are thrown.
  */
 export async function checkRestorable(
   file: string,

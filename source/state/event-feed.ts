@@ -52,7 +52,7 @@ interface EventFeedOptions {
   readonly onGap: () => void;
 }
 
-/** Nodes come and go in groups, at start-up or with a network switch, so the stream is restarted once for all. */
+/** Nodes come and go in groups (at start-up, or when a switch fails), so one restart covers the whole group. */
 const restartDebounceMs = 1500;
 /** If the nodes keep changing, the delay between restarts grows up to this limit. */
 const maxRestartDebounceMs = 30_000;
@@ -62,7 +62,7 @@ const minRetryDelayMs = 1000;
 const maxRetryDelayMs = 60_000;
 /** This delay applies if the role may not read events or this Talos version has none. */
 const refusedRetryDelayMs = 600_000;
-/** A new stream replays the events of the gap, plus this much more. */
+/** A new stream replays the events since the previous stream ended, plus this many seconds before that. */
 const replayOverlapSeconds = 3;
 
 const refusedErrorPattern = /code = (PermissionDenied|Unimplemented)/;

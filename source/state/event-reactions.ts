@@ -34,7 +34,7 @@ interface ReadBudget {
   readonly left: number;
 }
 
-/** Collects the facts that events affect, and reads each fact in one call. */
+/** Collects the facts that events affect, and reads each fact from all affected nodes in one call. */
 interface EventReadScheduler {
   add(events: readonly NodeEvent[]): void;
   stop(): void;

@@ -117,7 +117,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     const hung = batch.length > 1 ? timedOut : [];
     apply(fact, reading, hung);
     trackStuckNodes(fact, batch, timedOut);
-    // A partial result means that the link has become slow, so record how many nodes responded in time.
+    // A partial result means that the link has become slow. Recording the nodes that made it shrinks later batches.
     if (hung.length > 0 && reading.values.size > 0) {
       pace.recordBatch(kind, reading.durationMs, reading.values.size);
     }

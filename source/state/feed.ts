@@ -44,7 +44,7 @@ export interface ClusterFeed {
   start(): void;
   /** Keeps the data up to date after `start`. */
   keepUpdated(): void;
-  /** While nobody is looking, a machine that joins is found only by the poll of the members. */
+  /** Sets whether the user is watching. If not, new machines are found only by the periodic poll of the members. */
   setWatched(isWatched: boolean): void;
   refresh(): void;
   /**
@@ -89,7 +89,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
   const channel = createFailoverChannel(client, endpoints, {
     onAnswer() {
       updateStore(store, (state) => withWorkingEndpoint(state, endpoints.current()));
-      // Any response means that the outage is over, even if a new talosconfig ended it, so parked nodes are retried.
+      // Any response means that the outage is over, so the nodes whose retries were paused are probed again.
       const parked = contacts.takeParked();
       if (parked.length > 0) void rollCall.call(parked);
     },
@@ -192,7 +192,7 @@ function saveMemberList(
   const { ids } = store.getState().nodes;
   updateStore(store, (state) => applyClusterList(state, 'members', { value }, Date.now(), fixedNodes));
   const { byId } = store.getState().nodes;
-  // Every row now has another address, so no pending response will trigger a read of the new ones.
+  // If the list replaced every known address, no pending response will trigger a read, so the new ones are probed.
   if (!ids.some((id) => byId[id])) askNew();
 }
 

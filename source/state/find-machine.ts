@@ -85,7 +85,7 @@ async function readStableAddresses(
   if (!values.has(node)) {
     return { problem: `cannot read the addresses of ${node}: ${errors.get(node)?.message ?? 'no response'}` };
   }
-  // A shared address rules out the list, because some virtual IPs have a subnet, like a machine's own address.
+  // The list is ignored if the address is shared, because a virtual IP with a subnet looks like the machine's own.
   const listed = isShared ? [] : ((values.get(node) as PartValue<'addresses'> | null) ?? []);
   const version = cluster.getState().nodes.byId[node]?.facts.version;
   const platform = (version && getLastValue(version)?.platform) ?? null;
@@ -129,9 +129,9 @@ async function findStableTarget(
 }
 
 /**
- * Retargets a command at an address that only this machine has, through a fixed endpoint. Otherwise a virtual IP could
- * move during the command, and talosctl would continue on the next machine. The cluster's lists may be missing or
- * stale, so the machine confirms its identity. Returns the command and node ID, or a problem.
+ * Retargets a command at an address that only this machine has, through a fixed endpoint. A virtual IP could move
+ * during the command, and talosctl would continue on another machine. The machine must confirm its identity, as
+ * the cluster's lists may be missing or stale. Returns the command and node ID, or a problem.
  */
 export async function resolveCommandTarget<Command extends CommandTarget>(
   options: VerifyMachineOptions,

@@ -53,7 +53,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   };
 }
 
-/** A node without its load samples. The rules only look at memory that is full, and at readings that failed. */
+/** Drops a node's changing CPU and memory samples. The rules only need to know if memory is full or a read failed. */
 const withoutLoad = memoize(({ facts: { cpu, memory, ...facts }, ...node }: NodeRecord) => {
   const isFine = memory.status === 'ok' && !isMemoryFull(memory.value.usedBytes, memory.value.totalBytes);
   return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
@@ -63,7 +63,7 @@ let cachedProblems: { readonly from: readonly unknown[]; readonly problems: read
 
 /** Returns the problems that the doctor finds without any extra reads, each with its effects. */
 export function selectLiveProblems(state: ClusterState): readonly CauseWithEffects[] {
-  // Most changes of the state are load samples and response times, and the rules take long with many nodes.
+  // The result is cached: the rules are slow with many nodes, and most state changes are only load and timing data.
   const { etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted } = state;
   const nodes = selectNodes(state.nodes).map(withoutLoad);
   const from = [nodes, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted];
@@ -96,15 +96,15 @@ export const selectProblems = memoize((state: ClusterState): readonly DoctorFind
   ),
 );
 
-/** Returns the stored data that was unavailable at the last read, unless the user has muted that finding. */
+/** Returns the user data that storage reported as unavailable at the last read, unless that finding is muted. */
 export const selectUnavailableData = (state: ClusterState): readonly DataDamage[] =>
   selectProblems(state).some(({ name }) => name === 'data-unavailable')
     ? listUnavailableData(state.storage ?? loadingState)
     : [];
 
 /**
- * Returns the problems not already shown by the node rows, etcd or the unavailable data. While one of those is
- * unhealthy, its own reasons take precedence.
+ * Returns the problems that the node rows, the etcd summary and the unavailable data do not already show. A
+ * problem is left out if its node or the cluster already shows as unhealthy, because those reasons come first.
  */
 export const selectOtherProblems = memoize((state: ClusterState): readonly DoctorFinding[] => {
   const etcdProblemNames = new Set<string>(listEtcdMemberProblems(selectEtcd(state)).map(({ name }) => name));

@@ -19,7 +19,7 @@ export interface LatencyTracker {
 
 /** The median of this many recent responses is used, so that a few slow nodes do not skew it. */
 const sampleWindowSize = 25;
-/** A smaller batch spends most of its time starting talosctl, unless each node takes `verySlowPerNodeMs`. */
+/** A batch with fewer nodes mostly measures talosctl's start-up. The minimum is dropped above `verySlowPerNodeMs`. */
 const minNodesPerBatch = 12;
 const verySlowPerNodeMs = 500;
 /** A batch is sized to take at most `ms`, by the current estimate, and to have at most `nodes` nodes. */
@@ -59,8 +59,8 @@ export function createLatencyTracker(): LatencyTracker {
   const batches = new Map<string, ReturnType<typeof createRollingMedian>>();
   const gets: { readonly durationMs: number; readonly nodes: number }[] = [];
   /**
-   * Estimates a `get`'s time per node without the per-call overhead, or null without data. The overhead comes from few
-   * samples and is capped at half a call, or a distant cluster could be read in one call that takes a minute.
+   * Estimates a `get`'s time per node without the per-call overhead, or returns null without data. The overhead is a
+   * rough guess, so at most half a call is deducted. Deducting more could make batches for a distant cluster huge.
    */
   const estimatePerNodeMs = (eachCallMs: number): number | null => {
     if (gets.length === 0) return null;

@@ -8,7 +8,7 @@ import { applyClusterList, type ClusterListName, type ClusterListValue } from '.
 
 /** Reads the cluster-wide lists. Every node has them, so reading one healthy node is enough. */
 export interface ClusterListReader {
-  /** Reads a list afresh, and returns false on failure. Calls made during a read share one further read. */
+  /** Reads a list afresh, and returns false on failure. Calls made during a read all wait for one follow-up read. */
   read(name: ClusterListName): Promise<boolean>;
 }
 
@@ -30,8 +30,8 @@ function selectListSources(nodes: readonly NodeRecord[], name: ClusterListName):
 }
 
 /**
- * Groups are tried in turn. Without quorum each etcd member takes 3 s to reject the request, so all but the first are
- * read together. They must be tried, because the first may just be cut off from the leader.
+ * Groups are tried in turn. For etcd, the first member may be cut off from the leader, so the others are tried too.
+ * They form one group, because without quorum each takes 3 s to reject the request.
  */
 const groupListSources = (order: readonly string[], name: ClusterListName): readonly (readonly string[])[] =>
   name === 'etcdMembers' ? [order.slice(0, 1), order.slice(1)] : order.map((node) => [node]);

@@ -8,7 +8,7 @@ const initialDelayMs = 15_000;
 /** A joining machine is listed several times while it boots. */
 const changeDebounceMs = 2000;
 const retryDelayMs = 15_000;
-/** Somebody who only passes through the window starts no process. In ms. */
+/** The watch resumes only after this delay, so that focusing the window briefly does not start a process. */
 const resumeMs = 2000;
 /** This delay follows a stream without output, which means that the role or this talosctl cannot watch members. */
 const refusedRetryDelayMs = 600_000;
@@ -20,8 +20,8 @@ interface MembersWatchOptions {
 }
 
 /**
- * One `talosctl get members --watch`, so that a machine that joins is seen at once. The process takes 13 MiB, so it runs
- * only while somebody is looking. A new stream begins with the whole list, which catches up on the pause.
+ * Runs `talosctl get members --watch` to detect joining machines at once. The process takes 13 MiB, so it runs
+ * only while the user is watching. Nothing is missed, because each new stream begins with the whole list.
  */
 export function createMembersWatch({ store, channel, onChange }: MembersWatchOptions) {
   let open: { readonly node: string; readonly abort: AbortController } | null = null;
@@ -101,7 +101,7 @@ function getEtcdStatusSignature({ contact, facts: { etcdStatus } }: NodeRecord):
   return `${memberId} ${learner} ${isAway}`;
 }
 
-/** Someone may remove an unhealthy member from etcd, and that sends no event. */
+/** The member list must be polled in this case, because removing an unhealthy member from etcd sends no event. */
 export function hasUnhealthyEtcdMember(store: ClusterStore): boolean {
   return selectEtcd(store.getState()).members?.some(({ healthy }) => !healthy) ?? false;
 }

@@ -11,7 +11,7 @@ export function abortableDelay(ms: number, signal?: AbortSignal): Promise<void> 
   });
 }
 
-/** Waits in five steps, so that time in which the loading program cannot handle a response mostly does not count. */
+/** Waits in five steps, so that time during which the event loop is blocked (as at start-up) mostly does not count. */
 export async function delayExcludingStalls(ms: number): Promise<void> {
   for (let part = 0; part < 5; part++) await abortableDelay(ms / 5);
 }

@@ -28,15 +28,15 @@ interface PollScheduler {
 }
 
 /**
- * Each read costs a process, and the UI may stay open for months. Reads are therefore spread out, with at most one
- * start in this time, which is 8 a minute for an idle cluster. Shorter intervals in config.json reduce the spacing.
+ * Polls start at least this far apart (8 a minute), because each needs a process and the UI may stay open for
+ * months. The spacing is reduced if config.json sets intervals that need more polls than that.
  */
 const maxStartSpacingMs = 7500;
 
 /** A task due within this fraction of the spacing goes before a less frequent task that is already due. */
 const dueToleranceFactor = 0.1;
 
-/** While reads fail, the interval doubles up to this limit. Longer intervals are left unchanged. */
+/** While reads fail, the interval doubles up to this limit. An interval already above the limit is left unchanged. */
 const maxBackoffIntervalMs = 30_000;
 
 interface PollTaskState {
@@ -135,15 +135,15 @@ export function createPollScheduler(tasks: readonly PollTask[], random: () => nu
   };
 }
 
-/** Talos updates its CPU time counters every 30 s, so an earlier second sample would be useless. */
+/** Talos updates its CPU counters every 30 s, so taking the second sample any sooner would be useless. */
 const secondCpuSampleMs = 31_000;
 /** Without events, the services are polled this many times as often. */
 const noEventsSpeedupFactor = 3;
-/** Facts that change only at boot are read after a boot anyway, so their interval is this many times longer. */
+/** Facts that change only at boot are reread after each boot anyway, so they are polled this many times less often. */
 const staticFactIntervalFactor = 3;
 /** The etcd member list is mainly read when a member changes (members-watch.ts), so it is polled rarely. */
 const etcdListIntervalFactor = 10;
-/** A silent member may soon be removed, so for this long the member list is read along with the status. */
+/** An unhealthy etcd member may soon be removed, so for this long each status poll also reads the member list. */
 const lostMemberWatchMs = 300_000;
 
 function hasServicesChanged(before: NodeRecord, now: NodeRecord | undefined): boolean {
@@ -226,7 +226,7 @@ export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
   };
 
   return [
-    // This starts one slot before the etcd read, so that neither ever waits for the other.
+    // The first read is offset from the etcd read, so that the two are never due at the same time.
     fact('kubernetes', () => poll.kubernetes, 0.75 * poll.kubernetes),
     etcdStatus,
     fact('machineStatus', untilEvents(poll.machineStatus), poll.machineStatus),

@@ -10,7 +10,7 @@ import { abortableDelay } from './pause.ts';
 const hedgeDelayMs = 700;
 /** The number is limited because each probe needs a process. */
 const maxFreshProbes = 8;
-/** This limit also counts slow probes, which are waiting rather than using the CPU. */
+/** Unlike the limit above, this one also counts slow probes, which are only waiting and use no CPU. */
 const maxPendingProbes = 24;
 
 export type ProbeResult = Reading<MachineStatus>;

@@ -26,7 +26,7 @@ export function toWaitingContact(previous: ContactStatus, at: number): ContactSt
 
 /** Up to this many silent nodes are retried every 15 s. With more nodes, the interval grows in proportion. */
 const maxFrequentlyRetriedNodes = 8;
-/** After this many attempts (some minutes), a node is not just restarting, and is retried once a minute. */
+/** After this many attempts (several minutes), a node is assumed to stay down and is retried only once a minute. */
 const maxFrequentRetries = { usual: 20, restarting: 80 };
 
 /**
@@ -53,9 +53,9 @@ export function getRetryDelayMs(
 interface RetryScheduler {
   /** Retries this node after a delay that grows with its number of failures. */
   later(address: string, failures: number, isRestarting: boolean): void;
-  /** Returns the nodes that are on hold while a single node is retried for all of them. */
+  /** Returns the nodes whose retries are paused while one node is retried on behalf of all. */
   parked(): readonly string[];
-  /** Unparks a node that has responded. */
+  /** Removes a node that has responded from the paused nodes. */
   settled(address: string): void;
   /** Cancels the scheduled retries and returns their nodes, so that the caller can retry them now. */
   takeWaiting(): readonly string[];
@@ -65,7 +65,7 @@ interface RetryScheduler {
 
 interface RetrySchedulerOptions {
   readonly ask: (address: string) => void;
-  /** While nothing can be read (no endpoint responds, talosctl is gone), one node is retried for all. */
+  /** Returns true while nothing can be read (no endpoint responds, or talosctl is gone). Only one node is then retried. */
   readonly isCutOff: () => boolean;
   readonly random: () => number;
 }

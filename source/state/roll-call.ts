@@ -97,7 +97,7 @@ const maxConcurrentCalls = 4;
  * Individual requests would keep it busy for minutes, and the nodes would count as down meanwhile.
  */
 const maxIndividualRequests = 25;
-/** Concurrent calls slow each other down, so each may take this many times as long as a lone batch. */
+/** Concurrent calls slow each other down, so each may take this many times as long as a batch that runs alone. */
 const groupTimeoutFactor = 2;
 
 export function createRollCall(options: RollCallOptions): RollCall {

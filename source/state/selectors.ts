@@ -48,7 +48,7 @@ const createNameLookup = memoize((names: Readonly<Record<string, string>>) => (a
   return names[address] ?? address;
 });
 
-/** The lookup falls back to the address for an unknown node. It keeps its identity until a name changes. */
+/** The lookup returns the address for an unknown node. The same function is returned until a name changes. */
 export function selectNodeNameLookup({ nodes }: ClusterState): (address: string) => string {
   return createNameLookup(selectNamesByAddress(nodes));
 }
@@ -124,7 +124,7 @@ export const selectIncompleteReason: (state: ClusterState) => string | null = me
   ({ nodes, members, kubernetesNodes }) => explainIncompleteList(selectNodes(nodes), members, kubernetesNodes),
 );
 
-/** This is the stricter variant for a one-off snapshot, which also reports possibly unknown workers. */
+/** Returns why a one-off snapshot's node list may be incomplete. This is stricter: it also covers unlisted workers. */
 export const selectUncertainReason = (state: ClusterState): string | null =>
   selectIncompleteReason(state) ?? explainUncertainList(selectNodes(state.nodes), state.members, state.kubernetesNodes);
 
@@ -136,8 +136,8 @@ export const selectIsVirtualEndpoint: (state: ClusterState) => boolean = memoize
 });
 
 /**
- * Finds what is left of a machine in etcd and Kubernetes. `knownNode` is its original record, which is used if it is no
- * longer listed, and `plan` plans a removal.
+ * Finds what is left of a machine in etcd and Kubernetes. `knownNode` is the machine's original record, used if the
+ * machine is no longer listed. `plan` builds the plan for a removal request.
  */
 export function findNodeRemains(
   state: ClusterState,

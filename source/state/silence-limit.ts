@@ -4,7 +4,7 @@ import { type ClusterStore, updateStore } from './store.ts';
 import { applyContacts } from './updates.ts';
 
 const checkIntervalMs = 250;
-/** If other nodes respond, a node may stay silent this long after its first request has become slow. */
+/** Once any node has responded, another node is given up on this long after its first request became slow. */
 const silenceTimeoutMs = 1500;
 /** The timeout is longer while no node responds, because the cluster may be far away. */
 const allSilentTimeoutMs = 3000;
@@ -12,9 +12,9 @@ const allSilentTimeoutMs = 3000;
 const slowNodeFactor = 1.5;
 
 /**
- * Gives up on all silent nodes together, for a one-off snapshot. Requests to a powered-off machine hang, so two
- * attempts would take 12 s. `starvedMs` is the time talosctl spent waiting for a local CPU, which does not count
- * against the nodes.
+ * Marks silent nodes as failed early, for a one-off snapshot. Requests to a powered-off machine hang, so the usual
+ * two attempts would take 12 s. `starvedMs` is the time talosctl spent waiting for a local CPU, which does not
+ * count against the nodes.
  */
 export function failSilentNodesEarly(store: ClusterStore, starvedMs: () => number): { stop(): void } {
   const startedAt = performance.now();

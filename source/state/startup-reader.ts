@@ -4,7 +4,7 @@ import type { TalosClient } from '../talosctl/client.ts';
 import type { FailoverChannel } from './channel.ts';
 import { delayExcludingStalls } from './pause.ts';
 
-/** The first read is limited, so that none of its nodes waits long for another. */
+/** The first read covers few nodes, so that none of them waits long for the others. */
 export const maxNodesInFirstRead = 8;
 
 /** Records what was read during the first contact with the nodes. */
@@ -15,8 +15,8 @@ export interface StartupReadResult {
 }
 
 /**
- * Reads names and services at start-up, before it is known which nodes respond, because the screen shows them first,
- * with the machine status. Failed reads are repeated with the other facts.
+ * Reads names and services at start-up, before it is known which nodes respond, because the screen shows them first
+ * (along with the machine status). Failed reads are repeated later with the other facts.
  */
 export interface StartupReader {
   begin(nodes: readonly string[]): void;
@@ -43,8 +43,8 @@ export interface StartupReaderOptions {
 }
 
 /**
- * Each first read starts with a different node, and so uses a different endpoint, so that a dead endpoint affects only
- * one of them. `nodes` are the unknown nodes, and must not be empty.
+ * Each start-up read begins with a different node, and so uses a different endpoint. A dead endpoint then affects
+ * only one read. `nodes` are the nodes not yet contacted, and must not be empty.
  */
 export function planFirstReads(nodes: readonly string[]) {
   const machineStatus = nodes.slice(0, maxNodesInFirstRead);

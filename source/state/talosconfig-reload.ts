@@ -32,7 +32,7 @@ export function applyReloadedTalosconfig(state: ClusterState, reloaded: Reloaded
   };
 }
 
-/** A node's stream must restart when this changes: after an endpoint switch, a reboot or a refresh. */
+/** A node's stream must restart when this snapshot changes, which happens on an endpoint switch, reboot or refresh. */
 interface ConnectionSnapshot {
   readonly way: string;
   /** This is the node's boot marker, or null while it is unknown. */

@@ -52,7 +52,7 @@ function resetCpuAfterBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
   return { ...now, cpuPercent: null, shown, facts: { ...now.facts, cpu: loadingState } };
 }
 
-/** Talos reports ages in whole seconds and responses take time, so the same moment varies between reads. */
+/** Times this close count as equal, because Talos reports ages in whole seconds and responses take time. */
 const timestampToleranceMs = 5000;
 
 function isSameService(a: TalosService, b: TalosService): boolean {

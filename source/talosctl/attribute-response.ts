@@ -12,8 +12,8 @@ interface ResponseReader<T> {
 }
 
 /**
- * The endpoint is to blame if nothing was read, and either it could not be reached or the handshake failed, in which
- * case no address is named. If endpoint and node are both host names, the address may be either's.
+ * Finds a failure of the endpoint itself: it could not be reached, or the handshake failed (which names no address). If
+ * endpoint and node are both host names, an IP address in an error may belong to either.
  */
 function findEndpointFailure(
   failures: readonly ClassifiedFailure[],
@@ -27,7 +27,7 @@ function findEndpointFailure(
     const isUnnamed = failure.dialled === null;
     const isNameFailure = failure.kind === 'name' && isUnnamed;
     if (isNameFailure && isIpAddress(host)) continue;
-    // The endpoint relays two node errors unnamed: a failed handshake (booting or reset), and an unknown name.
+    // An error that names no node may still be a node's: a failed handshake (booting or reset) or an unknown name.
     const mayBePassedOn = [...nodes].some(
       (node) => node !== host && (failure.handshake || (isNameFailure && !isIpAddress(node))),
     );
@@ -114,7 +114,7 @@ export interface AttributedResponse<T> {
   readonly skipped: readonly string[];
 }
 
-/** `get` gives up if its first node cannot be reached, and talosctl 1.14 if any node cannot. */
+/** `get` gives up if its first node is unreachable. talosctl 1.14 gives up if any node is unreachable. */
 function findSkippedNodes<T>(
   { byNode, hasVersionCheckFailed }: ErrorReport,
   { failure }: CallResult,

@@ -15,8 +15,8 @@ function isConnectionFailure({ stderr, exitCode, failure }: StreamResult): boole
 
 /**
  * Blames failed connections on an expired client certificate, because talosctl's own message depends on timing ("broken
- * pipe", a timeout). A response after the expiry proves the local clock wrong. `notAfter` returns the expiry in ms
- * since the epoch, or null if it is unknown.
+ * pipe", a timeout). If a node still responds after the expiry, the local clock is wrong and this stops. `notAfter`
+ * returns the expiry in ms since the epoch, or null if it is unknown.
  */
 export function withExpiredCertDetection(runner: TalosctlRunner, notAfter: () => number | null): TalosctlRunner {
   let disproved: number | null = null;

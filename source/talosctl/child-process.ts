@@ -59,7 +59,7 @@ export function collectText(stream: Readable | null, limit: number, onOverflow: 
   return () => chunks.join('');
 }
 
-/** A child gets this long to exit after SIGTERM. A stalled `talosctl logs` never does. */
+/** A child gets this long to exit after SIGTERM before it is killed. A stalled `talosctl logs` ignores SIGTERM. */
 const killDelayMs = 1000;
 /** The pipes are closed this long after SIGKILL, because another process may hold them open. */
 const closeDelayMs = 500;
@@ -102,7 +102,7 @@ export const getMaxCpuWaitMs = (): number => Math.max(0, ...[...pidsWithTimeout]
 
 /** CPU waits extend a child's timeout by at most this multiple of the timeout. */
 const maxTimeoutExtensionFactor = 4;
-/** A shorter CPU wait is normal even on an idle machine. */
+/** A CPU wait below this length does not extend the timeout, because it is normal even on an idle machine. */
 const minTimeoutExtensionMs = 100;
 
 /**
@@ -161,7 +161,7 @@ export function startWatchdog(
   };
 }
 
-/** A local program contacts no node. It is talosctl when it only renders, or a program named by the user. */
+/** A local program contacts no node: either talosctl rendering something offline, or a program named by the user. */
 export interface LocalProgram {
   readonly file: string;
   readonly arguments: readonly string[];
@@ -172,7 +172,7 @@ export interface LocalProgram {
   readonly signal: AbortSignal;
 }
 
-/** It never rejects, because errors are part of the response. */
+/** Runs a local program. The promise never rejects, because errors are part of the result. */
 export type ProgramRunner = (program: LocalProgram) => Promise<CallResult>;
 
 /** Runs a program without a shell, terminal or standard input. It and its children end when we exit. */

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 
 /**
- * This shell script cleans up after us. Its standard input closes however we exit, and it then stops the registered
- * process groups and deletes the registered directories. A line is "+PID", "-PID" or "/FOLDER".
+ * This shell script cleans up after us. However we exit, its standard input closes, and it then stops the registered
+ * process groups and deletes the registered directories. Input lines are "+PID", "-PID" or "/FOLDER".
  */
 const cleanupScript = `
 PATH=$PATH:/usr/bin:/bin

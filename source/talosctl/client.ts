@@ -159,7 +159,7 @@ export function createTalosClient(baseRunner: TalosctlRunner, programVersion?: (
     return mergeReadings({ ...reading, errors }, await read(reader, skipped, via));
   }
 
-  /** If the output names no node, only nodes that are known to have the same value are read together. */
+  /** Splits a read whose output names no node. Only nodes known to have the same value are still read together. */
   async function readApart<T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions): Promise<Reading<T>> {
     const readEach = (nodes: readonly string[]): Promise<Reading<T>> =>
       readEachSeparately(nodes, (node) => read(reader, [node], via));

@@ -37,7 +37,7 @@ function hasPrefix(command: readonly string[], words: readonly string[]): boolea
   return words.every((word, index) => command[index] === word);
 }
 
-/** Only a dry run in try mode is harmless. In any other mode, it would end somebody else's trial. */
+/** Only a dry run in try mode is harmless. In other modes it would interrupt a change that someone else is trying. */
 const isConfigDryRun = (command: readonly string[]): boolean =>
   command[0] === 'apply-config' && command.includes('--dry-run') && command.includes('try');
 
@@ -57,7 +57,7 @@ export function isSingleNodeCommand(command: readonly string[]): boolean {
   return !isReadOnlyCommand(command) || isSingleNodeRead(command);
 }
 
-/** Returns true if the command may change something on a node, which any unlisted command may. */
+/** Returns true if the command may change something on a node. Unknown commands are assumed to do so. */
 export function isMutatingCommand(command: readonly string[]): boolean {
   return !(isReadOnlyCommand(command) || isLocalCommand(command) || isSingleNodeRead(command));
 }
@@ -90,7 +90,7 @@ function findReservedFlag(command: readonly string[]): string | null {
   return command.find((word) => reservedFlagPattern.test(word)) ?? null;
 }
 
-/** Describes how to start talosctl. `leadingArguments` go before its own, as the simulator's script does. */
+/** Describes how to start talosctl. `leadingArguments`, such as the simulator's script, precede all other arguments. */
 export interface TalosctlExecutable {
   readonly file: string;
   readonly leadingArguments: readonly string[];

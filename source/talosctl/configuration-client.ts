@@ -103,7 +103,7 @@ interface ConfigurationClientOptions {
   refusal(error: unknown): CallResult;
 }
 
-/** In any other mode, a dry run would end somebody else's trial. */
+/** The dry run uses try mode, because any other mode would interrupt a change that someone else is trying. */
 const dryRunCommand = ['apply-config', '--file', privateFileArgument, '--mode', 'try', '--dry-run'] as const;
 
 /** Up to Talos 1.13, try mode is refused if a reboot is needed. The configuration itself is still valid. */

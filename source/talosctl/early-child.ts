@@ -24,12 +24,12 @@ export function withPrivateUmask<T>(start: () => T): T {
 }
 
 /**
- * A talosctl that reads mostly waits for the network, and with several threads it spends a quarter of its time waking
- * them. The user's own setting takes precedence.
+ * talosctl gets one thread, because it mostly waits for the network and would spend a quarter of its time waking
+ * further threads. The user's own setting takes precedence.
  */
 export const streamEnvironment = { GOMAXPROCS: process.env.GOMAXPROCS ?? '1' };
 
-/** A short call also collects garbage less often, because at start-up that costs a fifth of its CPU time. */
+/** A short call also collects garbage less often, because collection takes a fifth of its CPU time at start-up. */
 export const shortCallEnvironment = { ...streamEnvironment, GOGC: process.env.GOGC ?? '400' };
 
 /**
@@ -39,9 +39,8 @@ export const shortCallEnvironment = { ...streamEnvironment, GOGC: process.env.GO
 export const rawOutputEnvironment = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
 
 /**
- * Starts a talosctl that only reads, before execa and the rest of the program are loaded. Whoever starts the same
- * command first gets this child instead (log-process.ts).
- *
+ * Starts a read-only talosctl command before execa and the rest of the program are loaded. The first caller that later
+ * runs the same command gets this child instead of a new one (log-process.ts).
  * @returns its standard output, once it has ended
  */
 export function startEarlyChild(file: string, args: readonly string[]): Promise<string> {
@@ -54,7 +53,7 @@ export function startEarlyChild(file: string, args: readonly string[]): Promise<
     child.once('close', (exitCode, signal) => resolve({ exitCode, signal, code: null }));
   });
   const { pid } = child;
-  // Node discards the unread output of a child that ends, and this one may end before it is taken.
+  // The output is buffered, because Node would discard it if the child ended before `takeEarlyChild` is called.
   const [stdout, stderr] = [child.stdout.pipe(new PassThrough()), child.stderr.pipe(new PassThrough())];
   const pieces: Buffer[] = [];
   child.stdout.on('data', (piece: Buffer) => pieces.push(piece));

@@ -95,7 +95,7 @@ const failureRules: readonly FailureRule[] = [
       `the talosconfig belongs to another cluster, or the endpoint is not in the certificate: compare with \`${talosctlLine('config', 'info')}\``,
   },
   {
-    // This must precede the next rules, because an unreachable name server fails with the same wording.
+    // This must precede the connection rules below, because an unreachable name server produces their wording too.
     pattern: /no such host|server misbehaving|lookup \S+ on \S+: /,
     kind: 'name',
     connection: true,
@@ -174,7 +174,7 @@ const failureRules: readonly FailureRule[] = [
     hint: 'check the talosconfig: `talosctl config contexts` lists its contexts',
   },
   {
-    // From 1.9 on, talosctl points to resources instead, which the old Talos that needs `disks` lacks.
+    // talosctl 1.9 and newer replace `disks` with resources, which Talos before 1.8 does not have.
     pattern: /`talosctl disks` is deprecated/,
     kind: 'configuration',
     connection: false,
@@ -271,8 +271,8 @@ export interface ErrorReport {
   /** These errors name no node, and are in the order in which they were printed. */
   readonly unnamed: readonly ClassifiedFailure[];
   /**
-   * The endpoint may be to blame for these: the unnamed errors, and all errors from 1.14, which puts the node's name
-   * before any failure on the way. In earlier versions, the endpoint named the failed nodes behind it.
+   * These errors may be the endpoint's fault: those that name no node, and all errors from talosctl 1.14, which
+   * prefixes every failure with the node's name. In earlier versions, a named node meant that the endpoint worked.
    */
   readonly endpointCandidates: readonly ClassifiedFailure[];
   /** talosctl 1.14 first requests every node's version. If one fails, it sends no node the real request. */

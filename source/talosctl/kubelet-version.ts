@@ -29,7 +29,7 @@ const findKubeletImage = (containers: readonly Container[]): string =>
 
 const extractDigest = (image: string): string => /sha256:\w+$/.exec(image)?.[0] ?? '';
 
-/** If the running `image` is unknown, all kubelet images must have one version. Talos removes unused ones. */
+/** If the running `image` is unknown, a version is found only if all kubelet images agree. Talos removes unused ones. */
 function findVersionInImages(images: readonly ImageListRow[], image: string): string | null {
   const own = images.filter((one) =>
     image === '' ? /\/kubelet:/.test(one.name) : one.digest === extractDigest(image),

@@ -25,7 +25,7 @@ import { diskParts, networkParts, overviewParts } from './tabs/parts.ts';
 
 /** This is ample, because a reachable machine responds within milliseconds. */
 const readTimeoutMs = 10_000;
-/** This is longer because talosctl waits until the machine has validated the configuration. */
+/** Applying gets more time than a read, because talosctl waits until the machine has validated the configuration. */
 const applyTimeoutMs = 60_000;
 
 /** Talks to machines in maintenance mode. They have no secrets yet, so no client certificate is needed. */
@@ -59,7 +59,7 @@ type ImageDetails = Omit<BootedImage, 'platform' | 'isSigned'>;
 
 const unknownImage: ImageDetails = { schematic: null, contents: null, factory: null, extensions: [] };
 
-/** Reads `get extensionstatuses`. The empty schematic's text is known even if the machine omits it. */
+/** Reads `get extensionstatuses`. If the machine omits the schematic's text, the empty schematic is recognised by ID. */
 const readImageDetails: ResourceReader<ImageDetails> = (all) => {
   const { list, schematic, contents: reported, factory = null } = resources.readExtensions(all);
   const empty = formatSchematicYaml([]);
@@ -86,7 +86,7 @@ const readSecureBootSigning: ResourceReader<boolean> = (all) => {
   return spec.secureBoot || Boolean(spec.pcrSigningKeyFingerprint);
 };
 
-/** The value is null if the machine lacks it, or refuses the read as older images sometimes do. */
+/** The value is null if the machine lacks the resource, or if it refuses the read, as older images sometimes do. */
 function parseOptionalValue<T>(
   response: CallResult,
   { parse }: Reader<T>,
@@ -163,7 +163,7 @@ export function createMaintenanceClient(program: TalosctlExecutable, run: Progra
       const memory = modules.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
       return {
         address,
-        // Up to 1.12, `version` is refused.
+        // Talos up to 1.12 refuses `version` in maintenance mode, so the version resource is the fallback.
         talos:
           talos ?? (await readValue('Talos version', resourceReader('versions.runtime.talos.dev', readTalosVersion))),
         architecture: architecture ?? guessArchitecture(processors, system, image.contents),

@@ -22,7 +22,7 @@ const signedOutPattern = /^Could not authenticate: /m;
 const signInLinkPattern = /^(?:Please visit this page to authenticate|Attempting to open URL): (\S+)\n/m;
 const keyRegisteredPattern = /^Public key \S+ is now registered /m;
 
-/** Other calls must not wait long for a sign-in call that prints nothing. */
+/** This limits how long other calls wait for a sign-in attempt that prints no link. */
 const signInTimeoutMs = 30_000;
 
 type TimedCall = CallTarget & Pick<RunnerCall, 'timeoutMs' | 'signal'>;
@@ -108,7 +108,7 @@ export function createOmniRunner(runner: TalosctlRunner, settleMs = 2000): Talos
       return 'kind' in end ? { ...toFailedStreamEnd(end), stdout: '' } : end;
     },
     async follow(call) {
-      // A stream has no timeout, so it must be aborted or it would wait on a link that nobody sees.
+      // A stream has no timeout, so it is aborted when it prints a sign-in link. Nobody would see that link.
       const expired = new AbortController();
       let stderr = '';
       const onErrors = (text: string): void => {

@@ -50,8 +50,8 @@ export type OutputParser<T> = (
 ) => ParsedOutput<T>;
 
 /**
- * With a single requested node, all output belongs to it whatever name it gives. A worker that is its own endpoint
- * names its peer's address, or nothing (docs/dev/talos.md, "Reading").
+ * If only one node was requested, all output is assigned to it, whatever node the output names. This is needed because
+ * a worker that is its own endpoint prints its peer's address, or nothing (docs/dev/talos.md, "Reading").
  */
 function createOwnerResolver(requested: readonly string[]): (named: string | null | undefined) => string | null {
   const [only, second] = requested;
@@ -113,7 +113,7 @@ export function createResourceParser<T>(
     const grouped = groupByNode(entries, requested);
     const garbage = grouped.garbage || stream.broken;
     const mayBeAbsent = (node: string): boolean => absent === 'null-when-none' && !garbage && hasResponded(node);
-    // If a node may have any number of resources, the node at which the output broke off may be incomplete.
+    // If the output was cut off, the last node in it gets no value, because its list of resources may be incomplete.
     const cutOff =
       absent === 'null-when-none' && stream.broken ? createOwnerResolver(requested)(entries.at(-1)?.node) : null;
     const values = new Map<string, T>();
@@ -307,7 +307,7 @@ export function createWholeTextParser<T>(read: (text: string) => T): OutputParse
   };
 }
 
-/** Parses `version --json`, one object per node. 1.14 names no node, so identical objects apply to all. */
+/** Parses `version --json`, one object per node. In 1.14 they name no node, so they are used only if all are equal. */
 export const parseVersion: OutputParser<VersionInfo> = (stdout, requested, hasResponded) => {
   const stream = parseJsonStream(stdout);
   const entries = stream.objects.map(parseVersionObject);

@@ -58,7 +58,7 @@ function findProcessFailure(
   return null;
 }
 
-/** Spawning blocks the event loop (20 ms on a busy machine). One spawn per turn lets key presses through. */
+/** Allows one spawn per event loop turn, because each blocks the loop (20 ms on a busy machine) and delays keys. */
 function createSpawnThrottle(): () => Promise<void> {
   let hasStartedThisTurn = false;
   return async () => {

@@ -53,7 +53,7 @@ export function withNamespaceFlagSupport(
       ? { version }
       : await readTalosctlVersion(runner, new AbortController().signal).catch(() => null);
     if (result !== null && 'version' in result) return compareVersions(result.version, minNamespaceFlagVersion) >= 0;
-    // The next call tries again, though a custom build never reports a version. Both flags work in 1.15.
+    // The version is unknown, so `-k` is used, which still works in 1.15. The next call checks the version again.
     hasNamespaceFlag = null;
     return false;
   }

@@ -51,7 +51,7 @@ export interface Reader<T> {
   readonly command: readonly string[];
   readonly fanOut: 'proxied' | 'sequential';
   readonly parse: OutputParser<T>;
-  /** If the output may name no node, nodes with the same value from this reader probably have the same output. */
+  /** If the main output names no node, this reader is used to group the nodes that probably have the same output. */
   readonly groupingReader?: Reader<string>;
 }
 

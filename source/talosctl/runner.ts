@@ -45,7 +45,7 @@ export interface StreamCall extends CallTarget {
   readonly signal: AbortSignal;
   /** Receives stdout as it arrives. The buffer is only valid during the callback, so copy it to retain it. */
   readonly onBytes: (chunk: Buffer) => void;
-  /** Receives stderr as it arrives. A stream of several nodes reports one node's errors there and continues. */
+  /** Receives stderr as it arrives. If one of several nodes fails, its error appears here and the stream continues. */
   readonly onErrors?: (text: string) => void;
 }
 

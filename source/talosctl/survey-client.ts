@@ -87,7 +87,7 @@ const surveyReaders: { readonly [K in NodeSurveyKey]: Reader<SurveyValues[K]> } 
   bootVolumes: resourceReader('discoveredvolumes', resources.readBootVolumes, 'null-when-none'),
   ephemeral: proxiedReader(['mounts'], parseEphemeralSpace),
   factory: resourceReader('imagefactoryschematics', resources.readFactorySchematic, 'null-when-none'),
-  // This only finds the nodes with systemd-boot: see `readDefaults`.
+  // This only finds the nodes that use systemd-boot. `readDefaults` then reads their default version.
   defaultVersion: resourceReader('bootedentry', readBootedEntry, 'null-when-none'),
 };
 
@@ -154,7 +154,7 @@ interface SurveyClientOptions {
   refusal(error: unknown): CallResult;
 }
 
-/** Only errors from the node itself count, because the others mean that talosctl is too old. */
+/** Lists the nodes whose Talos lacks the request. The same error from talosctl itself means that talosctl is too old. */
 function listUnsupportedNodes<T>({ errors }: Reading<T>): readonly string[] {
   return [...errors].flatMap(([node, { kind, answered }]) => (kind === 'unimplemented' && answered ? [node] : []));
 }
@@ -187,7 +187,8 @@ export function createSurveyClient({ runner, read, readIndividually, refusal }: 
     const withEntry = [...booted.values].flatMap(([node, entry]) => (entry === null ? [] : [node]));
     if (withEntry.length === 0) return booted;
     const defaults = await readIndividually(withEntry, (node) => read(defaultVersionReader, [node], via));
-    // Only connection errors count, because a disk image sets no default and only an admin may read it.
+    // Other errors just give null, because a node installed from a disk image has no default and only admins may read
+    // it.
     const isLost = (node: string): boolean => defaults.errors.get(node)?.connection === true;
     const values = [...booted.values.keys()]
       .filter((node) => !isLost(node))

@@ -141,7 +141,7 @@ export function parseValidationErrors(
 
 const validateTimeoutMs = 30_000;
 
-/** Shorter values are not real secrets and would match inside many ordinary words. */
+/** Values shorter than this are not real secrets, and redacting them would also hit many ordinary words. */
 const minSecretLength = 4;
 
 export interface ValidationTools {

@@ -3,7 +3,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 interface ClipboardSequence {
   /** This is null if copying is not possible, in which case `note` gives the reason. */
   readonly sequence: string | null;
-  /** This follows "copied 3 lines" with the destination, or explains the failure. Terminals never confirm a copy. */
+  /** This is the end of a message like "copied 3 lines …", or the reason for a failure. Terminals never confirm a copy. */
   readonly note: string;
 }
 
@@ -44,7 +44,7 @@ export function buildClipboardSequence(
     return { sequence, note: 'to tmux, which needs `set -g set-clipboard on`' };
   }
   if (environment.STY || terminal.startsWith('screen')) {
-    // Over SSH, tmux can look the same. It drops a long wrapped copy, and GNU screen prints a long plain one.
+    // Over SSH, tmux may be mistaken for GNU screen. Each mishandles a long copy meant for the other, hence the hint.
     const hint = environment.STY ? '' : ' (in tmux, set TERM=tmux-256color)';
     return { sequence: wrapForGnuScreen(sequence), note: `to the clipboard, through GNU screen${hint}` };
   }

@@ -17,7 +17,7 @@ import {
 export interface InkTerminal
   extends Pick<TerminalInput, 'stdin' | 'listenToMouse' | 'listenToFocus' | 'lend' | 'close'>,
     Pick<Painter, 'stdout' | 'forget' | 'repaint' | 'leave'> {
-  /** New data waits this long for the next paint, so rendering more often is pointless. */
+  /** Returns the current minimum time between paints. Rendering more often than that is pointless. */
   readonly paintIntervalMs: PaintThrottle['intervalMs'];
   /** The theme is `auto` until this is called. */
   setTheme(name: ThemeName): void;

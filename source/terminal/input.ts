@@ -83,13 +83,13 @@ export function createReportFilter(reports: ReportHandlers): (chunk: string) => 
 
 /** The user's input, with the terminal's reports filtered out. */
 export interface TerminalInput {
-  /** The stdin for Ink. Raw mode stays on between screens, or the terminal would echo a response arriving then. */
+  /** Ink reads from this stdin. Raw mode stays on between screens, so that the terminal does not echo late responses. */
   readonly stdin: ReadStream;
   /** Returns the `performance.now()` time at which key reading started, or Infinity before that. */
   readonly listensSince: () => number;
   /** Sets the listener for mouse events. With null, the terminal handles the mouse itself. */
   listenToMouse(listener: MouseListener | null): void;
-  /** Who is told when the terminal gains or loses the focus; null: nobody. */
+  /** Sets the listener that is called when the terminal gains or loses the focus. Null removes it. */
   listenToFocus(listener: FocusListener | null): void;
   /**
    * Lends the terminal to another program or the shell, and sends no queries meanwhile. It first waits for pending
@@ -120,7 +120,7 @@ export function openInput({ stdin, stdout, output, questions: queries, reports, 
   let onMouse: MouseListener | null = null;
   let onFocus: FocusListener | null = null;
   let reportsFocus = false;
-  /** True from the first step of lending or closing the terminal. */
+  /** This is true as soon as lending or closing the terminal begins. */
   let isLeaving = false;
   let hasAnswered = false;
   let listensSince = Number.POSITIVE_INFINITY;
@@ -130,7 +130,7 @@ export function openInput({ stdin, stdout, output, questions: queries, reports, 
   let isAwaitingReplies = false;
   let closed: Promise<void> | null = null;
 
-  /** Only a terminal that answers can confirm at the end that no report is on its way, so others are not asked for any. */
+  /** Focus reports are enabled only once the terminal has answered a query, as exiting cleanly relies on such answers. */
   const askForFocus = (): void => {
     if (reportsFocus || isLeaving || !hasAnswered || !onFocus) return;
     reportsFocus = true;
@@ -192,8 +192,8 @@ export function openInput({ stdin, stdout, output, questions: queries, reports, 
     if (!isInkReading) stdin.on('readable', drainInput);
     await queries.pauseQueries();
     isAwaitingReplies = false;
-    // Node loses all keys if `off` is called for two 'readable' listeners at once, so ours is never added beside Ink's
-    // and is only removed if present.
+    // Removing one of two 'readable' listeners makes Node lose all keys. Our listener is therefore never added beside
+    // Ink's, and `off` is called only if ours is present.
     if (stdin.listeners('readable').includes(drainInput)) stdin.off('readable', drainInput);
   };
 

@@ -3,7 +3,7 @@ import { isConsole, wrapForGnuScreen } from './clipboard.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** No terminal supports all of these escape sequences for desktop notifications. */
+/** Terminals differ in which of these escape sequences they support for desktop notifications. */
 type NotificationProtocol = 'osc9' | 'osc777' | 'osc99';
 
 /**

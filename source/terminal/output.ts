@@ -48,7 +48,7 @@ export function openOutput(stdout: WriteStream): TerminalOutput {
 
   const close = async () => {
     await waitForCallback(closeTimeoutMs, afterFlush);
-    // Other programs write to the same terminal after this one exits.
+    // Blocking mode is restored for the programs that use the terminal after this one exits.
     for (const stream of streams) setBlocking(stream, true);
   };
 

@@ -33,7 +33,7 @@ const idleIntervalMs = 1000;
 /** Paints are spaced by this multiple of the terminal's lag, which leaves time for keys and their echo. */
 const terminalLagFactor = 3;
 
-/** However slow the terminal is, a screen older than this would be misleading. */
+/** This caps the paint interval on a slow terminal, because a screen older than this would be misleading. */
 const maxLagIntervalMs = 5000;
 
 export interface PaintConditions {

@@ -4,7 +4,7 @@ export interface TerminalQueries {
   atStart(): string;
   /** Returns the query to write after a paint. It is usually empty. */
   next(): string;
-  /** Returns the query to write after turning other reports off. Its response shows that none is in flight. */
+  /** Returns the query to write after turning reports off. Once it is answered, no earlier report can still arrive. */
   last(): string;
   answered(): void;
   hasPendingQueries(): boolean;
@@ -52,7 +52,7 @@ export function createTerminalQueries(environment: Readonly<Record<string, strin
   let isPaused = false;
   let hasResponded = false;
   let onResponse = () => {};
-  /** The last two are retained, because a single slow one may only mean that this program was busy. */
+  /** The last two round trips are kept, because a single slow one may only mean that this program was busy. */
   let roundTrips: readonly number[] = [];
 
   const recordQuery = (measured: boolean): void => {

@@ -3,7 +3,7 @@ import process from 'node:process';
 import { stopFocusReports } from './focus.ts';
 import { disableMouseSequence } from './mouse.ts';
 
-/** This restores the terminal's normal state if Ink has failed to or there is no time to wait for it. */
+/** This restores the terminal's normal state when Ink has failed to do so, or when there is no time to wait for Ink. */
 const restoreSequence = [
   '\x1b[?2026l', // Ends an interrupted synchronized update.
   '\x1b[?2004l', // Disables bracketed paste.
@@ -65,7 +65,7 @@ export function watchHangup(onHangup: () => void): void {
   process.stdout.on('error', report);
   process.stdin.on('error', report);
   process.stdin.on('end', report);
-  // Stderr may be a file rather than the terminal, so its errors are ignored.
+  // Errors on stderr are ignored, because it may be a file and then says nothing about the terminal.
   process.stderr.on('error', () => {});
 }
 

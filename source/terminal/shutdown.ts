@@ -24,7 +24,7 @@ interface CleanUpTask {
   readonly run: () => unknown;
 }
 
-/** Only a clean-up that hangs takes this long. Processes get SIGTERM, and SIGKILL a second later. */
+/** A clean-up that exceeds its limit counts as hung. Stopping processes needs over a second (SIGTERM, then SIGKILL). */
 const timeoutMsByPhase: Readonly<Record<CleanUpPhase, number>> = {
   screen: 1000,
   processes: 3000,
@@ -39,8 +39,8 @@ const timeoutMsByPhase: Readonly<Record<CleanUpPhase, number>> = {
 const duplicateSignalWindowMs = 300;
 
 /**
- * On quit, the program waits this long for a terminal that is not reading, as on a stalled connection. Otherwise the
- * shell would be left on the alternate screen. A second Ctrl+C ends the wait.
+ * On quit, the program waits this long for a stalled terminal to accept output, so that the shell is not left on the
+ * alternate screen. A second Ctrl+C ends the wait.
  */
 const stalledTerminalTimeoutMs = 60_000;
 const restoreRetryDelayMs = 100;

@@ -33,9 +33,9 @@ export interface Suspension {
 }
 
 /**
- * The kernel ignores SIGTSTP if the process group has no shell to return to (its own terminal window, or `ssh -t host
- * talos-tui`), so SIGCONT may never come. A process that did stop does not notice this timeout. The timer also keeps
- * Node alive, which nothing else may do while stdin is paused.
+ * The wait for SIGCONT is limited, because the kernel ignores SIGTSTP if there is no shell to return to (as with `ssh
+ * -t host talos-tui`). If the process does stop, the timer cannot fire until it continues. The timer also keeps Node
+ * alive while stdin is paused.
  */
 const continueTimeoutMs = 200;
 
@@ -119,7 +119,7 @@ export function createSuspensionEffects(onceDrained: SuspensionEffects['onceDrai
     // A background process gets no SIGWINCH from the terminal, and Node only rereads the size on that signal.
     readSize: () => process.kill(process.pid, 'SIGWINCH'),
     onceDrained,
-    // Ink removes only its own listener. The others would keep reading and steal keys from the other program.
+    // Ink removes only its own stdin listener. Without this pause, ours would steal keys from the other program.
     pauseInput: () => process.stdin.pause(),
     takeBack: () => {
       for (const stream of [process.stdin, process.stdout, process.stderr]) setNonBlocking(stream);

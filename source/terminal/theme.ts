@@ -110,7 +110,7 @@ export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 const selectedRowCode = '44';
 /** A selected row with a problem has a red or yellow background code, which maps to the matching text colour. */
 const textCodeByProblemRowCode: SgrReplacements = { 41: sgrCodeByColour.red, 43: sgrCodeByColour.yellow };
-/** A magenta background marks the part of the selected row that keeps its colours even if the rest cannot. */
+/** A magenta background marks the part of the selected row that keeps its colours even when the rest is inverted. */
 const selectionTintCode = '45';
 
 /** Maps SGR parameters to replacements. Unlisted parameters are unchanged, and an empty replacement drops one. */
@@ -167,7 +167,7 @@ const basicHighContrastTheme = createTheme(
 
 const monochromeTheme = createTheme(noColourReplacements, inverseRowReplacements, '7');
 
-/** A VT100 cannot turn off a single attribute. */
+/** This theme drops all styles, because a VT100 cannot turn off one attribute without resetting the others. */
 const unstyledTheme: Theme = () => '';
 
 const has256Colours = ({ TERM = '', COLORTERM = '' }: EnvironmentVariables): boolean =>

@@ -19,8 +19,8 @@ export interface ThrottledStoreOptions {
 }
 
 /**
- * Wraps a store for `useSyncExternalStore` to throttle rendering. A new state is published at once, and further ones
- * are held back for the interval and while the terminal is not reading. Then only the newest is published. The painter
+ * Wraps a store for `useSyncExternalStore` to throttle rendering. A new state is published at once. Later ones wait
+ * until the interval has passed and the terminal accepts output, and then only the newest is published. The painter
  * also skips frames, but this saves the work of rendering them.
  */
 export function createThrottledStore<S>(

@@ -37,7 +37,7 @@ export function decodeText(bytes: Uint8Array): DecodeResult {
   return { problem: marked ? 'it is not valid UTF-16' : `line ${findInvalidUtf8Line(bytes)} is not valid UTF-8` };
 }
 
-/** These errors are invisible in an editor or come from pasting. They are searched for in the reported line. */
+/** These are hints for mistakes that are invisible or come from pasting. They are matched against the faulty line. */
 const yamlErrorHints: readonly (readonly [RegExp, string])[] = [
   [/^\s*```/, 'remove the ``` lines of Markdown'],
   [/\u00a0/, 'it has a no-break space: type the space again'],

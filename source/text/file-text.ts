@@ -1,7 +1,7 @@
 import { sanitizeLine } from './sanitize.ts';
 
 interface FileErrorText {
-  /** This is shown after a colon. */
+  /** The reason for the error, worded to follow a colon in a message. */
   readonly why: string;
   /** A sentence that tells the user what to do. */
   readonly next: string;

@@ -64,7 +64,7 @@ export function sanitizeLine(text: string): string {
 
 /**
  * Like `sanitizeLine`, but also hides secrets. Every message from a node, Kubernetes or talosctl passes through this
- * before being truncated, so later code need not hide anything. Names and IDs do not, as they must stay exact.
+ * before being truncated, so later code need not hide anything. Do not use it for names and IDs, which must stay exact.
  */
 export const sanitizeMessage = (text: string): string => hideSecrets(sanitizeLine(text));
 

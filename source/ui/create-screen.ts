@@ -56,7 +56,7 @@ import { buildTabReadRequest } from './tabs/tab-state.ts';
 import { openWizardFromArgs } from './upgrade/commands.ts';
 import { recheckBlockers } from './upgrade/recheck-blockers.ts';
 
-/** Keeps a node selected, marked and open, and its chosen logs followed, when its address changes. */
+/** When a node's address changes, this moves its selection, mark, open screen and chosen logs to the new address. */
 function remapMovedAddresses(screen: Screen): void {
   const { moved, nodes } = screen.cluster();
   const { selected, marked, node, log } = screen.view.getState();
@@ -124,7 +124,7 @@ function scheduleImmediate(callback: () => void): () => void {
   return () => clearImmediate(immediate);
 }
 
-/** The typed text may have a match now that the search has advanced. */
+/** Redraws the log and looks for the first match again, because the search has scanned more lines. */
 function handleSearchProgress(screen: Screen): void {
   screen.view.setState(({ log }) => ({ log: { ...log, scanRevision: log.scanRevision + 1 } }));
   seekFirstMatch(screen);

@@ -15,8 +15,8 @@ export interface DeployScreenOptions
 }
 
 /**
- * This is printed after the screen has closed. It is null if nothing is left to do, which includes practice machines
- * because they end with the program.
+ * Returns the message to print after the screen closes, or null if there is nothing to resume. A practice deployment
+ * cannot be resumed, because its machines end with the program.
  */
 export function deployExitMessage({ store, isPractice }: DeploySource): string | null {
   const { record } = store.getState();
@@ -24,7 +24,7 @@ export function deployExitMessage({ store, isPractice }: DeploySource): string |
   return `The deployment is not finished. \`${talosTuiLine('deploy')}\` continues it.`;
 }
 
-/** Replaces a source while there is no cluster. The keys that would need more of it are not on this screen. */
+/** Stands in for a data source while there is no cluster. No key on the deploy screen needs the real one. */
 const createStubSource = <S,>(state: unknown = null, more: object = {}): S =>
   ({ getState: () => state, subscribe: () => () => {}, ...more }) as S;
 

@@ -16,7 +16,7 @@ export interface RememberedView extends Pick<ViewState, 'sort' | 'filter' | 'tab
   readonly node: string | null;
 }
 
-/** The contexts view is left out because its purpose is to leave this cluster. */
+/** The contexts view is not restored, because users open it to switch to another cluster. */
 const restorableViews = viewNames.filter((name) => name !== 'contexts');
 
 /** Only read-only pages are reopened. The others start a change or ask for input. */
@@ -33,7 +33,7 @@ export function toRememberedView({ sort, filter, tableShare, pages, node }: View
 /** Returns the valid fields of the saved view and ignores the rest. */
 export function parseRememberedView(saved: Readonly<Record<string, unknown>>): Partial<RememberedView> {
   const { sort, filter, tableShare, page, node } = saved;
-  // Older files call the doctor's page "health".
+  // Files saved by earlier versions use the name "health" for the doctor page.
   const open = restorablePages.find((name) => name === (page === 'health' ? 'doctor' : page));
   return {
     ...(isNodeSort(sort) && { sort }),
@@ -56,10 +56,10 @@ function tryOpenPage(screen: Screen, { page, node }: RememberedPage): boolean {
   return true;
 }
 
-/** A page that opened later than this would surprise the user. */
+/** After this time, the page is no longer reopened, because its sudden appearance would surprise the user. */
 const reopenTimeoutMs = 5000;
 
-/** Opens the remembered page, unless the user does something before its node is found. */
+/** Opens the remembered page once its node is known, unless the user has navigated elsewhere by then. */
 export function reopenPage(
   screen: Screen,
   remembered: RememberedPage,

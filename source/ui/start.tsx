@@ -24,17 +24,17 @@ import { createScreen } from './create-screen.ts';
 import { createMouseHandler } from './keys/handle-mouse.ts';
 import { parseRememberedView, type RememberedView, reopenPage, toRememberedView } from './remembered-view.ts';
 
-/** New data is rendered at most this often, and never more often than it is painted (terminal/paint-throttle.ts). */
+/** New data is rendered at most this often, and no faster than the terminal is painted (terminal/paint-throttle.ts). */
 const minRenderIntervalMs = 100;
 
 /** This interval applies while more log lines arrive than fit on the screen, because nobody can read them. */
 const logFloodIntervalMs = 500;
 
-/** This applies to the log pane after `idleTimeoutMs` without a key. A busy log would cost a frame a second all day. */
+/** After `idleTimeoutMs` without a key, the log pane redraws only this often, or a busy log would redraw every second. */
 const idleLogIntervalMs = 10_000;
 const idleTimeoutMs = 60_000;
 
-/** A resize is retried at this interval while suspended. The timer does not run while the process is stopped. */
+/** While the UI is suspended, a resize is retried this often. The timer does not run while the process is stopped. */
 const resizeRetryIntervalMs = 100;
 
 /** The first frame has reached the terminal after this delay. */
@@ -84,7 +84,8 @@ export function buildInkOptions({ stdin, stdout }: Pick<InkTerminal, 'stdin' | '
     stdout,
     alternateScreen: true,
     exitOnCtrlC: false,
-    // The painter finds the changes and limits the rate, so that a key press never waits for the previous frame.
+    // Our own painter finds the changes and limits the frame rate, so that a key press never waits for the previous
+    // frame.
     incrementalRendering: false,
     interactive: true,
     maxFps: 120,
@@ -107,7 +108,7 @@ function createLogIntervalGetter(
   };
 }
 
-/** Hides the gate's `close`, which would otherwise replace the source's own `close` with a different meaning. */
+/** Drops the throttled store's `close`, so that it does not overwrite the source's own, unrelated `close`. */
 const toPlainSource = <S,>({ getState, subscribe }: DataSource<S>): DataSource<S> => ({ getState, subscribe });
 
 /** Limits how often each source is drawn, and pauses while the terminal accepts no output. */
@@ -263,7 +264,7 @@ export function startScreen(options: StartScreenOptions): ScreenHandle {
     if (hasFocus) gates.endRest();
   });
   const stopWatching = watchResize(terminal.forget, repaint);
-  // The first frame shows the nodes, because it must not wait for a page.
+  // The remembered page reopens only after the first frame, which shows the nodes and must not wait for a page.
   setTimeout(() => isOpen && reopenPage(screen, { page, node }, cluster.subscribe), firstFrameDelayMs);
 
   return {

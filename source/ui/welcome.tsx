@@ -10,7 +10,7 @@ import { splitInputIntoKeys } from './input/keys.ts';
 import { buildInkOptions } from './start.tsx';
 import { blankLine, type Line, span } from './text/lines.ts';
 
-// ink-table is CommonJS, so the default import is its module.exports with every bundler.
+// ink-table is CommonJS, so every bundler gives its module.exports as the default import.
 const InkTable = inkTable.default;
 
 /** A heading component gets no column index, so it finds its width through the list of headings. */
@@ -18,8 +18,8 @@ const ColumnWidthsContext = createContext<readonly number[]>([]);
 const HeadingsContext = createContext<readonly string[]>([]);
 
 /**
- * ink-table pads by string length, which misaligns wide characters, and it fixes its components on creation. So these
- * components pad by display width themselves and get the widths from a context.
+ * ink-table pads by string length, which misaligns wide characters, and its components cannot be replaced once it is
+ * created. So these components pad by display width themselves and get the widths from a context.
  */
 function TableCell({ column, children }: { readonly column: number; readonly children?: ReactNode }): ReactElement {
   const width = useContext(ColumnWidthsContext)[column] ?? 0;

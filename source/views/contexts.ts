@@ -89,7 +89,7 @@ function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): 
 function toContextRow(cluster: ClusterState, entry: ContextEntry, hasMarks: boolean): SheetRow {
   const { name, isCurrent, nodes, endpoints, certificateNotAfter } = entry;
   const check = getContextCheck(cluster, entry);
-  // A talosconfig may have no nodes.
+  // A context may list no nodes, in which case its endpoints are shown.
   const [first = unknownText, ...others] = nodes.length > 0 ? nodes : endpoints;
   return {
     key: name,

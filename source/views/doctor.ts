@@ -95,7 +95,7 @@ const changeToJson = (change: RecentChange) => ({
   ...(change.kind === 'remove member' && { removed: change.hosts }),
 });
 
-/** If a finding contains this many final characters of a piece of evidence, it is quoting that evidence. */
+/** A finding counts as quoting a piece of evidence if its text contains this many of the evidence's last characters. */
 const quoteMatchLength = 30;
 
 /** A finding about a service usually quotes its last event, which need not be repeated as evidence. */
@@ -112,7 +112,7 @@ function rowDetails({ finding, group, isCause }: DoctorRow, input: DoctorInput):
   ];
 }
 
-/** With the key that restarts its service, and with all its nodes if its row only counts some. */
+/** Adds to a row's details the key that restarts its service, and the full node list if the row shortens it. */
 function pageRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   const all = row.nodes.join(', ');
   const { fix } = row.finding;
@@ -186,11 +186,14 @@ function summarizeChecks({ checks }: Diagnosis): readonly CheckSummary[] {
   });
 }
 
-/** The checks in these two lists cannot work while etcd or the Kubernetes API, respectively, is down. */
+/**
+ * The checks in the first list cannot work while etcd is down, and those in the second while the Kubernetes API is
+ * down.
+ */
 const etcdCheckNames = ['etcd', 'etcd quorum', 'speed of etcd'];
 const kubernetesCheckNames = ['Node objects', 'pods that cannot start', 'storage'];
 
-/** Returns a line per reason, e.g. "links, volumes: timed out". A reason listed as a problem is omitted. */
+/** Returns a line per read error, e.g. "links, volumes: timed out". An error that a listed problem explains is omitted. */
 function unreadCheckDetails(unread: readonly CheckSummary[], input: DoctorInput): readonly DetailLine[] {
   const findings = listDoctorRows(input).map(({ finding }) => finding);
   const explained = [
@@ -221,7 +224,7 @@ function dueReleaseDetails({ cluster }: DoctorInput, isShort: boolean): readonly
     : [...due.map(({ text }) => ({ label: 'notice', text })), { label: 'what to do', text: upgradeKeyHint() }];
 }
 
-/** Returns the names of the checks that have read something, and the number of nodes. */
+/** Returns the names of the checks that got any data, and the number of nodes. */
 const getCheckCoverage = (input: DoctorInput) => ({
   nodes: pluralize(selectNodes(input.cluster.nodes).length, 'node'),
   names: summarizeChecks(toDiagnosis(input)).flatMap(({ read, name }) => (read > 0 ? name : [])),
@@ -348,10 +351,10 @@ function getSeeMoreCommand({ opens }: DoctorFinding, [address]: readonly string[
   return ['events', 'overview'].includes(opens.tab) ? null : talosTuiLine(opens.tab, address);
 }
 
-/** As consequences of another problem, these findings only repeat that something else is down. */
+/** When another problem causes one of these findings, the finding only repeats that something else is down. */
 const redundantFindingNames: readonly FindingName[] = ['condition', 'api-down', 'api-access'];
 
-/** A cause gets full details. A consequence gets at most its first evidence, which may be decisive. */
+/** A cause gets full details. A consequence gets at most its first piece of evidence, which may be the decisive clue. */
 function reportRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   if (!row.isCause) {
     const isInformative =
@@ -381,7 +384,7 @@ export const doctorReport: CommandReport<DoctorState> = {
   },
   warnings: (input) => (isReadingComplete(input) ? [] : ['not everything could be read in time, so more may be wrong']),
   sections(input) {
-    // The heading already says so if there are no problems.
+    // The text for an empty list is blank, because the heading already says that there are no problems.
     return [{ ...buildTable(input, listDoctorRows(input), reportRowDetails), isList: true, none: '' }];
   },
   foot(input) {

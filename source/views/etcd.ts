@@ -25,7 +25,7 @@ import type { DetailLine, SheetColumn, SheetRow, SheetSection, SheetTone } from 
 import type { TabDefinition } from './tabs/tab.ts';
 import type { CommandReport, ReportSection, ViewDefinition } from './view.ts';
 
-/** The glyph, colour and label are redundant, so that each works without the others. */
+/** The glyph, colour and label all convey the same status, so that each works without the others. */
 const styleByMemberStatus: Readonly<Record<EtcdMemberHealth, readonly [glyph: string, tone: SheetTone]>> = {
   healthy: ['●', 'good'],
   unhealthy: ['✖', 'bad'],
@@ -279,7 +279,7 @@ function etcdToJson(cluster: ClusterState, now: number): object {
 
 function buildDefragmentAllRequest(cluster: ClusterState): ActionRequest | string {
   const { etcdMembers } = cluster;
-  // A dead machine still has its member id after the member has been removed.
+  // A dead machine keeps its member id even after its member is removed, so the id is checked against the member list.
   const isMember = (id: string | null): boolean =>
     id !== null && (etcdMembers.status !== 'ok' || etcdMembers.value.some((one) => one.id === id));
   const addresses = selectMembers(cluster).flatMap(({ id, address, role }) =>

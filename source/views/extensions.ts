@@ -40,7 +40,7 @@ function listInstalledNames({ facts }: NodeRecord, kind: SchematicEdit['kind']):
   return read.schematic === null || read.schematic === vanillaSchematicId ? [] : null;
 }
 
-/** Lists the installed and marked entries first, then the Image Factory's other extensions. */
+/** Lists the entries that are installed or marked for a change first, then the Image Factory's other extensions. */
 function listExtensionRows(input: ExtensionsInput): readonly ExtensionRow[] {
   const { edits, official } = input.own;
   const installed = listNodesInView(input).flatMap((node) =>

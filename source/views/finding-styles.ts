@@ -10,7 +10,7 @@ const styleBySeverity = {
 type FindingStyle = (typeof styleBySeverity)[keyof typeof styleBySeverity];
 type StyleableFinding = Pick<DoctorFinding, 'name' | 'key' | 'gravity'>;
 
-/** A state gets the same glyph and tone as in the live view, however severely the doctor ranks it. */
+/** A finding that only degrades health is styled as a warning, as in the live view, even if the doctor ranks it as bad. */
 export function getFindingStyle({ name, key, gravity }: StyleableFinding): FindingStyle {
   const isDegrading = key.startsWith('service:') || findingRulesByName[name].health === 'degraded';
   return styleBySeverity[gravity === 'bad' && isDegrading ? 'warning' : gravity];

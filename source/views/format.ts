@@ -11,18 +11,18 @@ import type { DetailLine, SheetColumn, SheetRow, SheetTone } from './sheet.ts';
 
 /** Returns the local time, e.g. "14:03". Unlike an age, a time does not keep changing on the screen. */
 export function formatClockTime(at: number): string {
-  // Passing hour and minute options is eighty times slower, and this runs for each unresponsive node per frame.
+  // Slicing is eighty times faster than passing hour and minute options, and this runs per unresponsive node and frame.
   return new Date(at).toLocaleTimeString('en-GB').slice(0, 5);
 }
 
-/** Builds the line under an unresponsive node: the cause, since when, a hint, and that its row is outdated. */
+/** Builds the line under an unresponsive node: the cause, the start time, a note that its values are old, and a hint. */
 export function contactProblemText({ address, contact, facts }: NodeRecord): string | null {
   if (!contact.error || contact.since === null) return null;
   const since = formatClockTime(contact.since);
   if (contact.state === 'waiting') {
     return `waiting for a response since ${since}`;
   }
-  // Problems that affect every node are shown once, above all of them.
+  // The hint is omitted for a problem that affects every node, because it is shown once, above all nodes.
   const isClusterWide = isClientSideFailure(contact.error);
   const hint = contact.error.hint && !isClusterWide ? ` (${contact.error.hint})` : '';
   const before = getLastValue(facts.version) === null ? '' : ' · showing the last known values';
@@ -130,7 +130,7 @@ export function cpuUsageText(share: number | null | undefined, seconds: number |
 /** The column fits "100.0 %", so that a table does not shift when its first figures arrive. */
 export const cpuColumn: SheetColumn = { title: 'CPU', align: 'right', min: 7 };
 
-/** The column has the same width in every section, so that their values line up. */
+/** The label column has the same width in every section, so that the values of all sections line up. */
 export const labelColumn: SheetColumn = { title: '', min: 10, isLabel: true };
 
 export const labelValueColumns: readonly SheetColumn[] = [labelColumn, { title: '', grows: true, hasTone: true }];

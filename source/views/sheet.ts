@@ -9,11 +9,11 @@ export interface SheetColumn {
   readonly dropOrder?: number;
   /** A growing column takes the remaining width, and is truncated if need be. A section has at most one. */
   readonly grows?: true;
-  /** This is the minimum width. For a growing column it defaults to 16, and others are dropped to reach it. */
+  /** This is the minimum width. For a growing column it defaults to 16, and other columns are dropped to make room. */
   readonly min?: number;
   /** This is the maximum width, in terminal columns. */
   readonly max?: number;
-  /** Names are truncated in the middle, because their ends differ. */
+  /** Names are truncated in the middle, because similar names differ at the end. */
   readonly isName?: true;
   /** The row's tone applies only to this column instead of the whole row. */
   readonly hasTone?: true;
@@ -94,7 +94,7 @@ export interface SheetSection {
   readonly title?: string | null;
   readonly columns: readonly SheetColumn[];
   readonly rows: readonly SheetRow[];
-  /** These are the keys (`getPartKey`) of the parts that supply the data. Until they do, the section shows why. */
+  /** These are the keys (`getPartKey`) of the parts that supply the data. While data is missing, the section says why. */
   readonly from?: readonly string[];
   /** This text, e.g. "no static pod", is shown if everything was read but there are no rows. */
   readonly none?: string;
@@ -121,7 +121,7 @@ function filterRows(rows: readonly SheetRow[], words: readonly string[]): readon
     const text = getSearchText(row);
     return words.every((word) => text.includes(word));
   });
-  // Scan upwards, because a less indented row above a match is its parent.
+  // The rows are scanned from the bottom up, because a match's parent is the nearest less indented row above it.
   let childDepth = 0;
   const isKept = rows.map(() => false);
   for (let at = rows.length - 1; at >= 0; at--) {

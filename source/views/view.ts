@@ -3,15 +3,15 @@ import type { GuardedCommand } from '../domain/roles.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { DetailLine, SheetSection, TabName } from './sheet.ts';
 
-/** `Own` is the state of readings that only this view needs. They run while its page is open, or once for its command. */
+/** `Own` is the data that only this view needs. It is read while the view's page is open, or once for its command. */
 export interface ViewInput<Own = null> {
   readonly cluster: ClusterState;
   readonly own: Own;
-  /** These are the addresses of the nodes marked on screen or named on the command line, or else of all nodes. */
+  /** These are the addresses of the nodes marked on screen or named on the command line, or of all nodes if none are. */
   readonly nodes: readonly string[];
   /** The time is in ms since the epoch. On the screen it comes from the coarse clock. */
   readonly now: number;
-  /** `doctor --checks`: the report names its checks instead of counting them. */
+  /** If this is set (`doctor --checks`), the report names its checks instead of counting them. */
   readonly listsChecks?: boolean;
 }
 
@@ -50,7 +50,7 @@ export interface ViewAction<Row> {
   readonly name: string;
   readonly footer: string;
   readonly description: string;
-  /** A remedy is possible only when something is wrong, so its key then comes first in the footer. */
+  /** This is set if the action is available only when something is wrong. Its key then comes first in the footer. */
   readonly isRemedy?: true;
   /** The talosconfig must be allowed to run this command. */
   readonly needs: GuardedCommand;
@@ -67,7 +67,10 @@ export interface ViewDefinition<Row, Own = null> {
   readonly key: string;
   /** Users rebind the key by this name in config.json. */
   readonly keyName: string;
-  /** A user's own binding of this key takes precedence, because the key was added later. See `KeyBinding.yields`. */
+  /**
+   * If the user has bound this key to something else, their binding wins, as this key is newer. See
+   * `KeyBinding.yields`.
+   */
   readonly yields?: true;
   readonly description: string;
   /** Returns true if users probably need the view now, which puts its key first in the node list's footer. */
@@ -88,7 +91,7 @@ export interface ViewDefinition<Row, Own = null> {
   verdict(input: ViewInput<Own>): ViewVerdict;
   /** Remarks are about the whole view, and appear below the page's title. */
   remarks(input: ViewInput<Own>): readonly DetailLine[];
-  /** Keys show this message while there are no rows, e.g. "no etcd members found yet". */
+  /** A key that needs a row shows this message while there are none, e.g. "no etcd members found yet". */
   readonly none: string;
   /** Returns the content of the page while there are no rows. */
   waiting(input: ViewInput<Own>): readonly DetailLine[];

@@ -26,7 +26,7 @@ function toActionRequest(change: NonRebootChange, address: string): ActionReques
   }
 }
 
-/** Explains why there is nothing to do, or returns null. As with kubectl, this is not an error. */
+/** Explains that the node is already in the requested state (not an error, as in kubectl), or returns null. */
 function describeAlreadyDone({ kind }: NonRebootChange, { target, engine }: NodeChangeContext): string | null {
   const record = engine.store.getState().nodes.byId[target.address];
   const isCordoned = record && getLastValue(record.facts.kubernetes)?.cordoned;
@@ -59,11 +59,11 @@ function forgetOwnCordon({ setup, target }: NodeChangeContext, clusterId: string
   try {
     saveOwnCordons(setup.stateFolder, clusterId, { [target.address]: false });
   } catch {
-    // The next run reads the cordon state from the cluster.
+    // A failed save is ignored, because the next run reads the cordon state from the cluster.
   }
 }
 
-/** Warns of an unfinished run, which may have left the node in this state or be active in another talos-tui. */
+/** Warns of an unfinished run. That run may explain the node's state, or still be active in another talos-tui. */
 function unfinishedRunWarnings({ engine, setup }: NodeChangeContext, clusterId: string | null): readonly string[] {
   const { clusterName, context } = engine.store.getState();
   const text = describeUnfinishedRun(setup.stateFolder, getLastValue(clusterName) ?? context, clusterId);
@@ -112,7 +112,7 @@ async function previewAndConfirm(
       ? blockedPreview(actionState.progress[0]?.words ?? 'it cannot be done')
       : buildActionPreview(step, (command) => formatPlannedCommand(command, setup.transport.identity), warnings);
     const exitCode = await confirmPreview(preview);
-    // If the check has expired in the meantime, it is repeated.
+    // `confirm` fails if the step's check expired while the user was answering, and the loop then checks again.
     if (exitCode !== null || actions.confirm(actionState.ticket, step.word)) return exitCode;
   }
 }

@@ -12,7 +12,7 @@ interface PreviewFinding {
   readonly status: 'blocked' | 'warning';
   readonly reason: string;
   readonly remedy: string | null;
-  /** This is set only if the blocker can be overridden. An overridden blocker counts as a warning. */
+  /** The key that overrides this blocker, if it can be overridden. An overridden blocker counts as a warning. */
   readonly key?: string;
 }
 

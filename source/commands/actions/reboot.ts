@@ -39,7 +39,7 @@ async function waitForClusterId({ surveyStore }: Engine): Promise<string | null>
   return id();
 }
 
-/** Returns 'same' if an earlier talos-tui left this reboot unfinished, or a blocked preview for another run. */
+/** Returns 'same' if this very reboot was left unfinished, a blocked preview if another run was, or else null. */
 async function checkUnfinishedRun(
   { engine, setup, target }: NodeChangeContext,
   run: RunSource,
@@ -52,7 +52,7 @@ async function checkUnfinishedRun(
   if (earlier?.kind === 'run' && isRebootingNode(earlier.state, target.address)) return 'same';
   // The run belonged to another cluster with the same name, or it ended without a report.
   if (earlier?.kind === 'none' || (earlier?.kind === 'run' && earlier.state.phase === 'ended')) return null;
-  // The description is read again, because it is now known whether the run belongs to this cluster.
+  // The run's description is fetched again, because the cluster ID now shows whether it belongs to this cluster.
   const updatedText = run.unfinished(getLastValue(clusterName) ?? context) ?? unfinishedText;
   return blockedPreview(updatedText, `finish or watch it first: ${talosTuiLine('upgrade', '--plain')}`);
 }
@@ -122,7 +122,7 @@ function listChangesSincePreview(before: ChangePreview | null, { run, shown }: U
   ];
 }
 
-/** Aborts a reboot that has not started. Returns lines on what continues after exit and how to watch it. */
+/** Aborts the reboot if it has not started. Returns lines that say what continues after exit and how to watch it. */
 function prepareToExit(run: RunSource, name: string): readonly string[] {
   const view = run.getState();
   const state = view.kind === 'ours' ? view.run.state : null;

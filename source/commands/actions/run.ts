@@ -45,7 +45,7 @@ export function openScriptPrompter(shutdown: Shutdown): Prompter {
 
 export function openTerminalPrompter(shutdown: Shutdown): Prompter {
   const dialogue = openDialogue(shutdown);
-  // The dialogue must stop after the exit notice is printed, whose clean-up is registered later.
+  // This clean-up runs in a later phase than the exit notice, because the notice is printed through the dialogue.
   shutdown.onCleanUp('processes', dialogue.stop);
   let questionCount = 0;
   return {
@@ -85,7 +85,7 @@ const guardedCommandByKind: Readonly<Record<RequestedChange['kind'], GuardedComm
   uncordon: 'uncordon',
 };
 
-/** Returns the name that confirms a change, or the address if another node has the same name. */
+/** Returns what the user must type to confirm: the node's name, or its address if the name is not unique. */
 function getConfirmationName(node: NodeRecord, { nodes }: ClusterState): string {
   const name = nodeName(node);
   const isUnique = selectNodes(nodes).filter((one) => nodeName(one) === name).length === 1;

@@ -15,7 +15,7 @@ const applyOptions = {
   plain: { type: 'boolean', help: 'has no effect: apply always prints lines' },
 } as const;
 
-/** The range of trial durations that the server accepts, and the default. */
+/** The limits and default of `--trial`: how long the user has to confirm a change before Talos reverts it. */
 const trialLimitsSeconds = { shortest: 30, longest: 600, usual: 120 } as const;
 
 function parseTrialSeconds(text: string | undefined): number {

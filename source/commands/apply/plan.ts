@@ -28,7 +28,7 @@ interface ApplyPlanResult {
 }
 
 /**
- * Plans the next step to a Kubernetes version, which may be several minors and Talos upgrades away.
+ * Plans the next upgrade towards a Kubernetes version. Reaching it may take several Kubernetes and Talos upgrades.
  * @throws AppError `configuration` if there is no such version
  */
 async function planKubernetesStep(
@@ -38,7 +38,7 @@ async function planKubernetesStep(
 ): Promise<{ readonly upgrade: KubernetesUpgrade; readonly outlook: KubernetesVersionOverview }> {
   const nodes = selectNodes(store.getState().nodes);
   const kubernetes = nodes.map(getKubernetesVersion);
-  // The command waits for a fresh release list only if it would fail without one.
+  // The fresh release list is awaited only if the target version cannot be resolved from the current list.
   if ('problem' in resolveKubernetesTarget(typed, kubernetes, releases)) await releaseList?.refresh();
   const target = resolveKubernetesTarget(typed, kubernetes, releases);
   if ('problem' in target) {

@@ -74,7 +74,7 @@ async function confirmAndStartRun(
 
 /**
  * Finishes an interrupted run, if there is one.
- * @returns the exit code if no new run can start now, or else whether that run completed an upgrade
+ * @returns an exit code if no new run can start now; otherwise true if the interrupted run completed an upgrade
  */
 async function finishInterruptedRun(
   { engine, opened, dialogue }: PlainSession,

@@ -91,7 +91,7 @@ type Shell = Extract<CompletionRequest, { shell: string }>['shell'];
  * shell offers file names.
  */
 export const completionScriptByShell: Readonly<Record<Shell, string>> = {
-  // bash replaces only the part of a word after the last =, : or @ ($2). macOS ships bash 3.2.
+  // bash replaces only the text after a word's last =, : or @ (passed as $2). This must run on macOS's bash 3.2.
   bash: `_talos_tui() {
   local line=\${COMP_LINE:0:COMP_POINT} word words before
   read -ra words <<<"$line"

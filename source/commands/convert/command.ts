@@ -3,7 +3,7 @@ import { defineCommand, type OptionValues, type SharedValues } from '../command.
 
 import { createUsageError, hasTerminal, rejectExtraArguments, splitCommaLists } from '../usage.ts';
 
-/** These names are copied from source/domain/convert/rules.ts, which start-up must not load. A test compares them. */
+/** A copy of the names in source/domain/convert/rules.ts, which must not load at start-up. A test keeps them equal. */
 export const subsystemNames = [
   'hostname',
   'resolver',
@@ -70,7 +70,7 @@ export interface ConvertRequest {
   /** The Talos version to assume for all machines. If it is null, the version is read from each machine. */
   readonly talosVersion: string | null;
   readonly dryRun: boolean;
-  /** The nodes to compare with their state before the conversion (empty for all), or null to convert the folder. */
+  /** For `--verify`, the nodes to compare with their pre-conversion state (empty for all). Null without `--verify`. */
   readonly verify: readonly string[] | null;
 }
 

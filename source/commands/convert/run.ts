@@ -84,7 +84,7 @@ async function confirmAndWriteFiles(
   return exitCodes.healthy;
 }
 
-/** If the user does not answer, the conversion continues with cautious guesses. */
+/** Asks which nodes a patch belongs to, where that was guessed. Without an answer, cautious guesses are used. */
 async function askAboutGuessedPatches(engine: Engine, setup: ClusterSetup, shutdown: Shutdown): Promise<void> {
   const open = await findUnconfirmedPatches(engine, setup);
   if (!open?.patches.some(isGuessedAssignment)) return;

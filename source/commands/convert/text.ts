@@ -18,7 +18,7 @@ export function conversionJson(shown: ConversionReport): string {
       stays,
       byHand,
     })),
-    // Scripts may read `differs`. It is always empty, because settings that would differ are not converted.
+    // `differs` is kept for scripts. It is always empty, because a setting is not converted if its effect would change.
     machines: machines.map((machine) => ({ ...machine, differs: [] })),
     mistakes,
     unexamined,

@@ -22,7 +22,7 @@ export const colourMarkdownStyles: MarkdownStyles = {
 };
 export const plainMarkdownStyles: MarkdownStyles = { heading: identity, bold: identity, dim: identity, code: null };
 
-/** Links cannot be clicked, so this adds the URL or command. A file that is not installed is only named. */
+/** Links cannot be clicked, so the URL or `docs` command is added. Links to other files keep only their text. */
 function formatLink(text: string, target: string): string {
   if (/^https?:/.test(target)) return text === target ? text : `${text} (${target})`;
   const file = target.replace(/#.*/, '');
@@ -76,7 +76,7 @@ export function wrapStyled(text: string, columns: number): readonly string[] {
   return lines;
 }
 
-/** Wraps text after `first`, with the other lines indented to match. */
+/** Wraps text with `first` as the prefix of the first line, and indents the other lines by the same width. */
 export function wrapAfter(first: string, text: string, columns: number): readonly string[] {
   const indent = styledWidth(first);
   return wrapStyled(text, columns - indent).map((line, at) => (at === 0 ? first : ' '.repeat(indent)) + line);

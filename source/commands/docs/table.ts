@@ -10,7 +10,7 @@ import {
 type TableRow = readonly string[];
 
 const columnGap = '  ';
-/** Prose in a narrower column is hard to read. */
+/** Columns are not narrowed below this width, because their text would be hard to read. */
 const minColumnWidth = 18;
 
 const parseCells = (line: string, styles: MarkdownStyles): TableRow =>

@@ -8,7 +8,7 @@ import {
 } from './inline.ts';
 import { markdownTableLines } from './table.ts';
 
-/** Longer lines of prose are hard to read. Tables and code still use the terminal's full width. */
+/** Prose wraps at this width to stay readable. Tables and code still use the terminal's full width. */
 const maxProseWidth = 100;
 
 const codeFencePattern = /^\s*```/;
@@ -45,7 +45,7 @@ function parseBlocks(markdown: string): readonly MarkdownBlock[] {
   return blocks;
 }
 
-/** A comment that does not fit moves above its command. Code is never wrapped, so that it can be copied. */
+/** A shell comment that does not fit is moved above its command. Code is never wrapped, so that it can be copied. */
 function renderCodeBlock(
   [opening = '', ...lines]: readonly string[],
   columns: number,

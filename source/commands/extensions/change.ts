@@ -135,7 +135,7 @@ async function confirmAndSendSchematics(
   const sent = await registerProposal(factory, proposal);
   if (!('problem' in sent)) return toUpgradeChoices(sent, given, version);
   await dialogue.say([sent.problem]);
-  // This bypasses the dialogue, which would drop the indentation of the YAML.
+  // The lines are written directly to stdout, because `dialogue.say` would drop the indentation of the YAML.
   await writeToStream(
     process.stdout,
     `${proposalLines(proposal, true)

@@ -23,7 +23,7 @@ export interface ExtensionsRequest {
   readonly nodes: readonly string[];
   /** The search terms for the Image Factory's list, or null if this is not a search. */
   readonly search: readonly string[] | null;
-  /** The edits hold the names as the user typed them. Without edits, the command only prints. */
+  /** The changes to make, with names as the user typed them. If there are none, the command only lists or searches. */
   readonly edits: readonly SchematicEdit[];
   readonly to: string | null;
   readonly dryRun: boolean;

@@ -34,7 +34,7 @@ async function searchFactoryExtensions(
   };
 }
 
-/** Prints the extensions of the nodes, or searches those of the Image Factory. */
+/** Prints the nodes' extensions, or the Image Factory's extensions that match a search. */
 export function listExtensions(program: ProgramOptions, request: ExtensionsRequest, shutdown: Shutdown): Promise<void> {
   return runWithCluster(program, shutdown, async (setup) => {
     const { engine, nodes } = await readNamedNodes(setup, request.nodes, shutdown);

@@ -58,7 +58,7 @@ export interface HealthOutcome {
 
 function getOverallState({ talos, talosctl }: HealthOutcome): HealthCheckState {
   const state = getWorstState([...talos, ...(talosctl?.steps ?? [])].map((check) => check.state));
-  // A check that timed out has not passed.
+  // A check that is still `reading` has timed out, so it counts as failed.
   return state === 'reading' || talosctl?.error ? 'failed' : state;
 }
 

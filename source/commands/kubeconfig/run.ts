@@ -42,7 +42,7 @@ function toKubeconfigRequest(flags: KubeconfigFlags, { faults }: ClusterSetup): 
   };
 }
 
-/** Prints why the file cannot be written, and which options override that. */
+/** Prints why the file cannot be written, and which options would get past the blocker. */
 function reportBlocker(plan: KubeconfigPlan, reason: string): CommandOutput {
   printWarning(reason);
   if (isKubeconfigUpToDate(plan)) return emptyOutput(exitCodes.healthy);

@@ -9,7 +9,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 
 /**
- * Wraps a channel so that, if no endpoint works, the errors of its readings say so and give a remedy.
+ * Wraps a channel so that its errors explain the problem and give a remedy when no endpoint works.
  * @param endpoints - the configured endpoints
  * @param nodes - the nodes to read
  */
@@ -19,7 +19,7 @@ export function withEndpointErrorHints(
   nodes: readonly Pick<NodeRecord, 'sources'>[],
 ): FailoverChannel {
   function explain<T>(reading: Reading<T>): Reading<T> {
-    // This failure is returned only after every endpoint has been tried.
+    // The channel returns a `certain` endpoint failure only after it has tried every endpoint.
     if (!reading.endpointFailure?.certain) return reading;
     const { message, hint } = explainEndpointFailure(reading.endpointFailure, endpoints, nodes);
     const errors = [...reading.errors].map(([node, error]) => [node, { ...error, message, hint }] as const);
@@ -32,7 +32,7 @@ export function withEndpointErrorHints(
   };
 }
 
-/** A connection that reads only on request, because each reading starts a talosctl process, which is slow. */
+/** A cluster connection that never polls, because each reading starts a talosctl process, which is slow. */
 export interface LogsClusterConnection {
   readonly client: TalosClient;
   /** The channel reads through whichever endpoint works. */

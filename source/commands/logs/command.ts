@@ -38,7 +38,7 @@ const logsOptions = {
   raw: { type: 'boolean', help: 'do not format the lines, even on a terminal' },
 } as const;
 
-/** Extensions can add further services. */
+/** The services built into Talos. A node may have more, which its extensions add. */
 export const builtInTalosServices: readonly string[] = [
   ...['apid', 'auditd', 'containerd', 'cri', 'dashboard', 'etcd'],
   ...['kubelet', 'machined', 'syslogd', 'trustd', 'udevd'],
@@ -46,7 +46,7 @@ export const builtInTalosServices: readonly string[] = [
 
 type LogsOptionValues = OptionValues<typeof logsOptions> & SharedValues;
 
-/** Picks the words that name services, as in `logs kubelet -n ryzen`. If an option selects the log, none do. */
+/** Picks the service names from words such as `kubelet -n ryzen`. Returns none if an option already selects a log. */
 function pickServiceNames(words: readonly string[], values: LogsOptionValues): readonly string[] {
   if (values.service || values.container || values.dmesg || values.events || values.previous) return [];
   if (values.nodes) return words;

@@ -15,7 +15,7 @@ export interface FollowedLogRing {
   readonly status: FollowedLog['status'];
 }
 
-/** A log's backlog arrives in chunks. It is complete if a check finds no new lines, or after this timeout. */
+/** A log's existing lines arrive in chunks. They count as complete once no more arrive, or after this timeout. */
 const backlogTimeoutMs = 2000;
 
 /**
@@ -95,7 +95,7 @@ function createLogErrorReporter(nodeNames: (address: string) => string, note: (t
   };
 }
 
-/** If no node has ever responded, reports the reason once, because the endpoint may be wrong. */
+/** Reports once why no node has responded since the start. The cause may be a wrong endpoint. */
 function createStartupErrorReporter(store: ClusterStore, note: (text: string) => void): () => void {
   let isOver = false;
   return () => {

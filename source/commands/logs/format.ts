@@ -52,7 +52,7 @@ function createJsonFormatter(nodeNames: (address: string) => string): LogLineFor
     const { address, kind, name } = ring.source;
     const text = ring.text(line);
     const { time, message, rest } = parseLogLine(text, ring.time(line));
-    // A continuation line has the level of its first line, as for `--level`.
+    // A continuation line takes the level of the entry's first line, as it does when `--level` filters.
     const level = ring.level(line);
     return JSON.stringify({
       time: toIsoTime(time),

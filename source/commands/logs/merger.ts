@@ -4,7 +4,7 @@ import { type LogLinePosition, mergeForwards } from '../../domain/logs/order.ts'
 import { findChunkIndex, findFirstLineFrom, type LogMark, type LogRing } from '../../domain/logs/ring.ts';
 import { scanLines } from '../../domain/logs/scan.ts';
 
-/** A matching line, a mark for an event in its log, or a count of lines that were dropped unread. */
+/** A matching line, a marker such as a gap or a reboot, or a count of lines that were dropped unread. */
 export type MergedLogEntry =
   | { readonly kind: 'line'; readonly place: LogLinePosition }
   | { readonly kind: 'mark'; readonly ring: LogRing; readonly mark: LogMark }
@@ -15,8 +15,8 @@ export interface LogMerger {
   /** Makes the ring's current lines available to `take`. Later lines wait for the next call. */
   admit(ring: LogRing): void;
   /**
-   * Returns up to `maxEntries` admitted entries, or none if all have been taken. A gap that turns out to be a reboot is
-   * returned again as a reboot. Read the text at once, because a line may be dropped at any time.
+   * Returns up to `maxEntries` admitted entries. A gap that later turns out to be a reboot is returned again as one.
+   * Read each line's text at once, because its ring may drop the line at any time.
    */
   take(maxEntries: number): readonly MergedLogEntry[];
 }
@@ -28,8 +28,8 @@ export interface LogMergerOptions {
   /** If set, lines after this time are skipped. */
   readonly until: number | null;
   /**
-   * How many of a ring's initial lines to return, or null for all. It applies to kernel messages, and to every log if
-   * `isFiltered`. For other logs talosctl has already applied it, so any further lines are new.
+   * Of a ring's existing lines, only this many last ones are returned (null for all). Unless `isFiltered` is set,
+   * this affects only kernel messages, because talosctl has already shortened the other logs.
    */
   readonly tail: number | null;
   /** If true, each log was read in full, and `tail` counts only the matching lines. */
@@ -38,7 +38,7 @@ export interface LogMergerOptions {
 
 const linesPerScan = 2000;
 
-/** Returns the number of the first of the last `tail` lines. */
+/** Returns the line number at which the last `tail` lines start. */
 function findTailStart(ring: LogRing, options: LogMergerOptions): number {
   const { tail, test, isFiltered } = options;
   if (tail === null) return 0;
@@ -52,7 +52,7 @@ function findTailStart(ring: LogRing, options: LogMergerOptions): number {
   return passing.at(-tail) ?? 0;
 }
 
-/** Returns the first line to output. Lines already dropped count as missed, unless they were not requested. */
+/** Returns the first line to output. It may lie before the ring's start, so that dropped lines get reported. */
 function findStartLine(ring: LogRing, options: LogMergerOptions): number {
   const { since } = options;
   const byTail = findTailStart(ring, options);
@@ -61,12 +61,12 @@ function findStartLine(ring: LogRing, options: LogMergerOptions): number {
   return Math.max(0, byTail, bySince);
 }
 
-/** Returns the exclusive end of the ring's current lines to output. */
+/** Returns the line number just after the last line to output. */
 function findEndLine(ring: LogRing, { until }: LogMergerOptions): number {
   return until === null ? ring.next : findFirstLineFrom(ring, until, true);
 }
 
-/** Lists the marks in [from, to) of a chunk, and the lines there that pass the test and `since`. */
+/** Lists the line numbers in [from, to) of a chunk that are marks or that pass both the filter and `since`. */
 function listMatchingLines(
   { test, since }: LogMergerOptions,
   chunk: LogChunk,
@@ -91,7 +91,7 @@ interface RingCursor {
   end: number;
   /** The first line that has been neither returned nor skipped. */
   cut: number;
-  /** Returns the first matching line at or after `line`, or null if there is none yet. Calls must be in order. */
+  /** Returns the first match at or after `line`, or null if there is none yet. `line` must not decrease between calls. */
   atOrAfter(line: number): number | null;
 }
 

@@ -13,7 +13,7 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { LogsClusterConnection } from './cluster.ts';
 
-/** Control planes are listed first and workers last, so this many nodes from each end cover all services. */
+/** This many nodes are sampled from each end of the list, because control planes come first and workers last. */
 const sampledNodesPerRole = 4;
 
 /** Reads the available service logs from a sample of the nodes. The list is empty if none responds. */
@@ -36,7 +36,7 @@ export interface LogTargetNode {
   readonly address: string;
   /** The name in the output. It is the name that the user typed, or else the host name if that is known. */
   readonly name: string;
-  /** The role from the member list. It is null for a node that the user named, which is always read. */
+  /** The role from the member list. It is null if the user named the node, so that none of its logs is skipped. */
   readonly role: NodeRole | null;
 }
 

@@ -7,7 +7,7 @@ import type { LogMerger, MergedLogEntry } from './merger.ts';
 
 /** Writes to standard output for as long as it has a reader. */
 export interface LogOutput {
-  /** Resolves when the text has been written, however slow the reader is. False means stop writing. */
+  /** Resolves when the text has been written, however slow the reader is. On false, the caller must stop writing. */
   write(text: string): Promise<boolean>;
 }
 
@@ -37,7 +37,7 @@ export function createLogOutput(
 
 /** Prints a merger's lines to the output, and reports marks and dropped lines as messages. */
 export interface LogPrinter {
-  /** Prints all available entries, waiting for slow readers. False means stop printing. */
+  /** Prints all available entries, waiting for slow readers. On false, the caller must stop printing. */
   print(): Promise<boolean>;
   /** The number of messages printed about marks and dropped lines. */
   readonly notes: number;

@@ -123,7 +123,7 @@ export function parseLogsQuery(typed: LogsRequest, now: number): LogsQuery {
     nodes: typed.nodes,
     services: [...new Set(services)],
     containers: [...new Set([...typed.containers, ...(pods ?? [])])],
-    // `--dmesg --previous` names one log.
+    // `--dmesg --previous` selects only the previous boot's kernel log, not the current one as well.
     kernel: typed.kernel && !typed.previous,
     previous: typed.previous,
     events: typed.events,

@@ -22,7 +22,7 @@ interface GroupReadResult {
   readonly open: readonly LogCapture[];
 }
 
-/** Sorts the logs that one process read by outcome. A log that appears in no field is still undecided. */
+/** The logs that one process read, grouped by outcome. If a log is in no field, its outcome is not known yet. */
 interface GroupOutcome {
   readonly whole: readonly LogCapture[];
   /** The process reported an error for these logs, naming either the node or the dialled address. */
@@ -54,7 +54,7 @@ function classifyGroupOutcome(
 ): GroupOutcome {
   const { byNode, unnamed, endpointCandidates } = parseErrorReport(end.stderr);
   const none: GroupOutcome = { whole: [], failed: [], absent: new Map() };
-  // An unreachable endpoint may itself be one of the nodes. In that case nothing is known about the others.
+  // If the endpoint itself was unreachable, nothing is known about any node, even if the endpoint is one of them.
   if (endpointCandidates.some(({ dialled }) => dialled === toCanonicalHost(endpoint))) return none;
   const hosts = new Set(captures.map(({ source }) => toCanonicalHost(source.address)));
   const dialled = new Set(unnamed.map((failure) => failure.dialled));

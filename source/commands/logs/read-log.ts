@@ -35,13 +35,13 @@ function createIdleTimer(firstMs: number, nextMs: () => number, onIdle: () => vo
   };
 }
 
-/** The first timeout for a single log is longer, because talosctl has to connect. */
+/** The timeout before a log's first data is longer than later ones, because talosctl has to connect first. */
 function getIdleTimerFactory(kind: LogKind): IdleTimerFactory {
   const nextMs = kind === 'events' ? eventsIdleTimeoutMs : stallTimeoutMs;
   return (onIdle) => createIdleTimer(defaultCallTimeoutMs + stallTimeoutMs / 2, () => nextMs, onIdle);
 }
 
-/** With several nodes, the responsive ones stay silent while talosctl is still dialling another. */
+/** Allows extra time at the start, because no node's lines arrive while talosctl is still dialling one of the nodes. */
 export const createGroupIdleTimer: IdleTimerFactory = (onIdle) => {
   const dialledAt = performance.now() + defaultCallTimeoutMs + stallTimeoutMs / 2;
   const nextMs = (): number => Math.max(stallTimeoutMs, dialledAt - performance.now());
@@ -155,7 +155,7 @@ export async function readLog(
   }
 
   const reading = await cluster.channel.ask(address, read);
-  // The lines after the one that stalls talosctl can still be read from the end of the log.
+  // If one line made talosctl stall, the later lines can still be fetched by reading from the end of the log.
   if (stalledSince !== null && kind !== 'kernel') {
     await recoverStalledLog(capture.track(), cluster.channel.follow, stalledSince, signal);
   }

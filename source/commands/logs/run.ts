@@ -22,7 +22,7 @@ import { isTailFiltered, type LogsQuery, parseLogsQuery, shouldHideApiRequests }
 import { readAllLogs } from './read-all.ts';
 import { buildNoLogChosenError, resolveLogSources } from './sources.ts';
 
-/** The buffer holds lines that wait to be printed. While following, new lines are also matched up with it. */
+/** The size of the buffer for lines waiting to be printed. With `--follow`, new lines are also compared with it. */
 const bufferMegabytesByMode = { once: 256, follow: 64 } as const;
 const bytesPerMegabyte = 1_000_000;
 

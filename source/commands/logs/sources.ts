@@ -122,7 +122,7 @@ async function resolveContainerLogs(
 /** Talos runs these services only on control planes (recorded: workers/services), so workers are skipped. */
 const controlPlaneServices: readonly string[] = ['etcd', 'trustd'];
 
-/** The error lists the services that the nodes report. */
+/** Builds the usage error for a command that selects no log. It lists the services that the nodes report. */
 export async function buildNoLogChosenError(
   cluster: LogsClusterConnection,
   nodes: readonly LogTargetNode[],
@@ -172,7 +172,7 @@ export async function resolveLogSources(
     ...inContainers.filter(({ address }) => address === node.address),
   ]);
   const sources = [...new Map(all.map((source) => [getLogSourceKey(source), source])).values()];
-  // This must not depend on which roles are known, because scripts rely on the line format.
+  // `isOne` must not depend on whether node roles are known, because scripts rely on a stable line format.
   const isOne = sources.length === 1 && (nodes.length === 1 || services.length === 0);
   return { sources, isOne };
 }

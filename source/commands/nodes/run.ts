@@ -41,7 +41,7 @@ export function nodesJsonOutput(state: ClusterState, now: number): CommandOutput
   return { text: `${JSON.stringify(buildJsonSnapshot(state, now), null, 2)}\n`, exitCode: getExitCode(state, now) };
 }
 
-/** Builds the plain table for `--once`, with full reasons below it. It ignores the width, as it may be piped. */
+/** Builds the table for `--once`, with full reasons below it. It may be piped, so the terminal width is ignored. */
 export function nodesTableOutput(state: ClusterState, now: number): CommandOutput {
   const cellContext = {
     etcd: selectEtcd(state),

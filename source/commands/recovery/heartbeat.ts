@@ -10,7 +10,7 @@ interface HeartbeatPrompter extends RecoveryPrompter {
   stop(): void;
 }
 
-/** Wraps a prompter to print the current activity on Enter and after a silence, except during a prompt. */
+/** Wraps a prompter so that it prints the current activity on Enter or after a silence, unless a prompt is open. */
 export function withProgressHeartbeat(prompter: RecoveryPrompter): HeartbeatPrompter {
   let current = { words: 'reading the cluster', since: Date.now() };
   let isAsking = false;

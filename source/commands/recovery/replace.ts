@@ -34,7 +34,7 @@ export async function runReplaceDryRun(program: ProgramOptions, typed: string, s
   });
 }
 
-/** Returns the new machine's addresses, or an empty list to add it later. A practice cluster never asks. */
+/** Asks for the new machine's addresses. Returns none if the user will add it later, or on a practice cluster. */
 async function askForNewMachine({ prompter, setup }: RecoveryJob): Promise<readonly string[]> {
   while (setup.faults === null) {
     const typed = await prompter.request('the address of the new machine to add it now', 'add it later');

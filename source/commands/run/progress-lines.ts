@@ -77,7 +77,7 @@ function talosctlErrorLines(before: RunProgress | null, { step, state }: RunProg
 export const prefixWithNodeName = (name: string, words: string): string =>
   words.includes(name) ? words : `${name}: ${words}`;
 
-/** Pressing Enter shows the remaining reasons. */
+/** A progress line lists at most this many reasons. Pressing Enter shows the rest. */
 const maxReasonsPerLine = 3;
 
 const isChanged = (before: unknown, now: unknown): boolean => JSON.stringify(before) !== JSON.stringify(now);
@@ -108,7 +108,7 @@ function describeProcessEnd(end: TalosctlExit): string {
   return end.kind === 'code' ? `exited with code ${end.code}` : 'is gone; result unknown';
 }
 
-/** Reports that talosctl has exited. This is not a verdict, because its exit code is not trusted. */
+/** Reports that talosctl has exited, without claiming success or failure, because its exit code is unreliable. */
 function talosctlExitLines(before: RunState | null, { step, plan, at }: RunState): readonly string[] {
   const old = before?.step;
   if (!step?.end || (old?.ticket === step.ticket && old.end !== null)) return [];
@@ -180,7 +180,7 @@ function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattende
 /** A run's report is written next to its journal, as Markdown and as JSON. */
 const getReportPath = (journal: string): string => journal.replace(/\.jsonl$/, '.md');
 
-/** Describes how to go back and, if this run is complete, the next step of the upgrade path. */
+/** Describes how to downgrade again and, if this run is complete, the next step of the upgrade path. */
 function nextStepLines(state: RunState): readonly string[] {
   const next = isRunComplete(state) ? describeNextUpgradeStep(state) : null;
   return [...describeDowngradeOption(state), ...(next === null ? [] : [next])];

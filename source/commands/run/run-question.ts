@@ -29,7 +29,7 @@ export interface PendingRunChoice {
   readonly stateKey: string;
 }
 
-/** The key changes when the node, phase or question changes, or when an override would cover something else. */
+/** The key changes with the node, the phase, the question, or the blockers that an override would cover. */
 export const getRunStateKey = (state: RunState): string =>
   [state.phase, state.at, state.ticket, ...getAwaitedBlockers(state).flatMap(({ key, extent }) => [key, extent])].join(
     ' ',

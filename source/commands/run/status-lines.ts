@@ -12,14 +12,14 @@ import { prefixWithNodeName } from './progress-lines.ts';
 
 const trialReminderIntervalMs = 30_000;
 
-/** Describes the time left in a trial. Returns null if no change is on trial. */
+/** Describes the time left until Talos reverts an unconfirmed change. Returns null if there is no such change. */
 function trialCountdownLine(view: RunView, now: number): string | null {
   const run = getRunProgress(view);
   if (run?.trialEndsAt == null) return null;
   return describeTrialCountdown(run.state, run.trialEndsAt - now);
 }
 
-/** Prints the remaining trial time periodically, because a trial reverts by itself. Call the result often. */
+/** Returns a function to call often. It periodically prints the time left until an unconfirmed change is reverted. */
 export function createTrialReminder(print: (line: string) => void): (view: RunView, now: number) => void {
   let said = '';
   return (view, now) => {

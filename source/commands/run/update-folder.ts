@@ -80,7 +80,7 @@ export async function offerToUpdateVersions(
   if (left.length > 0) await dialogue.say([`${folder.path} still has older versions: ${reason}`, ...left]);
 }
 
-/** Shows the edits and writes them if confirmed. Returns why some may remain, or null if the user declines. */
+/** Writes the edits if the user confirms them. Returns why old versions may remain, or null if the user declines. */
 async function confirmAndWriteVersions(
   dialogue: Pick<Dialogue, 'say' | 'ask'>,
   source: FolderVersionSource,
@@ -109,11 +109,11 @@ async function confirmAndWriteVersions(
     : 'make it writable, then run this again';
 }
 
-/** Returns true if an ended run upgraded any node. A Kubernetes upgrade counts only if it failed nowhere. */
+/** Returns true if the run has ended and upgraded a node. A Kubernetes upgrade counts only if no step failed. */
 export function hasUpgraded(view: RunView): boolean {
   if (view.kind !== 'ours' || view.run.state.phase !== 'ended') return false;
   const { plan, nodes, outcome, disturbances } = view.run.state;
-  // A finished step may have broken later and stopped the run.
+  // A node that was already done may have become unhealthy later, which aborts the run.
   const wasStopped = outcome === 'aborted' && disturbances.length > 0;
   const hasFailed = wasStopped || nodes.some(({ state, starts }) => starts > 0 && state !== 'done');
   const isUpgrade = plan.task.kind === 'upgrade' || (getKubeUpgrade(plan.task) !== null && !hasFailed);
@@ -122,7 +122,7 @@ export function hasUpgraded(view: RunView): boolean {
 
 /** Calls `offerToUpdateVersions` for this cluster's folder. */
 export async function updateFolderAfterUpgrade({ engine, dialogue }: PlainSession, setup: ClusterSetup): Promise<void> {
-  // The user is not waiting for the folder, so its program must not ask for a password now.
+  // The user did not ask to read the folder, so its `configCommand` must not prompt for a password.
   const { reader, source } = openDrift(engine, createFolderOpener(setup, false));
   await refreshLiveData(engine, new AbortController().signal);
   await offerToUpdateVersions(dialogue, { ...source, read: reader.read });

@@ -32,12 +32,12 @@ interface LineReader {
 }
 
 /**
- * Nobody types two lines this fast. A terminal in line mode delivers pasted lines one by one, and a slow serial line
- * adds a delay between them.
+ * Lines that arrive within this time of each other count as pasted. A terminal in line mode delivers pasted lines
+ * one by one, and a slow serial line adds a delay between them, but nobody types this fast.
  */
 const pasteWindowMs = 200;
 
-/** A longer line cannot be an answer. */
+/** An unfinished line is cut off at this length, because no valid answer is longer. */
 const maxInputLineLength = 1000;
 
 /**
@@ -145,7 +145,7 @@ interface OpenQuestion {
   isLive: boolean;
 }
 
-/** A line that was started before the question arrives within this time after a flush. */
+/** Text that was typed before the question appeared arrives within this time after a flush, and is discarded. */
 const flushDelayMs = 100;
 const maxQuotedLength = 40;
 

@@ -27,7 +27,7 @@ export interface NotifierOptions {
 const maxNotificationWidth = 240;
 const notifyCommandTimeoutMs = 10_000;
 
-/** The text must be sanitised, hold no secret and start with a letter, as it may become a command argument. */
+/** Returns a notify function. Its text may be a command argument: sanitise it, omit secrets, start with a letter. */
 export function createNotifier(options: NotifierOptions): (text: string) => void {
   const { settings, environment, write, run, folder, signal } = options;
   const { bell, desktop, command } = settings;
@@ -67,7 +67,7 @@ export interface StartNotifyingOptions
 
 /** A user who has typed within this time is assumed to be looking at the screen. */
 export const userIdleTimeoutMs = 15_000;
-/** A change of health must last this long to be reported, because a service restarts within seconds. */
+/** A health change is reported only after it has lasted this long, so that a brief service restart is ignored. */
 const minHealthChangeAgeMs = 15_000;
 /** Changes are batched, because nodes that go down together are noticed within seconds of each other. */
 const healthBatchWindowMs = 5000;

@@ -20,7 +20,8 @@ export function createTerminalLineSource(stdin: ReadStream): LineSource {
       };
     },
     flush() {
-      // Leaving line mode makes an unfinished line readable (n_tty). Both calls wait for the output (TCSADRAIN).
+      // Toggling raw mode makes the terminal deliver an unfinished line (n_tty) and wait for pending output
+      // (TCSADRAIN).
       stdin.setRawMode(true);
       stdin.setRawMode(false);
     },

@@ -4,7 +4,7 @@ import type { Finding } from '../../domain/preflight/survey.ts';
 import type { Dialogue } from './dialogue.ts';
 import { createQuestionOption } from './question.ts';
 
-/** Finds the blockers that `--override` names. An unmatched key is ignored, because its cause may be gone. */
+/** Finds the blockers that `--override` names. A key without a match is ignored, because its blocker may be gone. */
 export function resolveOverrideKeys({ checks }: PowerPlan, keys: readonly string[]): readonly PowerOverride[] {
   return checks.flatMap(({ id, findings }) =>
     listOpenBlockers(findings).flatMap(({ address, key }) =>

@@ -18,7 +18,7 @@ export interface Question {
   readonly other: string | null;
   /** If true, options are chosen by label, which stays the same across questions. Numbers still work. */
   readonly isByLabel?: boolean;
-  /** A menu needs no answer. Only the first menu is printed, and Enter prints the current one. */
+  /** Marks the question as an optional menu. Only the first menu is printed unasked; Enter prints the current one. */
   readonly isMenu?: boolean;
 }
 
@@ -29,7 +29,7 @@ export type TypedAnswer =
 
 export const createQuestionOption = (label: string, words: string | null = null): QuestionOption => ({ label, words });
 
-/** If the confirmation word is a number (a node named "1"), options get a "#", which no name contains. */
+/** Option numbers get a "#" prefix if the confirmation word is itself a number, as for a node named "1". */
 function formatOptionNumber({ typed }: Question, index: number): string {
   const number = String(index + 1);
   return typed !== null && /^\d+$/.test(typed.word) ? `#${number}` : number;
@@ -45,7 +45,7 @@ function isAnsweredByLabel({ isByLabel, typed, options }: Question): boolean {
 
 const hasOptionDescriptions = ({ options }: Question): boolean => options.some(({ words }) => words !== null);
 
-/** The prompt does not repeat a longer list of options. */
+/** The prompt repeats at most this many labels of options that are already listed above it. */
 const maxLabelsInPrompt = 10;
 
 function formatLabelPrompt(question: Question): string {

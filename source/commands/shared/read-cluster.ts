@@ -18,7 +18,7 @@ export const isAnyNodeResponding = ({ nodes }: ClusterState): boolean =>
   selectNodes(nodes).some(({ contact }) => contact.state === 'answering');
 
 /**
- * Runs a lookup by node name. Names are known only from nodes that have responded.
+ * Runs `find`, a lookup by node name. Such a lookup can fail just because no node has responded with its name.
  * @throws AppError of the same kind as the nodes' failure, if the lookup fails and no node responds
  */
 export function withUnreachableError<T>(state: ClusterState, find: () => T): T {
@@ -67,7 +67,7 @@ interface ReadNodesResult {
   readonly nodes: readonly NodeRecord[];
 }
 
-/** Returns null if a node may not belong to this cluster, or if the user has configured a fixed node list. */
+/** Resolves names to addresses. Returns null if one is not known to be in this cluster, or the node list is fixed. */
 async function resolveKnownAddresses(
   { settings, transport, stateFolder }: ClusterSetup,
   names: readonly string[],

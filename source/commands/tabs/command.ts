@@ -21,7 +21,7 @@ interface TabCommandSpec<T extends OptionSpecs> {
   readonly options?: T;
   /** The positional arguments in the usage line. The default is a list of nodes. */
   readonly words?: string;
-  /** If `words` is set, this picks the arguments that name nodes. By default none do. */
+  /** Picks the node names from the arguments of a command with custom `words`. By default, it picks none. */
   nodesIn?(words: readonly string[]): readonly string[];
   /** Converts the command-line options to the choices that the user would make with keys in the tab. */
   choose?(values: OptionValues<T>, words: readonly string[]): Partial<TabChoices>;
@@ -42,7 +42,7 @@ function defineTabCommand<const T extends OptionSpecs>(tab: TabCommandSpec<T>): 
       section,
       choices: {
         ...initialTabChoices,
-        // Printed output has no keys and no page limit, so everything is shown.
+        // Printed output cannot be expanded with keys and has no page limit, so all network details are included.
         network: { isWhole: true, connections: 'each', hasPrograms: true },
         ...choose?.(values as OptionValues<T>, typed),
       },
@@ -58,7 +58,7 @@ const showSecretsOptions = { 'show-secrets': { type: 'boolean', help: 'show secr
 
 const isAbsolutePath = (word: string): boolean => word.startsWith('/');
 
-/** A word without a leading slash could be a node or a relative path, so it is refused if there is no path. */
+/** Returns the absolute path among the words, or /var if there are no words. Words without any path are an error. */
 function parsePathArgument(words: readonly string[]): string {
   const [path, ...more] = words.length === 0 ? ['/var'] : words.filter(isAbsolutePath);
   if (path === undefined) throw createUsageError('the path on the node must start with /; select nodes with --nodes');

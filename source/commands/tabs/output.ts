@@ -63,10 +63,10 @@ const isNodeRead = ({ state }: NodeTabReadings): boolean => {
   return readings.length === 0 || readings.some(({ loaded }) => getLastValue(loaded) !== null);
 };
 
-/** These errors mean that the talosctl in use is too old, not the node. */
+/** These errors come from an outdated talosctl, not from an outdated node. */
 const outdatedTalosctlPattern = /unknown (command|flag|shorthand)/;
 
-/** Parts that the node's Talos version does not support count as failures only if there is no other result. */
+/** Lists the parts that failed. Parts that the node's Talos version lacks are included only if all parts are such. */
 function listPartFailures(node: NodeTabReadings): readonly PartFailure[] {
   const all = Object.entries(node.state.readings).flatMap(([key, { loaded }]): readonly PartFailure[] => {
     const error = getLoadError(loaded);
@@ -135,7 +135,7 @@ function nodeFailureMessages(node: NodeTabReadings): readonly string[] {
   });
 }
 
-/** If a failure affects most nodes and more than this many, they are only counted. The table has the rest. */
+/** Nodes that share a failure are counted instead of named if they are a majority and more than this many. */
 const maxListedNodeNames = 10;
 
 /** Nodes are grouped by failure reason, because a role without permission affects all of them. */
@@ -148,7 +148,7 @@ function groupedFailureMessages(nodes: readonly NodeTabReadings[]): readonly str
   });
 }
 
-/** Such a section uses the live view's data, so it can be shown even for a node whose parts were not read. */
+/** Returns true for a section built from the cluster state alone, which can be shown even if the node's tab failed. */
 const isFromClusterState = ({ from = [], isOfAll }: SheetSection): boolean => from.length === 0 && !isOfAll;
 
 /** "No disks" would be wrong if the disks could not be read. The reason is printed below the tables. */
@@ -184,8 +184,8 @@ export function tabTextOutput(
 }
 
 /**
- * A part may be read at several levels of detail, e.g. connections with and without programs. The known value whose key
- * has the most words wins, regardless of the order of the responses.
+ * A part may have been read at several levels of detail, e.g. connections with and without programs. The most
+ * detailed value that was read, i.e. the one whose key has the most words, is used.
  */
 function getValuesByPart({ state }: NodeTabReadings): Readonly<Record<string, unknown>> {
   const values = Object.entries(state.readings).map(([key, { loaded }]) => {

@@ -17,7 +17,7 @@ import { getSectionPartKeys, type NodeTabReadings, tabJsonOutput, tabTextOutput 
 function listRequiredParts(nodes: readonly NodeRecord[], command: TabRequest, engine: Engine): readonly PartRequest[] {
   const tab = tabsByName[command.tab];
   const [first = null] = nodes;
-  // Nodes with another version or role may need other parts. Parts that a node does not support are not read.
+  // The parts needed depend on a node's version and role, so all are merged. Each node skips those it lacks.
   const required = nodes.flatMap((node) => tab.parts(command.choices, node));
   const parts = [...new Map(required.map((part) => [getPartKey(part), part])).values()];
   const keys = first && getSectionPartKeys(tab, command, first, engine.store.getState());

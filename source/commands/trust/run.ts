@@ -30,8 +30,8 @@ export function describeFolderCommand(command: readonly string[]): { readonly wh
 }
 
 /**
- * Runs `talos-tui trust --folder`, which shows the command that prints machine configurations and allows it in that
- * folder. Without a terminal it does not ask, because running it is consent. Returns the exit code.
+ * Runs `talos-tui trust --folder`, which shows the folder's `configCommand` and allows it to run there. Without a
+ * terminal nothing is asked, because calling `trust` counts as consent. Returns the exit code.
  */
 export async function trustFolderCommand(flags: SettingsFlags, isTerminal: boolean): Promise<number> {
   const { folder, command, isTrusted, trust } = await findFolderCommand(flags);

@@ -144,7 +144,7 @@ function stepCommandLines(
 
 function commandsSectionLines(plan: UpgradePlan, { identity, isPractice }: PlanClusterInfo): readonly string[] {
   if (plan.steps.length === 0) return [];
-  // If the path starts with a Kubernetes upgrade, these commands themselves remove the blocker.
+  // If the path starts with a Kubernetes upgrade, its commands are what removes the blocker, so they can run now.
   const isFirst = plan.path.steps[0]?.kind === 'kubernetes';
   const isBlocked = !isFirst && (plan.verdict === 'blocked' || plan.verdict === 'reading');
   return [
@@ -162,7 +162,7 @@ function verdictText({ plan, isAnswered }: DryRunOutcome): string {
   return `✖ timed out: ${unread.join(', ')}`;
 }
 
-/** Keeps the indentation, but replaces line feeds so that the content cannot fake another line. */
+/** Keeps the indentation, but replaces line feeds so that untrusted text cannot forge an extra output line. */
 const toSingleLine = (line: string): string => sanitizeText(line).replaceAll('\n', ' ');
 
 /** Formats the plan for people. The last line gives the verdict, which matches the exit code. */

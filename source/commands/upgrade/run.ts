@@ -22,7 +22,7 @@ import { isAnyNodeResponding, withUnreachableError } from '../shared/read-cluste
 import { upgradePlanJsonOutput } from './plan-json.ts';
 import { type DryRunOutcome, type PlanClusterInfo, upgradePlanTextOutput } from './plan-text.ts';
 
-/** A longer wait is reported, because `talosctl health` waits up to a minute on an unhealthy cluster. */
+/** A notice is printed after this long, because `talosctl health` waits up to a minute on an unhealthy cluster. */
 const slowNoticeDelayMs = 3000;
 
 interface SurveySource {
@@ -55,10 +55,10 @@ export function reportSlowSurvey(survey: SurveySource, print: (text: string) => 
   };
 }
 
-/** `talosctl health` alone waits up to 60 s on an unhealthy cluster. */
+/** The timeout is long because `talosctl health` alone waits up to 60 s on an unhealthy cluster. */
 const surveyTimeoutMs = 180_000;
 
-/** Another command's changed choices, with lines to print before the plan and fields to add to the JSON. */
+/** What a command such as `extensions` adds to a dry run: new choices, lines before the plan, and JSON fields. */
 export interface DryRunAdjustment {
   readonly choices: UpgradeChoices;
   readonly lines: readonly string[];
@@ -113,7 +113,7 @@ async function readUpgradePlan(
   stopReporting();
   if (!isSettled || !isSurveyed) printWarning('some requests timed out');
   const state = store.getState();
-  // Newer releases may have arrived in the meantime.
+  // The target is resolved again, because the release list may have been refreshed during the survey.
   const { target } = resolveUpgradeTarget(context.upgrade, context.setup.settings.upgrade, context.releases);
   const choices = adjusted?.choices ?? resolveChoices(withDefaultTarget({ ...context, target }, state), state);
   const known = withOwnCordons(surveyStore.getState(), context.setup.stateFolder);
@@ -146,7 +146,7 @@ async function createDryRunContext(upgrade: UpgradeArguments, setup: ClusterSetu
   const configured = setup.settings.upgrade;
   const { table: releases, list } = getReleaseCatalogue(setup);
   const refreshed = list?.refresh().then((outcome) => outcome === null || printWarning(outcome));
-  // The command waits for a fresh release list only if it would fail without one.
+  // The fresh release list is awaited only if the target version is missing from the current list.
   const to = upgrade.to ?? configured.to;
   if (to !== null && parseVersionInput(to, releases) === 'no release') await refreshed;
   const { target, note } = resolveUpgradeTarget(upgrade, configured, releases);

@@ -11,7 +11,7 @@ import type { ViewTerminal } from './terminal.ts';
 
 type PlaceholderContent = Pick<LoadingScreenOptions, 'context' | 'nodes' | 'remembered' | 'states'>;
 
-/** Loading blocks the event loop, so it waits this long for the nodes to say how they are. In ms. */
+/** How long to wait for the nodes' states before loading more code, because loading blocks the event loop. */
 export const maxStateWaitMs = 150;
 
 /** Shows the nodes before the screen has loaded, replacing any previous placeholder frame. */
@@ -24,10 +24,9 @@ export function drawPlaceholderFrame({ terminal, colours }: ViewTerminal, conten
 }
 
 /**
- * Does what the last start with the same flags did first, before anything is loaded that reads the configuration: shows
- * the nodes and how they are. If the configuration says something else, the engine uses nothing of it.
- *
- * @param acquireTerminal - takes the terminal, if there was a last start
+ * Shows the nodes from the last start with the same flags, and requests their states, before the configuration is
+ * loaded. If the configuration turns out to have changed, the engine ignores that early request.
+ * @param acquireTerminal - takes over the terminal; called only if such a start was recorded
  */
 export async function startFromLastLaunch(
   flags: SettingsFlags,

@@ -18,8 +18,8 @@ import { sendInitialRequests, showClusters } from './show-clusters.ts';
 import { takeOverTerminal, type ViewTerminal } from './terminal.ts';
 
 /**
- * Node.js grows the space for new objects by up to 32 MB whenever many of them survive, as at start-up. That memory is
- * never needed again, and is not released.
+ * Stops Node.js from growing its heap space for new objects. At start-up many of them survive, so it would grow by
+ * up to 32 MB that are never needed again and never released.
  */
 const limitHeapGrowth = (): void => setFlagsFromString('--semi-space-growth-factor=1');
 
@@ -118,7 +118,7 @@ export async function runLiveView(
   const missing = deployment === null ? findMissingPrerequisite(setup) : null;
   const hasCluster = !missing && !deployment;
   const initialRequests = hasCluster ? await sendInitialRequests(setup) : null;
-  // If the early request has not been reused by now, the configuration has changed since the last start.
+  // An early talosctl request that is still unclaimed is stopped, because the configuration has changed since.
   stopEarlyChild();
   viewTerminal ??= takeOverTerminal(program.framesPerSecond, shutdown);
   viewTerminal.terminal.setTheme(setup.settings.theme);

@@ -76,14 +76,14 @@ async function showLoadingPlaceholder(
     const states = parseInitialNodeStates(response?.stdout ?? '');
     if (states.size > 0 && !isOver) drawPlaceholderFrame(viewTerminal, { ...picture, states });
   };
-  // The head start has waited already.
+  // If a frame is already drawn, `startFromLastLaunch` has waited for the states, so there is no second wait.
   await Promise.race([drawStates(), delay(isDrawn ? 0 : maxStateWaitMs)]);
   return () => {
     isOver = true;
   };
 }
 
-/** Starts the first talosctl calls while the program loads. Returns null for a jump host, which sets its own rate. */
+/** Starts the first talosctl calls while the program loads. Returns null with a jump host, which paces calls itself. */
 export const sendInitialRequests = async ({ transport, settings }: ClusterSetup): Promise<StartupPrefetch | null> =>
   transport.link === null ? prefetchStartupCalls(transport, settings) : null;
 
@@ -100,7 +100,7 @@ interface ClusterToShow {
   readonly first: FirstPage | null;
   /** The state of the placeholder frame that lists the nodes while the screen loads. */
   readonly picture: 'none' | 'wanted' | 'drawn';
-  /** This is set if the user switched here from another cluster, so it is not recorded for the next start. */
+  /** Set if the user switched here from another cluster. Such a cluster is not recorded for the next start. */
   readonly isSwitched?: true;
   readonly warnings: readonly string[];
 }

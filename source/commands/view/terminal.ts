@@ -14,7 +14,7 @@ export function takeOverTerminal(framesPerSecond: number, shutdown: Shutdown): V
   const stdin = process.stdin as ReadStream;
   const stdout = process.stdout as WriteStream;
   const colours = !process.env.NO_COLOR && !/^vt\d/.test(process.env.TERM ?? '');
-  // Ink assumes that the cursor is in the first column, but the alternate screen keeps its previous position.
+  // Moves the cursor to the first column, as Ink expects. Entering the alternate screen does not move it.
   stdout.write('\r');
   const output = openOutput(stdout);
   const terminal = openInkTerminal({ stdin, stdout, output, framesPerSecond, environment: process.env });

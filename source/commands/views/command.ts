@@ -16,7 +16,7 @@ export interface ReportRequest {
   readonly ageIdentity?: string;
   /** If true, the restore only prints its next step. */
   readonly isDryRun?: boolean;
-  /** `doctor --checks`. */
+  /** If true, the doctor also lists what it checked (`doctor --checks`). */
   readonly listsChecks?: boolean;
 }
 
@@ -116,7 +116,7 @@ function rejectSecretKeyArgument(texts: readonly (string | undefined)[]): void {
   );
 }
 
-/** Another subcommand's option would be ignored, so `etcd snapshot --dry-run` would really take a snapshot. */
+/** Rejects another subcommand's options. If they were ignored, `etcd snapshot --dry-run` would take a real snapshot. */
 function rejectMisplacedOptions(part: string | undefined, values: object): void {
   for (const option of Object.keys(values).filter((name) => Object.hasOwn(etcdOptions, name))) {
     const own = Object.hasOwn(restoreOptions, option) ? 'restore' : 'snapshot';

@@ -26,7 +26,7 @@ import type { ReportName, ReportRequest } from './command.ts';
 
 /** Text is wrapped to this width. Values are not wrapped, so that they can be copied. */
 const wrapWidth = 80;
-/** Longer values are cut off. `--json` prints them in full. */
+/** A value is cut off after this many lines. `--json` prints it in full. */
 const maxLinesPerValue = 12;
 
 /** Formats details such as "folder   262144". Further lines of a value are aligned below the first. */
@@ -100,7 +100,7 @@ async function readDriftState(engine: Engine, setup: ClusterSetup, { nodes = [] 
 /** Reads the extra data that only the doctor needs. */
 async function readDoctorState(engine: Engine, setup: ClusterSetup): Promise<DoctorState> {
   const doctor = openDoctor(engine, setup);
-  // On a slow connection, the first attempt may have hit the short timeout for a snapshot.
+  // The Kubernetes nodes are read again if missing, because the first read's timeout is too short for a slow link.
   const isListed = engine.store.getState().kubernetesNodes.status === 'ok';
   const timeoutMs = Math.max(doctorTimeoutsMs.min, doctorTimeoutsMs.perNode * engine.store.getState().nodes.ids.length);
   await Promise.all([

@@ -47,7 +47,7 @@ function evaluateDefragment(observation: StepEvaluationContext): StepEvaluation 
   return goalReached(`done${stays}; the member is healthy`);
 }
 
-/** Passes if another member now leads. The previous leader runs on the node that got the command. */
+/** Passes once another member leads. The old leader is the member on the node that received the command. */
 function evaluateLeaderChange(observation: StepEvaluationContext): StepEvaluation {
   const { leaderId, members, status } = observation.now;
   const old = observation.before?.leaderId ?? status?.memberId ?? null;
@@ -97,8 +97,8 @@ function describeServiceEvent({ state, message }: TalosService): string {
 }
 
 /**
- * Returns true if the state changed later than the observation before the command. The command's start time is compared
- * only if there is no such observation or the response was lost, as it depends on the node's clock.
+ * Returns true if the service changed state after the observation made before the command. Without that observation,
+ * or after a lost response, it must have changed after the command started, which relies on the node's clock.
  */
 function hasChangedSinceCommand(
   { changedAt }: TalosService,
@@ -146,7 +146,7 @@ function evaluateServiceStart(
     return goalPending(`${id} has not changed yet: ${describeServiceEvent(service)}`);
   }
   if (state !== 'Running') return goalPending(describeServiceEvent(service));
-  // It is unknown both whether the command arrived and when the service last changed.
+  // The restart cannot be confirmed, because the response was lost and the service reports no time of change.
   if (observation.isLost && verb === 'restart' && service.changedAt === null) {
     return goalPending(`${id} is running; unknown whether it was restarted`);
   }
@@ -197,12 +197,12 @@ function evaluateDrain(name: string, { now }: StepEvaluationContext): StepEvalua
     : goalFailed('the node was drained, but somebody has uncordoned it');
 }
 
-/** An etcd with data does not stay in Preparing for this long, and one that cannot run has exited by then. */
+/** After this long, an etcd that is still Preparing has no data, and an etcd that cannot run has exited. */
 const etcdSettleTimeMs = 10_000;
-/** No part of a reset takes this long while the machine still responds. */
+/** A reset counts as hung if etcd has been stopped for this long and the machine still has not restarted. */
 const resetHangTimeoutMs = 5 * 60_000;
 
-/** Passes if the node has restarted and etcd has no data. A restart is no proof, as a failed wipe also restarts. */
+/** Passes if the node has restarted and etcd has no data. Both are checked, as a failed wipe also restarts the node. */
 function evaluateEtcdWipe(observation: StepEvaluationContext): StepEvaluation {
   const { now, heldMs } = observation;
   const { answers, service } = now;

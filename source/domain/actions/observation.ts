@@ -33,7 +33,7 @@ export function createEmptyObservation(at: number): StepObservation {
   };
 }
 
-/** Says whether a step has reached its goal. `goalReached` means yes, and `goalFailed` means that waiting will not help. */
+/** Says whether a step has reached its goal: `so` means yes, and `never` means that waiting will not help. */
 export interface StepEvaluation {
   readonly is: 'so' | 'not yet' | 'never';
   /** Describes the result, or what the step is still waiting for. */
@@ -48,7 +48,7 @@ export interface StepEvaluationContext {
   readonly startedAt: number;
   /** This is true if the response to the command was lost. */
   readonly isLost: boolean;
-  /** The time that the service has been in its current state. */
+  /** How long the service has been in its current state. */
   readonly heldMs: number;
   /** Tells the user how to open the service's log. The default names the key of the live view. */
   readonly logHint?: string | undefined;

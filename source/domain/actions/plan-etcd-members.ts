@@ -104,7 +104,7 @@ function isEtcdCertainlyStopped({ facts }: NodeRecord): boolean {
   return isStopped && hasNoMember && facts.etcdStatus.status !== 'ok';
 }
 
-/** The remaining members need a quorum. So do the current ones, because they vote on the removal. */
+/** Quorum is needed both after the removal and before it, because the current members vote on the removal. */
 function findQuorumBlockers(
   { voters, healthyVoters }: KnownEtcdMembers,
   member: EtcdMemberCondition,
@@ -135,7 +135,7 @@ function findLiveMemberBlockers(member: EtcdMemberCondition, node: NodeRecord | 
   if (state !== 'answering') {
     return failures < failureThreshold ? [stillCheckingMessage(name)] : [];
   }
-  // Two machines may have used the same address.
+  // A different member ID means that another machine now has this address, so its response does not block.
   const own = findEtcdMemberId(node, null);
   if (own !== null && own !== member.id && node.facts.etcdStatus.status === 'ok') return [];
   return isEtcdCertainlyStopped(node)

@@ -57,7 +57,7 @@ function listDefragmentWarnings(input: PlanInput, node: NodeRecord, status: Etcd
   ];
 }
 
-/** All other voters must be healthy while this one is unavailable. A learner fails with "rpc not supported for learner". */
+/** All other voters must be healthy, because defragmenting makes this member unavailable. etcd refuses learners. */
 function findDefragmentBlockers(input: PlanInput, memberId: string | null, name: string): readonly string[] {
   const membership = getKnownEtcdMembers(input);
   if ('reason' in membership) return [];
@@ -167,7 +167,7 @@ export function planDisarmAlarms(input: PlanInput, address: string): ActionStep 
     ],
     warnings: alarms.flatMap((one) => {
       if (one.alarm === 'NOSPACE') return [noSpaceWarning(input, one)];
-      // This alarm remains after the damaged member has been replaced, so it only warns.
+      // A cluster-wide CORRUPT alarm outlasts the replacement of the damaged member, so it is a warning, not a blocker.
       return one.alarm === 'CORRUPT' && isClusterWideAlarm(one) ? [unnamedCorruptionRemedy] : [];
     }),
     word: getStepConfirmationWord(input, node),

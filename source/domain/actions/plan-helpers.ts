@@ -38,8 +38,8 @@ export function findPermissionBlockers(input: PlanInput, what: GuardedCommand): 
 }
 
 /**
- * Machines in these stages are about to go down or are not in a cluster yet. `booting` is deliberately missing, because
- * a boot may need the command in order to finish.
+ * A machine in one of these stages is about to go down or is not in a cluster yet, so it gets no commands.
+ * `booting` is deliberately not listed, because a stuck boot may need a command in order to finish.
  */
 const unavailableStages = ['installing', 'maintenance', 'rebooting', 'shutting down', 'resetting', 'upgrading'];
 

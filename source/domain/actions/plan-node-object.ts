@@ -16,7 +16,7 @@ import type { ActionStep } from './types.ts';
 
 /* Plans the actions on a Kubernetes Node object: cordon, drain, uncordon and delete. */
 
-/** Checks the nodes that Kubernetes reports immediately before the cordon. */
+/** Returns what blocks a cordon, based on the Node list that is read just before it. */
 export function findCordonBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const nodeObject = nodes.find((node) => node.name === name);
   if (!nodeObject) return [`Kubernetes has no node ${name}`];
@@ -50,7 +50,7 @@ export function planCordon(input: PlanInput, address: string): ActionStep {
   });
 }
 
-/** Checks the nodes that Kubernetes reports immediately before the uncordon. */
+/** Returns what blocks an uncordon, based on the Node list that is read just before it. */
 export function findUncordonBlockers(name: string, nodes: KubernetesReport['nodes']): readonly string[] {
   const nodeObject = nodes.find((node) => node.name === name);
   if (!nodeObject) return [`Kubernetes has no node ${name}`];
@@ -114,7 +114,7 @@ function listDrainWarnings(
 ): readonly string[] {
   const isNotReady = report.nodes.some((node) => node.name === name && !node.ready);
   const node = { address, kubernetes: name, isDrained: true, drainsItself: false };
-  // Storage findings only warn, as a drain is reversible and may be the fix: some policies move replicas away.
+  // Storage findings are only warnings, because a drain can be undone and may itself move replicas off the node.
   const dataFindings = [
     ...checkStorageSystems(report, [node], false),
     ...warnUncheckedStorage(report, false),

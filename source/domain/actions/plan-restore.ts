@@ -26,7 +26,7 @@ type ActionRequestOfKind<Kind extends ActionRequest['kind']> = Extract<ActionReq
 const findLiveEtcdBlockers = ({ nodes, etcd }: PlanInput): readonly string[] =>
   isEtcdAlive(nodes, etcd) ? ['etcd has a leader again, so nothing is lost'] : [];
 
-/** Plans wiping one control plane's etcd data, with which it would refuse the restore or form a second cluster. */
+/** Plans wiping one control plane's etcd data. With its old data, it would refuse the restore or form a second cluster. */
 export function planWipeEtcd(
   input: PlanInput,
   { address, isApart: hasEtcdPartition, isCorrupt }: ActionRequestOfKind<'wipe etcd'>,

@@ -54,7 +54,7 @@ const validPhasesByEvent: Readonly<Record<ActionEvent['type'], readonly StepPhas
   closed: null,
 };
 
-/** A cancelled request does not resume. */
+/** Rejects events with an outdated ticket, in the wrong phase, or for a request that is already over. */
 function isEventExpected(state: ActionState, event: ActionEvent): boolean {
   if ('ticket' in event && event.ticket !== state.ticket) return false;
   if (state.isOver && !isActionInProgress(state)) return false;
@@ -164,7 +164,7 @@ function handleProgressText(state: ActionState, words: string): ActionTransition
   return withoutEffects(getCurrentProgress(state).words === words ? state : withCurrentProgress(state, { words }));
 }
 
-/** A step that was tried keeps its result. */
+/** Skips the current step. If its command was already attempted, the result text is kept. */
 function handleSkipped(state: ActionState, now: number): ActionTransition {
   const { words, startedAt } = getCurrentProgress(state);
   return moveToNextStep(
@@ -180,7 +180,7 @@ function handleClosed(state: ActionState, now: number): ActionTransition {
     const isDropped = index >= from && (one.state !== 'failed' || one.startedAt === null);
     return isDropped ? { ...one, state: 'skipped', words: null, endedAt: now } : one;
   });
-  // A new ticket discards pending responses. A running command keeps its ticket.
+  // A new ticket makes pending responses be ignored. A running command keeps its ticket, so its result still counts.
   const ticket = isActionInProgress(state) ? state.ticket : state.ticket + 1;
   return withoutEffects({ ...state, progress, ticket, isOver: true });
 }

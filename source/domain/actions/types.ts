@@ -26,9 +26,9 @@ export type ActionRequest =
   /** Removes the cordons that talos-tui runs left behind, or any cordon if `includesManualCordons` is set. */
   | { readonly kind: 'uncordon'; readonly addresses: readonly string[]; readonly includesManualCordons?: boolean }
   /**
-   * Wipes a control plane's etcd data for a restore. `isApart` means that the data has its own partition. If
-   * `isCorrupt` (a leader exists, but no sound data), the step ends as soon as the machine goes down, so that the next
-   * machine can be wiped before this one rejoins.
+   * Wipes a control plane's etcd data for a restore. `isApart` means that the data has its own partition. `isCorrupt`
+   * means that etcd has a leader but no sound data. The step then ends as soon as the machine goes down, so that the
+   * next machine can be wiped before this one rejoins.
    */
   | {
       readonly kind: 'wipe etcd';
@@ -50,7 +50,7 @@ export interface ActionStep {
   readonly key: string;
   /** The node that receives the command, or null if talosctl is not used. */
   readonly address: string | null;
-  /** The node that the step concerns if it does not receive the command itself (e.g. a dead node), or null. */
+  /** The node that the step affects without sending it the command (e.g. a dead node), or null. */
   readonly about: string | null;
   /** A display name, such as "kubelet on intel". */
   readonly name: string;

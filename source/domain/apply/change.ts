@@ -3,7 +3,7 @@ import type { UpgradeTarget } from '../image-reference.ts';
 
 /**
  * `trial` applies immediately and reverts unless it is confirmed. `staged` applies with a reboot. `written` applies
- * immediately without a trial, because only an installation or upgrade uses the changed settings.
+ * immediately without a trial, and is for settings that have no effect until the next installation or upgrade.
  */
 export type ApplyMethod = 'trial' | 'staged' | 'written';
 
@@ -15,7 +15,7 @@ export interface NodeConfigChange {
   /** In each difference, `folder` is the new value and `node` is the current one. */
   readonly differences: readonly ConfigDifference[];
   readonly lines: readonly string[];
-  /** If settings move to new documents, this lists the differences including moves, which can also restart a pod. */
+  /** `differences` plus the settings that only move to new documents, if any. Such a move can also restart a pod. */
   readonly withMoves?: readonly ConfigDifference[] | undefined;
   /** Each note is a sentence about a risk, or about a setting that is not applied and how to apply it. */
   readonly notes: readonly string[];
@@ -72,6 +72,6 @@ export const makePermanentCommand: readonly string[] = buildApplyConfigCommand('
 /** A new Kubernetes image may take this long to become healthy. */
 export const imageTrialSeconds = 300;
 
-/** A changed static pod needs as long as a new image, or the trial would end before the pod is proven healthy. */
+/** Extends the trial to `imageTrialSeconds` if a static pod changes, so that the pod has time to become healthy. */
 export const getTrialSeconds = (trial: number, changedPods: readonly string[] = []): number =>
   changedPods.length === 0 ? trial : Math.max(trial, imageTrialSeconds);

@@ -11,7 +11,7 @@ export interface TalosResourceEntry {
   readonly spec: unknown;
 }
 
-/** Any further values are dropped. */
+/** At most this many values are collected per resource type. The rest are dropped. */
 const maxValuesPerType = 5000;
 const maxValueLength = 100;
 
@@ -22,7 +22,7 @@ const withoutSecrets = ({ id, spec }: TalosResourceEntry): TalosResourceEntry =>
   spec: redactField(genericFieldRule, id, spec),
 });
 
-/** These fields record a value's origin, or count file writes, which also happen when a certificate is renewed. */
+/** Fields skipped as noise: `layer` is only a value's origin, and version counters also rise on certificate renewal. */
 const alwaysSkippedFieldPattern = /^talos\.dev\/[\w-]*version$|^layer$/;
 
 /** These fields change without a new configuration, or add no information. */

@@ -41,7 +41,7 @@ const resourceTypesByFieldPattern: readonly (readonly [place: RegExp, types: str
     /^Kube(A|Cluster|ControllerManager|EtcdEncryption|Network|Scheduler|ServiceAccount)\w*Config\b/,
     controlPlaneResourceTypes,
   ],
-  // KubePrism appears in these pods' kubeconfigs, and an unregistered node advertises no address.
+  // KubePrism changes the control plane pods' kubeconfigs, and `skipNodeRegistration` their advertised address.
   [/^(v1alpha1 machine\.features\.kubePrism|KubePrismConfig)\b/, controlPlaneResourceTypes],
   [/^(v1alpha1 machine\.kubelet\.|KubeNodeConfig )skipNodeRegistration\b/, controlPlaneResourceTypes],
   [/^v1alpha1 cluster\.(coreDNS|externalCloudProvider|network|proxy|token|\w+Manifests)\b/, 'manifests'],
@@ -141,7 +141,7 @@ function formatChangeSubject(key: string): string {
   return [titleByResourceType[type] ?? type, name, isNamed ? '' : field].filter((part) => part !== '').join(' ');
 }
 
-/** An unset kernel parameter has no resource, so its default is taken from the other reading if it is there. */
+/** An unset kernel parameter has no resource, so its value is the default that the `other` reading reports. */
 const getValueOrDefault = (derived: DerivedValuesByPath, other: DerivedValuesByPath, key: string): string | undefined =>
   derived.get(key) ?? (key.endsWith(': current') ? other.get(key.replace(/current$/, 'default')) : undefined);
 

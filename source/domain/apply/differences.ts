@@ -22,8 +22,8 @@ export interface DocumentValueChange {
 }
 
 /**
- * Returns the values to set in order to remove these differences. Differences hide secrets, so the values come from the
- * desired documents. Lists are replaced as a whole.
+ * Returns the values to set so that these differences disappear. The values are taken from the desired documents,
+ * because the differences have their secrets hidden. Lists are replaced as a whole.
  */
 export function toValueChanges(
   differences: readonly ConfigDifference[],
@@ -112,7 +112,7 @@ function explainUnchangedVersion(difference: ConfigDifference): string {
     : `stays at ${nodeVersion}: run ${talosTuiLine('upgrade-k8s', '--to', folderVersion.replace(/^v/, ''))}`;
 }
 
-/** Notes are grouped by reason, because a control plane has five Kubernetes images and one note is enough. */
+/** Returns one note per reason, so that a control plane's five Kubernetes images share a single note. */
 const describeSkippedVersions = (skipped: readonly ConfigDifference[]): readonly string[] =>
   [...Map.groupBy(skipped, explainUnchangedVersion)].map(([reason, [first, ...others]]) => {
     const subject = first && (first.kind === 'running' ? first.path[0] : formatConfigLocation(first));
@@ -120,8 +120,8 @@ const describeSkippedVersions = (skipped: readonly ConfigDifference[]): readonly
   });
 
 /**
- * Selects the differences that a new configuration applies. The running system is changed only by an upgrade, and
- * Kubernetes versions are applied only on request, because most folders are out of date after an upgrade.
+ * Selects the differences that a new configuration applies. It skips those that need a Talos upgrade. Kubernetes
+ * versions are applied only on request, because after an upgrade most folders still hold the old ones.
  */
 export function selectDifferencesToApply(
   differences: readonly ConfigDifference[],

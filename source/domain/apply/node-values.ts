@@ -12,7 +12,7 @@ type DocumentFieldPath = readonly [kind: string, ...path: string[]];
 /** These lists have no order, and their entries are independent of each other. */
 const unorderedListFields: readonly unknown[] = ['certSANs', 'acceptedCAs', 'extraManifests', 'manifests'];
 
-/** Returns the name of an entry such as an interface or a mount. An address is a value, not an identity. */
+/** Returns the name that identifies a list entry, such as an interface or a mount. An address does not count as one. */
 function getEntryIdentity(entry: unknown): string | null {
   const name = getListEntryName(entry);
   return name === null || /^(address|ip) /.test(name) ? null : name;
@@ -164,7 +164,7 @@ export function withNodeValues(
     );
     const used = new Set(partners.values());
     const own = pairs.flatMap(({ node: other }) => (other && !used.has(other) ? [other.value] : []));
-    // If the folder adds a plain value to the list, its list replaces the node's.
+    // If the folder's list has an unnamed entry, it replaces the node's unnamed entries (except in unordered lists).
     const isReplaced = pairs.some(({ folder: one }) => one && getEntryIdentity(one.value) === null);
     const isKept = (entry: unknown): boolean => {
       const name = getEntryIdentity(entry);

@@ -32,7 +32,7 @@ function buildObservation(
   subject: Pick<HealthObservation, 'name' | 'version' | 'isCordoned'>,
   { health, reasons }: HealthAssessment,
 ): HealthObservation {
-  // Only degraded health includes its reasons, because each connection attempt can fail differently.
+  // Reasons count only for degraded health, because an unreachable node's error can differ with every attempt.
   const keys = health === 'degraded' ? reasons.map(({ key }) => key) : [];
   const healthKey = [health, ...keys].join('; ');
   return {

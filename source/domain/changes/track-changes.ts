@@ -14,7 +14,7 @@ export interface TrackedChange<T extends KeyedObservation> {
   readonly now: T | null;
   /** The time when the current state started, in ms since the epoch. */
   readonly since: number;
-  /** The time when the state first became worse than reported, or null. A lasting recovery resets it. */
+  /** When the state first became worse than the last reported one, or null. A lasting recovery resets this time. */
   readonly worseSince: number | null;
 }
 

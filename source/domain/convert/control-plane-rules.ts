@@ -31,7 +31,7 @@ function refuseRelocatedArguments(old: OldFormReader, server: OldFormSection): v
   }
 }
 
-/** Patches often delete the plugin that Talos configures by default. */
+/** Converts an admission plugin. `$patch: delete` is kept, because patches often delete Talos's default plugin. */
 const convertAdmissionPlugin = (plugin: OldFormSection): readonly NewDocument[] =>
   buildDocument(
     'KubeAdmissionControlConfig',
@@ -51,7 +51,7 @@ const withDefaultAuthorizers = (listed: readonly NewDocument[]): readonly NewDoc
     listed,
   );
 
-/** The first authoriser with an opinion decides, so order matters. A patch's documents go last or merge by name. */
+/** Order matters, as the first authoriser to allow or deny wins. A patch's authorisers are appended or merged by name. */
 function convertAuthorizers(old: OldFormReader, { isFirst, earlier }: ConversionContext): readonly NewDocument[] {
   const listed = old
     .at(authorizersPath)
@@ -96,7 +96,7 @@ const apiServerSubsystem: Subsystem = {
         ...copyFields(server, 'image', 'extraArgs', 'env', 'resources'),
         apiPort: omitIfUnset(old.at('cluster.controlPlane').take('localAPIServerPort')),
         certExtraSANs: server.take('certSANs'),
-        // The probes need anonymous access, which the old form does not give.
+        // Startup probes are turned off, because they need anonymous access, which the old form does not allow.
         ...(isFirst && { startupProbes: false }),
       }),
       ...server.in('admissionControl').entries().flatMap(convertAdmissionPlugin),

@@ -80,7 +80,7 @@ function isHarmlessChange({ place, before, after }: DerivedChange): boolean {
   return valuesChosenAtBoot.some(([at, value]) => at === place && value.test(before) && value.test(after ?? ''));
 }
 
-/** A reboot hands a virtual IP to another node, so its operator is compared instead of its address. */
+/** Ignores virtual IP addresses, because a reboot moves them to another node. Their operator spec is still compared. */
 function withoutVirtualAddresses(changes: readonly DerivedChange[], now: DerivedValues): readonly DerivedChange[] {
   const addresses = Object.entries(now)
     .filter(([place]) => place.startsWith(operatorsLabel) && place.endsWith(': vip.ip'))
@@ -90,7 +90,7 @@ function withoutVirtualAddresses(changes: readonly DerivedChange[], now: Derived
   );
 }
 
-/** Route IDs change in Talos 1.15, so matching by ID would make every route differ after an upgrade. */
+/** Routes are matched by these fields, because their IDs change in Talos 1.15. */
 const routeIdentityFields = ['dst', 'gateway', 'outLinkName', 'table', 'priority', 'family'];
 
 function withStableRouteKeys(derived: DerivedValues): DerivedValues {
@@ -108,7 +108,7 @@ function withStableRouteKeys(derived: DerivedValues): DerivedValues {
 export function diffDerivedValues(first: DerivedValues, last: DerivedValues): readonly DerivedChange[] {
   const [before, after] = [withStableRouteKeys(first), withStableRouteKeys(last)];
   const places = [...new Set([...Object.keys(before), ...Object.keys(after)])].toSorted();
-  // Values that were saved by earlier versions do not include the operators.
+  // Values saved by earlier talos-tui versions lack the DHCP and virtual IP operators, so those are then skipped.
   const hasOperators = Object.keys(before).some((place) => place.startsWith(operatorsLabel));
   const all = places
     .filter((place) => before[place] !== after[place] && (hasOperators || !place.startsWith(operatorsLabel)))

@@ -49,7 +49,7 @@ function convertDiskSelector(old: OldFormReader, selector: PlainObject): string 
     .join(' && ');
 }
 
-/** A symlink such as /dev/disk/by-id/… is not the device path, and a template value may be either of them. */
+/** Matches a disk by its device path or by a symlink such as /dev/disk/by-id/…. A template value may be either. */
 function convertDiskPath(disk: unknown): string | undefined {
   if (typeof disk !== 'string') return undefined;
   const text = JSON.stringify(disk);
@@ -58,7 +58,7 @@ function convertDiskPath(disk: unknown): string | undefined {
   return /^\/dev\/[^/]+$/.test(disk) ? device : link;
 }
 
-/** Every file repeats the selector, because merging a patch without one erases it. A selector overrides a disk. */
+/** Every file repeats the disk selector, because merging a patch without one erases it. `diskSelector` overrides `disk`. */
 function buildDiskMatch(old: OldFormReader, { earlier, isFirst }: ConversionContext): string | undefined {
   const own = old.at(`${installPath}.diskSelector`);
   for (const name of ['size', 'type', ...Object.keys(diskGlobFields)]) own.read(name);
@@ -70,9 +70,9 @@ function buildDiskMatch(old: OldFormReader, { earlier, isFirst }: ConversionCont
 }
 
 /**
- * With the new document, GRUB takes its kernel arguments, including the platform, from the image
- * (installer/install.go). systemd-boot always does so (only bootloader/grub reads the flag), and Secure Boot always
- * uses systemd-boot.
+ * Returns true if converting leaves the kernel arguments unchanged. The new form makes GRUB take them from the image
+ * (installer/install.go). That changes nothing if `grubUseUKICmdline` is already set, or with systemd-boot, which
+ * always takes them from the image. Secure Boot always uses systemd-boot.
  */
 function canKeepKernelArguments(old: OldFormReader, { others, bootsWithUki }: ConversionContext): boolean {
   const all = (name: string): readonly unknown[] =>

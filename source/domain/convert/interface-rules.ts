@@ -27,7 +27,7 @@ function convertRoute(old: OldFormReader, route: OldFormSection) {
   return { destination, ...copyFields(route, 'gateway', 'source', 'metric', 'mtu') };
 }
 
-/** The old form also takes an address without a prefix length, but ignores it on a VLAN. */
+/** Adds a missing prefix length. On a VLAN this is refused, because the old form ignores such an address there. */
 function convertAddress(old: OldFormReader, address: OldFormSection) {
   const [written, text] = [address.whole(), String(address.value)];
   if (!/^[\da-f.:]+$/i.test(text)) return { address: written };
@@ -58,7 +58,8 @@ function convertDhcp(link: OldFormSection, name: string): readonly NewDocument[]
   if (link.read('dhcp') !== true) return [];
   const fields = {
     ...(metric?.value !== 0 && { routeMetric: metric }),
-    // The new default, the MAC address, could get a different lease (controllers/network/operator_config.go).
+    // The new form sends the MAC address by default, which could change the lease
+    // (controllers/network/operator_config.go).
     clientIdentifier: 'none',
   };
   return [
@@ -99,7 +100,7 @@ const uniqueSelectorFields = {
   busPath: 'link.bus_path',
 } as const;
 
-/** An old selector applies to all matches, but an alias is ignored if several match (link_alias_config.go). */
+/** Requires a unique match: the old selector applies to all matches, but an alias needs one (link_alias_config.go). */
 function convertSelectorToAlias(old: OldFormReader, selector: OldFormSection): NewDocument {
   const exact = Object.entries(uniqueSelectorFields).flatMap(([field, compared]) => {
     const value = String(selector.read(field) ?? '');

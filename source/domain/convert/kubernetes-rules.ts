@@ -66,7 +66,7 @@ const nodeSubsystem: Subsystem = {
     const label = hasLabel && { [controlPlaneRoleKey]: '' };
     const effect = convertControlPlaneTaint(old, context);
     const taint = effect && { [controlPlaneRoleKey]: effect };
-    // The label and taint that Talos adds come first, and override any with the same key.
+    // The control plane label and taint are spread twice, so that they come first and also override the same key.
     return buildDocument('KubeNodeConfig', {
       ...copyFields(old.at('machine.kubelet'), 'skipNodeRegistration', 'registerWithFQDN', 'nodeIP'),
       labels: groupFields({ ...label, ...labels, ...label }),
@@ -85,7 +85,7 @@ const kubeletSubsystem: Subsystem = {
     const isDisabled =
       kubelet.read('disableManifestsDirectory') ??
       (earlier.has('KubeletConfig') || others.values('machine.kubelet.disableManifestsDirectory').includes(true));
-    // This advice would not help while extra mounts keep the kubelet in the old form anyway.
+    // With extra mounts, the kubelet cannot be converted anyway, so the advice below is left out.
     if (isDisabled !== true && kubelet.in('extraMounts').entries().length === 0) {
       old.refuse(
         'the kubelet would stop running the pods in /etc/kubernetes/manifests: if there are none, set machine.kubelet.disableManifestsDirectory to true first',
@@ -113,7 +113,7 @@ function convertCni(old: OldFormReader, context: ConversionContext): readonly Ne
   const name = cni.read('name') || before;
   const flannel = copyFields(cni.in('flannel'), 'extraArgs', 'kubeNetworkPoliciesEnabled');
   const manifests = convertCniManifests(old, context);
-  // Workers do not use the CNI settings. They reject the new document, but ignore its deletion.
+  // Workers get no CNI document. They would reject the new document, and its deletion has no effect on them.
   if (role === 'worker' || !(isFirst || cni.isPresent)) return [];
   if (name === 'flannel') {
     if (role === null) old.refuse('cluster.network.cni is for control planes, but this file is also for workers');
@@ -236,7 +236,7 @@ export const kubernetesSubsystems: readonly Subsystem[] = [
     name: 'cluster',
     takes: ['cluster.clusterName', 'cluster.controlPlane.endpoint'],
     makes(old, { role, others, has }) {
-      // Every control plane has a service account. If these files lack it, it may still be in the old form.
+      // Every control plane has a service account. If it is not in these files, it may be in the old form elsewhere.
       const isAccountKnown =
         old.at('cluster.serviceAccount').isPresent ||
         others.values('cluster.serviceAccount').length > 0 ||

@@ -152,7 +152,7 @@ const kernelModulesSubsystem: Subsystem = {
       .entries()
       .flatMap((module) => {
         const name = getContentString(module.take('name')) ?? '';
-        // The last entry replaces the parameters in the old form, and adds to them in the new one.
+        // A later file's parameters replace earlier ones in the old form, but are added to them in the new form.
         const hasParameters = (one: unknown): boolean =>
           isPlainObject(one) && one.name === name && Boolean(one.parameters);
         if (earlier.values('machine.kernel.modules').flat().some(hasParameters))

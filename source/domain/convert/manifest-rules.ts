@@ -29,7 +29,7 @@ const urlToManifestName = (url: unknown): string =>
     .replace(/^[.-]+|[.-]+$/g, '')
     .replace(/^custom-cni/, 'extra-$&') || 'manifest';
 
-/** Talos keeps one manifest for each name, whether it is inline or downloaded (controllers/k8s/extra_manifest.go). */
+/** Gives each URL a unique name, as Talos keeps only one manifest per name (controllers/k8s/extra_manifest.go). */
 function convertManifestUrls(
   old: OldFormReader,
   context: ConversionContext,

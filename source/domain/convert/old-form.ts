@@ -23,7 +23,7 @@ export type DocumentContent =
   | readonly DocumentContent[]
   | { readonly [field: string]: DocumentContent | undefined };
 
-/** A part of the main document. Consumed fields are removed, and any other field blocks the subsystem's conversion. */
+/** A part of the main document. Rules consume its fields, and a field left unconsumed blocks the conversion. */
 export interface OldFormSection {
   readonly path: FieldPath;
   /** This is true even if the key has no value. */
@@ -67,7 +67,7 @@ export const formatFieldPath = (path: FieldPath): string =>
     .join('')
     .slice(1);
 
-/** Empty values may be left unconsumed, although an empty list or string can matter to a rule that takes it. */
+/** An empty value does not block a conversion if no rule consumes it, although a rule may still give it a meaning. */
 const isDeeplyEmpty = (value: unknown): boolean =>
   value === undefined ||
   value === null ||

@@ -54,7 +54,7 @@ interface ConversionBlocker {
   readonly reason: string;
 }
 
-/** The last talhelper uses the Talos 1.14.0-alpha.2 library, which lacks most new documents or has early forms of them. */
+/** The final talhelper release uses the Talos 1.14.0-alpha.2 library, which fully supports only these new documents. */
 const newKindsTalhelperKnows = ['SysctlConfig', 'SysfsConfig', 'ImageCacheConfig'];
 
 function findTalhelperBlocker({ documents }: ConversionAttempt, users: readonly MachineToConvert[]): string | null {
@@ -128,7 +128,7 @@ function findOtherFileBlocker(
     (one) =>
       isBlocked(one) &&
       one.subsystem === part.subsystem &&
-      // If both forms may coexist, an earlier file is no blocker, because the new form and the later file both win.
+      // If both forms may coexist, an earlier file can stay unconverted: the later file still wins, as the new form.
       !(one.subsystem.canCoexist && at(one) < at(part)),
   );
   return other?.cause ?? null;

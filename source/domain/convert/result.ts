@@ -72,7 +72,7 @@ export function convertWholeConfiguration(
 export interface ConversionVerification {
   readonly before: Documents;
   readonly after: Documents;
-  /** The differences from converting the merged configuration directly. It is empty if that mixes both forms. */
+  /** How the result differs from converting the merged original. Empty if the original has a setting in both forms. */
   readonly differences: readonly ConfigDifference[];
   /** This maps each subsystem that causes a difference to the path of one such difference. */
   readonly wrong: Readonly<Record<string, string>>;
@@ -114,8 +114,8 @@ export function verifyConversion(
 const newestTalosVersion = 'v1.14.0';
 
 /**
- * Plans the conversion of the node's subsystems that the folder has only in the new form. Returns null if there are
- * none.
+ * Plans converting those subsystems of the node that the folder already has in the new form only. Returns null if
+ * there are none.
  */
 export function planToMatchFolder(
   folder: Documents,

@@ -36,10 +36,10 @@ export const conflictingPathsByKind: Readonly<Record<string, readonly string[]>>
   KubeNodeConfig: convertibleSubsystems.find(({ name }) => name === 'node')?.takes ?? [],
   KubePrismConfig: ['machine.features.kubePrism'],
   KubeTalosAPIAccessConfig: ['machine.features.kubernetesTalosAPIAccess'],
-  // The old discovery settings only accept the old identity.
+  // The old `cluster.discovery` conflicts too, because it works only with the old `cluster.id` and `cluster.secret`.
   DiscoveryIdentityConfig: ['cluster.id', 'cluster.secret', 'cluster.discovery'],
   DiscoveryServiceConfig: ['cluster.discovery'],
-  // With the old service account, Talos 1.14.0 crash-loops. It also rejects the old port without the old endpoint.
+  // Next to this document, an old-form service account crashes Talos 1.14.0, and an old-form port is rejected.
   KubeClusterConfig: [
     'cluster.clusterName',
     'cluster.controlPlane.endpoint',

@@ -48,7 +48,7 @@ export interface Subsystem {
   readonly name: string;
   /** These are the subsystem's field paths in the main document. */
   readonly takes: readonly string[];
-  /** The first Talos minor version that supports the subsystem, if its document kinds do not imply it. */
+  /** The first Talos minor version that supports the subsystem. Set only if its document kinds are older than that. */
   readonly since?: string;
   /** Talos accepts both forms together, and the new form takes precedence. */
   readonly canCoexist?: true;
@@ -90,7 +90,7 @@ export function refuseSplitSetting(old: OldFormReader, setting: string): void {
   );
 }
 
-/** In the new form, a feature is on if its document exists, so only the first file with it can omit the document. */
+/** Reads a feature's `enabled` flag. The new form is on if its document exists, so no other file may turn it off. */
 export function isFeatureEnabled(old: OldFormReader, place: string, { isFirst, others }: ConversionContext): boolean {
   const isOn = old.at(place).read('enabled') === true;
   if (!isOn && !isFirst) old.refuse(`${place} does not say that it is enabled`);

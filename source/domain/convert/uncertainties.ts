@@ -25,7 +25,7 @@ export const listAffectedSubsystems = ({ places }: Uncertainty): readonly string
     .filter(({ takes }) => takes.some((own) => places.some((place) => isPathWithin(place, own))))
     .map(({ name }) => name);
 
-/** If a whole section is uncertain, it is impossible to know which subsystems the file sets in it. */
+/** Returns true if a whole section cannot be analysed, so it is unknown which subsystems the file sets in it. */
 export function coversWholeSection({ places }: Uncertainty): boolean {
   const all = convertibleSubsystems.flatMap(({ takes }) => takes);
   return places.some((place) => !all.includes(place) && all.some((own) => isPathWithin(own, place)));

@@ -34,8 +34,8 @@ export interface SharedSettings {
   /** The virtual IP that the control planes share, or null if there is none. */
   readonly virtualAddress: string | null;
   /**
-   * The target form cannot express these settings (e.g. "KubeFlannelCNIConfig backendMTU"), so a new control plane
-   * would undo them.
+   * Settings that the new node's configuration form cannot express (e.g. "KubeFlannelCNIConfig backendMTU"). A new
+   * control plane would reset them.
    */
   readonly lost: readonly string[];
 }
@@ -102,7 +102,7 @@ function getDefaultTalosVersion(machines: readonly BareMachine[], releases: Rele
 export const getDefaultKubernetes = (talos: string, releases: ReleaseTable): string =>
   findRelease(releases, talos)?.kubernetes ?? '';
 
-/** One control plane is better than two, because either of two would stop the cluster by failing. */
+/** Uses one control plane or three, never two: with two, the failure of either one stops the cluster. */
 const getControlPlaneCount = (machines: number): number => (machines < maxControlPlanes ? 1 : maxControlPlanes);
 
 function buildMachineDefaults(machine: BareMachine, role: MachineRole, hostname: string): MachineChoices {
@@ -142,8 +142,8 @@ function buildJoinChoices(
     ...{ name, contract, talos, kubernetes },
     ...{ endpoint: virtualAddress, isVirtual, schedules: false },
   };
-  // Two control planes are worse than one, so add all the missing ones or none. An even number needs one more, because
-  // either one was lost or it is no safer than one fewer.
+  // Add all the control planes that are missing, or none, because two are worse than one. An even number always
+  // lacks one, because it tolerates no more failures than the odd number below it.
   const lacking = running.replacesControlPlane
     ? 1
     : Math.max(maxControlPlanes - controlPlanes, controlPlanes % 2 === 0 ? 1 : 0);

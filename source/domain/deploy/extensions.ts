@@ -86,7 +86,7 @@ export const proposeExtensions = (machine: BareMachine): readonly ProposedExtens
         .filter((rule) => rule.isFor(machine))
         .map(({ extension, reason }) => ({ extension, reason }));
 
-/** Adding extensions is only safe if it cannot drop other customisations of the image. */
+/** Extensions can be added only if the image has no schematic or a known one, so that no customisation is lost. */
 export const canAddExtensions = ({ schematic, contents }: BootedImage): boolean =>
   schematic === null || contents !== null;
 

@@ -145,7 +145,7 @@ export const listInstallDisks = ({ disks }: BareMachine): readonly DiskView[] =>
     .filter((disk) => findInstallDiskBlocker(disk) === null)
     .toSorted((one, other) => rankInstallDisk(one) - rankInstallDisk(other));
 
-/** A path is the last resort, because it may belong to another disk after the next boot. */
+/** Identifies a disk. A device path is the last resort, because it may refer to another disk after the next boot. */
 export type DiskIdentifier =
   | { readonly by: 'serial' | 'wwid'; readonly value: string }
   | { readonly by: 'path'; readonly value: string };

@@ -34,7 +34,7 @@ export function getMachineDeployState(
   stage: string | null = null,
 ): MachineDeployState {
   const installing = (configuredForMs ?? 0) > installTimeoutMs ? 'late' : 'installing';
-  // A machine accepts the talosconfig before it has even pulled the installer.
+  // The stage is checked too, because a machine accepts the talosconfig before it has even pulled the installer.
   if (withTalosconfig === 'answers') return stage === 'installing' ? installing : 'member';
   if (withTalosconfig === 'expired') return 'expired';
   if (withoutCredentials === 'answers' && configuredForMs === null) return 'waiting';
@@ -105,8 +105,8 @@ export const deployStateTexts: Readonly<Record<MachineDeployState, DeployStateTe
 };
 
 /**
- * The state of etcd on a control plane; null for a worker or if unknown. `waiting`: for the bootstrap or the other members; `learner`: it
- * has joined them, and does not count for quorum yet; `timed out`: it has stopped waiting, and accepts a bootstrap but joins nobody.
+ * The state of etcd on a control plane, or null for a worker or if unknown. `waiting` awaits the bootstrap or other
+ * members. `learner` has joined but cannot vote yet. `timed out` no longer tries to join, but accepts a bootstrap.
  */
 export type EtcdJoinState = 'waiting' | 'timed out' | 'learner' | 'running' | null;
 

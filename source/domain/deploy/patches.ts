@@ -10,8 +10,8 @@ import {
 import { type BareMachine, type DiskIdentifier, findContactAddress, getDiskIdentifier } from './machine.ts';
 
 /**
- * Returns the minor version that determines the configuration format, whichever version runs now. The `contract` comes
- * from `cluster.yaml`, e.g. "v1.13.3" or "v1.13". The result is null if it is invalid.
+ * Returns the minor version of a `contract` such as "v1.13.3", or null if it is invalid. The contract comes from
+ * `cluster.yaml` and determines the configuration format, regardless of the Talos version that is running.
  */
 export const getContractMinor = (contract: string): string | null => /^v?(\d+\.\d+)/.exec(contract)?.[1] ?? null;
 
@@ -52,8 +52,8 @@ function buildInstallDocument({ mark, image, wipe }: InstallSettings): PatchDocu
 }
 
 /**
- * Builds `.machine.install`. The selector takes precedence, so the path only documents the disk and replaces the
- * default.
+ * Builds `.machine.install`. If there is a selector, it takes precedence, and the path is only there to replace the
+ * default path and to show which disk was meant.
  */
 const buildInstallFields = ({ mark, path, image, wipe }: InstallSettings): PatchDocument => ({
   disk: path,

@@ -133,7 +133,7 @@ const validateNewCluster = (choices: DeployChoices, context: ValidationContext):
   ]),
 ];
 
-/** A configuration made without these parts could erase the wrong disk, or lose the machine's extensions or its network. */
+/** Requires these parts to have been read. Guessing could erase the wrong disk, or lose extensions or the network. */
 function buildReadFailureRules({ network }: MachineChoices, machine: BareMachine): readonly ValidationRule[] {
   const retryRemedy = `remove it (Esc, ${actionKeyLabel('exclude', 'x')}) and add it again`;
   const rule = (

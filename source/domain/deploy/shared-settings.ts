@@ -31,7 +31,7 @@ const genConfigDefaults: PlainObject = {
   config: {},
 };
 
-/** Also turns "disabled" into "enabled". The image is dropped because it depends on the Kubernetes version. */
+/** Picks the non-default fields and turns `disabled` into `enabled`. The version-dependent `image` is dropped. */
 const pickNonDefaults = (value: unknown): PlainObject =>
   Object.fromEntries(
     Object.entries(isPlainObject(value) ? value : {})
@@ -47,7 +47,7 @@ const isEmpty = (fields: PlainObject): boolean => Object.keys(fields).length ===
 
 const controlPlaneTaintKey = 'node-role.kubernetes.io/control-plane';
 
-/** Each setting is in only one form, because Talos rejects both together. */
+/** Reads the settings from both forms. They cannot conflict, because Talos rejects a setting that is in both. */
 function readClusterSettings(documents: readonly ConfigurationDocument[]): ClusterSettings {
   const old = (...path: readonly string[]): unknown => getDocumentValue(documents, 'v1alpha1', 'cluster', ...path);
   const found = (kind: string): PlainObject | undefined => documents.find((one) => one.kind === kind)?.value;

@@ -14,7 +14,7 @@ export interface ClusterAccessState {
   readonly certificateNotAfter: number | null;
 }
 
-/** A certificate that expires later than this is only a notice. */
+/** An expiry within this time is a warning. A later one is only a notice. */
 const expiryWarningMs = 7 * 24 * 3_600_000;
 
 const clusterFindingFields = { node: null, opens: { tab: 'overview' } } as const;
@@ -71,7 +71,7 @@ function explainTotalOutage(diagnosedNodes: readonly DiagnosedNode[]): Failure |
   return { kind: 'unavailable', message: 'no machine responds', hint };
 }
 
-/** If every machine has its own reason for refusing us, those reasons are more useful than the endpoint's error. */
+/** Returns true if each machine's own state explains the certificate error, so the general error is not needed. */
 const isExplainedByNodes = ({ kind }: Failure, diagnosedNodes: readonly DiagnosedNode[]): boolean =>
   kind === 'certificate' &&
   diagnosedNodes.length > 0 &&

@@ -20,7 +20,7 @@ export function checkBootDefault(
   const next = predictNextBoot(running, loaded.value, inferInstallations(nodeChanges, [], { at, version: running }));
   if (next === null || next.state === 'installed') return null;
   const isCertain = next.state === 'did not boot';
-  // An upgrade started by someone else looks the same while it drains the node.
+  // A busy node may be in the middle of someone else's upgrade, during which the boot default also differs.
   const isBusy =
     getLastValue(node.facts.kubernetes)?.cordoned === true ||
     getLastValue(node.facts.machineStatus)?.stage !== 'running';

@@ -41,8 +41,8 @@ function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
 }
 
 /**
- * Lists each finding once, either as a cause or under its root cause. A lost quorum is never listed as an effect. Its
- * causes come first, and it follows them directly.
+ * Lists each finding once, either as a cause or under its root cause. A lost etcd quorum always gets its own entry,
+ * which is sorted directly after the entries that caused it.
  */
 export function groupByRootCause(findings: readonly DoctorFinding[]): readonly CauseWithEffects[] {
   const index = Map.groupBy(
@@ -77,6 +77,6 @@ export const mayExplain = (notice: DoctorFinding, problem: DoctorFinding): boole
     ? problem.node === null || problem.node === notice.node
     : problem.node === notice.node && findingRulesByName[problem.name].causes?.includes(notice.name) === true;
 
-/** A notice counts as a problem once it explains one. */
+/** Returns true if the cause or any effect is a problem. A notice that causes a problem thus counts as one. */
 export const includesProblem = ({ cause, follows }: CauseWithEffects): boolean =>
   [cause, ...follows].some(isProblemFinding);

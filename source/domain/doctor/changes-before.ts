@@ -23,7 +23,7 @@ export type RecentChange = (
 
 const maxChangesShown = 3;
 
-/** A machine loads its configuration just after it boots, which is not a change. */
+/** A configuration loaded within this time after a boot is part of the boot, and does not count as a change. */
 const bootGraceMs = 2 * minuteMs;
 
 /** A machine keeps no earlier configuration, so restarted services are the only clue to what changed. */
@@ -62,7 +62,7 @@ function findUnexplainedBoot({ node }: DiagnosedNode, changes: readonly PastChan
 const isTrialApply = (change: PastChange | undefined): boolean =>
   change?.kind === 'configure' && change.mode === 'try' && change.end !== 'failed';
 
-/** A trial is kept by applying the same configuration again. */
+/** Returns true if `change` makes a trial configuration permanent, which is done by applying it again. */
 const isTrialConfirmation = (change: PastChange | undefined, trial: PastChange | undefined): boolean =>
   isTrialApply(trial) &&
   change?.kind === 'configure' &&
@@ -107,7 +107,7 @@ function toRecentChange(change: PastChange, next: PastChange | undefined): Recen
   return { ...change, what, undo };
 }
 
-/** These are steps of a drain, which is itself a step of another change. */
+/** These kinds are not listed as changes, because they are only steps of a drain that belongs to a larger change. */
 const drainStepKinds: readonly PastChange['kind'][] = ['read', 'evict', 'cordon', 'uncordon'];
 
 const listAuditedChanges = (changes: readonly PastChange[]): readonly RecentChange[] =>
@@ -135,7 +135,7 @@ function mergeAcrossNodes(newestFirst: readonly RecentChange[]): readonly Recent
   });
 }
 
-/** A change that worked for this long before the next change or the problem is not a suspect. */
+/** A change is not suspected if the cluster then worked for this long before the next change or the problem. */
 const maxSuspectAgeMs = 15 * minuteMs;
 
 /** Lists the changes to these nodes in the hour before a problem started, newest first. */
@@ -159,7 +159,7 @@ export function listChangesBeforeProblem(
   const recent = [...listAuditedChanges(relevant), ...reported]
     .filter(({ at }) => at <= until + minuteMs && until - at < hourMs)
     .toSorted((a, b) => b.at - a.at);
-  // A restart may be what brings an older change into effect.
+  // Boots and reboots do not count as the newest change, because they may only bring an older change into effect.
   const newest = recent.find(({ kind }) => kind !== 'boot' && kind !== 'reboot')?.at ?? 0;
   const isSuspect = ({ at }: RecentChange): boolean => until - at < maxSuspectAgeMs;
   return mergeAcrossNodes(recent.filter(({ at }) => newest - at < maxSuspectAgeMs))

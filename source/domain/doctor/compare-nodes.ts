@@ -20,7 +20,7 @@ const findMainLink = ({ node, getDetail }: DiagnosedNode): string | undefined =>
     ({ address }) => toCanonicalHost(address) === toCanonicalHost(node.address),
   )?.link;
 
-/** The machines whose cluster endpoint differs from the majority. Of two machines, each differs from the other. */
+/** Lists the machines whose cluster endpoint differs from the majority. If only two exist and differ, both are listed. */
 function otherEndpoints(diagnosedNodes: readonly DiagnosedNode[]) {
   const entries = diagnosedNodes.flatMap((diagnosed) => {
     const own = isUnresponsive(diagnosed.node) ? null : getLastValue(diagnosed.getDetail('clusterEndpoint'));
@@ -47,7 +47,7 @@ const buildSettingFinding = (
   ...rest,
 });
 
-/** Talos retries at least once a minute. */
+/** A failure that is older than this is over, because Talos retries at least once a minute. */
 const maxFailureAgeMs = 3 * 60_000;
 
 /** Returns the node's latest log line about a recent failed request to this endpoint. */
@@ -104,7 +104,7 @@ const findDuplicateNodeNames = (diagnosedNodes: readonly DiagnosedNode[]): reado
       ),
   );
 
-/** Only contact addresses count, because pod networks, virtual IPs and load balancers repeat on purpose. */
+/** Only addresses used to contact nodes are compared. Pod networks, virtual IPs and load balancers share theirs. */
 function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
   const virtual = diagnosedNodes
     .flatMap(({ getDetail }) => getLastValue(getDetail('sharedAddresses')) ?? [])

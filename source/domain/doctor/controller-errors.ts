@@ -58,7 +58,7 @@ const isWaitingForNetwork = ({ facts }: NodeRecord): boolean =>
 
 const isRecentlyBooted = ({ node, now }: DiagnosedNode): boolean => now - (getBootTime(node) ?? 0) < maxBootDurationMs;
 
-/** A longer error is only quoted as evidence. */
+/** An error longer than this is left out of the headline, and only quoted as evidence. */
 const maxHeadlineErrorLength = 100;
 
 function buildControllerFinding(last: TalosMessage, since: number, verb: string, node: NodeRecord): NodeFinding {
@@ -104,7 +104,7 @@ function findFailingControllers(messages: readonly TalosMessage[], diagnosed: Di
   });
 }
 
-/** Talos sticks with a time server that responds. After the first response, it always reports the clock as synchronised. */
+/** Finds failing time servers in the log, because Talos keeps reporting the clock as synchronised once one responded. */
 function findTimeServerProblems(
   messages: readonly TalosMessage[],
   { getDetail, now }: DiagnosedNode,
@@ -127,7 +127,7 @@ function findTimeServerProblems(
   ];
 }
 
-/** An API server that only restarts is back within this time. */
+/** Shorter outages are not reported, because a restarting API server is back within this time. */
 const minApiOutageMs = 4 * minuteMs;
 
 /** Returns one finding for all controllers that cannot reach Kubernetes. */

@@ -93,7 +93,7 @@ export const runAllNodeChecks = (
   checkTalosLog(diagnosed),
   ...diskHealthChecks(diagnosed),
   checkOutOfMemory(diagnosed),
-  // The boot check takes precedence, because the version check advises an upgrade that would delete the working
+  // A boot loader problem replaces the version check, whose advice to upgrade again would delete the working
   // installation.
   checkBootDefault(diagnosed, ownChanges) ?? checkUpgradeApplied(diagnosed, ownChanges),
   ...(diagnosed.member ? [checkEtcdSpeed(diagnosed)] : []),
@@ -154,7 +154,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
     checkClusterAccess(cluster, diagnosedNodes),
     checkClientCertificate(cluster, findIssuerAddress(nodes)),
     ...diagnosedNodes.flatMap((diagnosed) =>
-      // Data that was read before the node stopped responding may be out of date.
+      // An unresponsive node gets only a contact check, because the data that was read from it earlier may be outdated.
       isUnresponsive(diagnosed.node)
         ? [
             checkRemovedNode(diagnosed, changes) ??
@@ -265,7 +265,7 @@ function buildFindingGroups(
   });
 }
 
-/** These missing data replicas are expected to come back. */
+/** Returns true for a finding about missing data replicas that are expected to come back. */
 const isRecoveringData = (one: DoctorFinding): boolean => one.name === 'data-degraded' && !isProblemFinding(one);
 
 /** Returns every finding that a start or a restart does not explain. */
@@ -282,7 +282,7 @@ function collectCurrentFindings(cluster: DiagnosedCluster, all: readonly DoctorF
   return withoutTransientFindings([...candidates, ...rest, ...storms], cluster.diagnosedNodes, cluster.changes);
 }
 
-/** Muting a name also hides the effects of its problems. Muting a single finding or a notice hides only that. */
+/** Muting a kind of problem by name also hides its effects. Muting one finding, or a notice, hides nothing else. */
 function splitMutedFindings(findings: readonly DoctorFinding[], muted: readonly string[]) {
   const isHidden = (one: DoctorFinding): boolean =>
     isFindingMuted(one, muted) && (!isProblemFinding(one) || muted.includes(getMuteId(one)));

@@ -95,7 +95,7 @@ export interface NodeDetails {
   readonly etcdLog: readonly string[];
   readonly kubeletLog: readonly string[];
   readonly kernelLog: readonly string[];
-  /** These three are read for the service or container that is named in the `argument` parameter. */
+  /** The next three fields are read for the service or container named by the `argument` of `getDetail`. */
   readonly serviceLog: readonly string[];
   readonly serviceHistory: ServiceHistory;
   readonly containerLog: readonly string[];
@@ -126,7 +126,7 @@ export interface DiagnosedNode {
 export const getNotReadySince = ({ object }: Pick<DiagnosedNode, 'object'>): number | null =>
   object?.ready === false ? (object.changedAt ?? null) : null;
 
-/** Returns null if unknown. If the machine has never responded since talos-tui started, only Kubernetes knows the time. */
+/** Returns when the node stopped responding, or null. If it never responded to talos-tui, the time is from Kubernetes. */
 export function getUnresponsiveSince(diagnosed: Pick<DiagnosedNode, 'node' | 'object'>): number | null {
   const { contact, facts } = diagnosed.node;
   return getLastValue(facts.machineStatus) === null ? getNotReadySince(diagnosed) : contact.since;

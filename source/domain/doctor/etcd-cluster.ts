@@ -16,7 +16,7 @@ import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './findi
 
 const etcdTabLink = { tab: 'etcd' } as const;
 
-/** A member without a leader requests votes every second or two. */
+/** Vote requests older than this are ignored, because a member without a leader sends them every second or two. */
 const maxVoteRequestAgeMs = 60_000;
 
 /** Without a leader, etcd cannot list its members, but each member logs whose votes it requests. */

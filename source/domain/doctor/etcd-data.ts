@@ -43,7 +43,7 @@ export function findForeignEtcdData(diagnosed: DiagnosedNode): DoctorFinding | n
   };
 }
 
-/** Returns the matching log entry with which etcd stopped, unless etcd has served clients since. */
+/** Returns the last log entry that matches the fatal error pattern, unless etcd has served clients since. */
 function findFatalLogEntry(diagnosed: DiagnosedNode, pattern: RegExp): EtcdLogEntry | undefined {
   const { node } = diagnosed;
   const stage = getLastValue(node.facts.machineStatus)?.stage;

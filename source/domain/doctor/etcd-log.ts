@@ -75,7 +75,7 @@ function classifyPeerError({ message, error }: EtcdLogEntry): EtcdPeerError['kin
   return isTlsError ? 'certificate' : 'unreachable';
 }
 
-/** etcd repeats a peer error every few seconds for as long as it lasts. */
+/** A peer error older than this counts as resolved, because etcd repeats it every few seconds while it lasts. */
 const maxPeerErrorAgeMs = 5 * 60_000;
 
 /** Lists recent peer errors, oldest first, except for peers that have reconnected since. */

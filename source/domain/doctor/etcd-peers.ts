@@ -20,7 +20,7 @@ interface PeerFailure {
 const isEtcdHealthy = ({ node }: DiagnosedNode): boolean =>
   (getFreshEtcdStatus(node)?.leaderId ?? null) !== null && getEtcdService(node)?.health !== 'Fail';
 
-/** etcd probes every 5 s. Between healthy members, only a repeated and ongoing failure counts. */
+/** Between healthy members, a failure counts only if it repeats and is still ongoing. etcd probes its peers every 5 s. */
 const healthyPeerThresholds = { lastsMs: 4000, agoMs: 90_000 };
 
 /** Checks whether the error may still apply to the peer, and is not caused merely by the peer being down. */
@@ -28,7 +28,7 @@ function isErrorStillRelevant({ kind, at, error }: EtcdPeerError, to: DiagnosedN
   if (to === undefined) return true;
   const service = getEtcdService(to.node);
   const isRefused = error.includes('connection refused');
-  // The same firewall may keep the endpoint from reaching a machine that responds directly.
+  // A peer that responds only when contacted directly is up, so one firewall may block both the endpoint and etcd.
   if (isUnresponsive(to.node)) return to.withoutCredentials === 'configured' && !isRefused;
   if (service === undefined) return false;
   const isNewer = at > (service.changedAt ?? 0);
@@ -44,7 +44,8 @@ function listPeerFailures(from: DiagnosedNode, controlPlanes: readonly Diagnosed
   const errors = listCurrentPeerErrors(from).filter((one) => isErrorStillRelevant(one, findTarget(one)));
   const byPeer = Map.groupBy(errors, (one) => findTarget(one) ?? one.peerHost ?? one.peerId);
   return [...byPeer.values()].flatMap((same) => {
-    // A refused certificate also shows as a closed connection, and a timeout does not always name the address.
+    // The most informative error is chosen, as a rejected certificate also logs closed connections, and timeouts may
+    // lack an address.
     const last =
       same.findLast(({ kind }) => kind !== 'unreachable') ??
       same.findLast(({ peerHost }) => peerHost !== null) ??
@@ -68,7 +69,7 @@ function filterStaleAddressFailures(
     ({ last: { kind, peerHost } }) =>
       kind === 'unreachable' && peerHost !== null && isIpAddress(peerHost) && !known.has(peerHost),
   );
-  // Every member dials a machine that is gone, but a member that moved never dials its own old address.
+  // Tells moved members from a lost machine: everyone dials a lost machine, but no member dials its own old address.
   const all = new Set(misdirected.map(({ last }) => last.peerHost));
   const byCaller = [...Map.groupBy(misdirected, ({ from }) => from).values()];
   const haveAllMoved =
@@ -93,7 +94,8 @@ function buildPeerFinding(
     {
       name: 'etcd-peers',
       key: `etcd:peers:${key}`,
-      // The finding belongs to a node if only its member is unhealthy, and otherwise to the cluster.
+      // If exactly one of the members involved is unhealthy, the finding belongs to its node, and otherwise to the
+      // cluster.
       node: unhealthy.length === 1 ? (unhealthy[0]?.node.address ?? null) : null,
       concerns: involved.map(({ node }) => node.address),
       gravity: unhealthy.length === 0 ? 'warning' : 'bad',
@@ -109,7 +111,7 @@ function buildPeerFinding(
   ];
 }
 
-/** Returns e.g. "cp3 and the other members" if one of several members is in every failure, and otherwise null. */
+/** Returns e.g. "cp3 and the other members" if the same member is involved in every failure, and otherwise null. */
 function describeIsolatedMember(failures: readonly PeerFailure[]): string | null {
   const involved = [...new Set(failures.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
   const common = involved.find((one) => failures.every(({ from, to }) => from === one || to === one));

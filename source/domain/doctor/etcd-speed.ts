@@ -3,7 +3,7 @@ import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type EtcdLogEntry, getEtcdLogEntries, listCurrentPeerErrors } from './etcd-log.ts';
 import { buildNodeCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
-/** Single pauses are normal in a healthy cluster, e.g. during a snapshot or a defragmentation. */
+/** etcd counts as slow only after repeated pauses. Single ones are normal, e.g. during a snapshot or defragmentation. */
 const slowThresholds = { tookMs: 500, pauses: 5, withinMs: 10 * 60_000 };
 
 const msByDurationUnit: Readonly<Record<string, number>> = { µs: 0.001, ms: 1, s: 1000, m: 60_000 };
@@ -16,7 +16,7 @@ function parseDurationMs(text: string): number {
 
 const isSlowWrite = ({ message }: EtcdLogEntry): boolean => message.includes('slow fdatasync');
 
-/** Requests that waited for an election end shortly after it. */
+/** A slow request that falls within this time of an election is attributed to the election. */
 const electionGraceMs = 2000;
 
 const listElectionTimes = (diagnosed: DiagnosedNode): readonly number[] =>
@@ -55,7 +55,7 @@ function findSlownessProblems(diagnosed: DiagnosedNode): readonly Omit<DoctorFin
   const entries = isDisk ? writes : all;
   const [slowest] = entries.toSorted((a, b) => parseDurationMs(b.took) - parseDurationMs(a.took));
   if (!slowest || countPauses(entries) < slowThresholds.pauses) return [];
-  // Each election stops all requests.
+  // Repeated elections turn the notice into a warning, because each one stops all requests.
   const elections = listElectionTimes(diagnosed).filter((at) => diagnosed.now - at < slowThresholds.withinMs);
   return [
     {

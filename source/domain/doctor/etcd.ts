@@ -59,8 +59,8 @@ export const learnerProblem: EtcdMemberProblem = {
 };
 
 /**
- * A member without a status may be gone for good. `remove` is the command to remove it, omitted if its machine
- * responds.
+ * A member without a status may be permanently gone. `remove` is the command that removes it. Omit it if the
+ * member's machine responds.
  */
 export function buildUnhealthyProblem(reason: string | null, hasStatus: boolean, remove?: string): EtcdMemberProblem {
   const wording = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');

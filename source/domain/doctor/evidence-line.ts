@@ -24,7 +24,7 @@ function parseFieldValue(value: string): string {
   return name ?? (value.startsWith('"') ? decodeEscapes(value.slice(1, -1)) : value);
 }
 
-/** A Go error has its cause at the end, so the middle is cut instead. */
+/** Cuts the middle of a long text instead of its end, because a Go error has its cause at the end. */
 const truncateMiddle = (text: string): string =>
   text.length <= maxLengths.line
     ? text

@@ -11,7 +11,7 @@ const logPartByKind = { service: 'serviceLog', container: 'containerLog' } as co
 function listEvidenceLogs({ evidenceLogs, opens, key }: DoctorFinding, { node }: NodeContext): readonly EvidenceLog[] {
   if (evidenceLogs) return evidenceLogs;
   const services = getLastValue(node.facts.services) ?? [];
-  // A service that never ran has no log, but machined logs why. A failed one has the reason in its event.
+  // machined logs why a service never started. A failed service is skipped, because its last event has the reason.
   const starter = services
     .filter(({ id, state }) => key === `service:${id}` && state !== 'Failed')
     .map(({ id }): EvidenceLog => ({ kind: 'service', name: 'machined', about: id }));
@@ -76,9 +76,9 @@ export interface LogToRead {
 
 /** A finding refers to at most this many logs. */
 export const maxEvidenceLogs = 3;
-/** The same problem on further nodes is assumed to have the same cause. */
+/** Logs are read from at most this many nodes per problem. The other nodes are assumed to have the same cause. */
 const maxNodesPerProblem = 3;
-/** Each log is read by a separate process. */
+/** At most this many logs are read per round, because each one needs its own process. */
 const maxLogsPerRound = 12;
 
 /**

@@ -42,7 +42,7 @@ export interface DoctorFinding {
   /** These are the addresses of other nodes whose problems may cause this finding. */
   readonly concerns?: readonly string[];
   readonly namespace?: string;
-  /** With `notice`, everything still works. A notice becomes a problem if it explains one, unless `isAlone` is set. */
+  /** A `notice` means that everything still works. It counts as a problem if it explains one, unless `isAlone` is set. */
   readonly gravity: 'bad' | 'warning' | 'notice';
   /** The text omits the node's name, e.g. "its clock is 2 h behind". */
   readonly text: string;
@@ -53,7 +53,7 @@ export interface DoctorFinding {
   readonly fix?: FindingFix;
   /** This finding is never the cause of another one. */
   readonly isAlone?: true;
-  /** This marks a crash or a restart loop, which neither a start nor a lost quorum explains. */
+  /** Marks a crash or a restart loop, which cannot be blamed on a recent start or a lost quorum. */
   readonly hasFailed?: true;
   readonly cannotBeMuted?: true;
   readonly opens: FindingLink;
@@ -104,11 +104,11 @@ export const isPermanentFailure = ({ key, gravity, hasFailed }: DoctorFinding): 
   hasFailed === true || key === 'etcd:other-data' || (key.startsWith('service:') && gravity === 'bad');
 
 export interface DoctorCheck {
-  /** An example is "services". */
+  /** The name shown to the user, e.g. "services". */
   readonly name: string;
   /** The talosctl arguments that read the data (e.g. "get diagnostics"), a full kubectl command, or empty if none does. */
   readonly command: string;
-  /** The state is also `not read` if only stale values are known. */
+  /** A check that has only stale values counts as `not read`. */
   readonly state: 'read' | 'reading' | 'not read';
   /** The summary to show if nothing is wrong, e.g. "12 up", or null if the data could not be read. */
   readonly fine: string | null;

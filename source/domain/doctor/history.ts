@@ -13,7 +13,7 @@ import { isGoingDown } from './machine.ts';
 /** Evictions can be ignored because every drain also records a cordon. */
 const isIgnoredChange = ({ kind }: PastChange): boolean => kind === 'read' || kind === 'evict';
 
-/** An upgrade of Kubernetes changes the configuration of all nodes, one after another. */
+/** The limit is generous because a Kubernetes upgrade changes the configuration of all nodes, one after another. */
 const maxChangeDurationMs = 30 * minuteMs;
 
 const maxRestartDowntimeMs = 10 * minuteMs;
@@ -22,7 +22,7 @@ const maxRestartDowntimeMs = 10 * minuteMs;
 export function isDownForRestart(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {
   const { node, now } = diagnosed;
   const silent = getUnresponsiveSince(diagnosed) ?? node.contact.since;
-  // Our restart needed a responding machine, so the downtime starts no earlier, even if it was NotReady before.
+  // The machine still responded when we restarted it, so an earlier NotReady period does not count as downtime.
   const running = changes.findLast((one) => one.node === node.address && one.restarts && one.endedAt === null);
   const since = silent === null ? null : Math.max(silent, running?.at ?? 0);
   if (!isUnresponsive(node) || since === null || now - since > maxRestartDowntimeMs) return false;

@@ -88,7 +88,7 @@ export function createDiskResolver(
 
   function getPurpose(id: string, disk: Disk | undefined): DiskPurpose {
     if (system.has(id)) return 'system';
-    // A USB port without a disk has some other device.
+    // A USB port that could not be resolved to a disk holds some other kind of device.
     if (/^(?:sr|fd|loop|zram)\d|^\d+-/.test(id) || disk?.readOnly || disk?.bytes === 0) return 'media';
     if (/^(?:rbd|nbd|drbd|ublkb|dm-|connection)\d*/.test(id) || (disk ? isNetworkDisk(disk) : wasRemote(id)))
       return 'volume';

@@ -11,8 +11,8 @@ import {
 } from './kernel-log.ts';
 
 /**
- * `dead` and `stopped` (of a file system) last until the next `mounted`. The kernel retries after a `reset` or a
- * timeout, but has given up on a request after an `error`. `detail` only accompanies other events.
+ * A `dead` disk or a `stopped` file system stays so until the next `mounted` event. A `reset` or timeout is retried by
+ * the kernel, but an `error` is final. A `detail` line only adds to another event.
  */
 type DiskEventKind = 'dead' | 'stopped' | 'corrupt' | 'error' | 'reset' | 'mounted' | 'unmounted' | 'detail';
 
@@ -75,7 +75,7 @@ const sliceAfterLastEvent = (messages: readonly DiskMessage[], ...ends: DiskEven
 
 const day = 24 * 60;
 
-/** Volumes log errors when they are attached or detached, so only one that keeps failing or is still mounted counts. */
+/** Pod volumes log errors on attach and detach, so report only lasting errors or a broken, attached file system. */
 function findPodVolumeProblem(
   volume: IdentifiedDisk,
   all: readonly DiskMessage[],

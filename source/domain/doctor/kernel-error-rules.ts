@@ -10,7 +10,7 @@ export interface KernelErrorRule {
   /** On a healthy machine, the finding is a notice until it occurs this often. The default is `times`. */
   readonly problemTimes?: number;
   readonly minutes: number;
-  /** The damage may last, so on an unhealthy machine the message counts for a day. */
+  /** The damage may last, so on an unhealthy machine the message stays relevant for a day. */
   readonly lingers?: true;
   /** The message also counts during the boot. */
   readonly atBoot?: true;

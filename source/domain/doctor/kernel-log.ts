@@ -11,7 +11,7 @@ export interface KernelMessage {
   readonly at: number;
   readonly level: LogLevel;
   readonly text: string;
-  /** The kernel was still probing the hardware, when even healthy machines log errors. */
+  /** True if the kernel was still probing the hardware. Even healthy machines log errors at that stage. */
   readonly isDuringBoot: boolean;
 }
 
@@ -53,7 +53,7 @@ export function filterLastMinutes<T extends KernelMessage>(
   return messages.filter(({ at }) => at >= from);
 }
 
-/** `at` is by our clock. A container has no messages, because its kernel log belongs to the host. */
+/** `at` is by this computer's clock. Returns nothing for a container node, whose kernel log is the host's. */
 export function listKernelMessagesBefore(
   at: number,
   withinMs: number,
@@ -90,7 +90,7 @@ export const getKernelMessageSignature = ({ text }: KernelMessage): string =>
 
 const maxQuotes = 3;
 
-/** Returns the start time and the latest message of the first few signatures, starting with those in `first`. */
+/** Builds a finding's start time and quotes: one per kind of message, with the kinds in `first` at the top. */
 export function buildKernelEvidence(
   messages: readonly KernelMessage[],
   { node }: Pick<DiagnosedNode, 'node'>,

@@ -32,7 +32,7 @@ const parseMemoryKills = memoizeByLog((messages: readonly KernelMessage[]): read
     const [, inGroup, process] = oomKillPattern.exec(message.text) ?? [];
     if (process === undefined) continue;
     const isService = group === undefined ? talosProcessPattern.test(process) : !group.startsWith('/kubepods');
-    // All pods together are limited to what the machine can spare.
+    // The limit of /kubepods is all the memory that the machine can spare, so it counts as the machine's limit.
     const limit = !inGroup || group === '/kubepods' ? 'machine' : isService ? 'service' : 'pod';
     kills.push({ ...message, process, limit });
   }

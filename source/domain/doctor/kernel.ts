@@ -99,7 +99,7 @@ function findMessageStorms(
     .map(getLatestEpisode)
     .toSorted((a, b) => (b[0]?.level ?? 0) - (a[0]?.level ?? 0) || b.length - a.length);
   const [worst] = storms;
-  // The first message stays the same from one reading to the next.
+  // Quote the first message, because it stays the same from one reading to the next.
   const [first] = worst ?? [];
   if (!worst || !first) return [];
   return [
@@ -110,7 +110,7 @@ function findMessageStorms(
         .flatMap((same) => same.slice(0, 1).map(getKernelMessageSignature))
         .toSorted()
         .join(),
-      // The kernel reserves this level for real failures, such as a failed RAID disk.
+      // The kernel reserves the critical level for real failures, such as a failed RAID disk.
       gravity: first.level >= critical ? 'warning' : 'notice',
       isAlone: true,
       text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${truncateHeadline(first.text)}`,
@@ -168,7 +168,7 @@ function findKernelProblems(lines: readonly string[], diagnosed: DiagnosedNode):
   ];
 }
 
-/** A program only gets an error number, while the kernel logs the reason. `at` is by our clock. */
+/** Quotes the kernel's errors just before `at` (by our clock), as they explain a program's bare error number. */
 export function quoteKernelErrorsBefore(at: number, diagnosed: DiagnosedNode): NonNullable<NodeFinding['evidence']> {
   const errors = listKernelMessagesBefore(at, 10_000, diagnosed).filter(
     (one) => one.level >= error && !isKernelNoise(one),

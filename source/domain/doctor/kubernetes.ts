@@ -121,7 +121,7 @@ export function withRollbackRemedy(
   if (!wayBack || !check.findings.some(isKubernetesComponent)) return check;
   const { from, to } = wayBack;
   const version = getKubernetesVersion(node);
-  // The kubelets are upgraded last.
+  // Kubelets are upgraded last, so the static pods may be new while the kubelet still has the old version.
   const isNew = ({ key }: DoctorFinding): boolean => version === to || (version === from && key !== 'service:kubelet');
   const findings = check.findings.map((one) =>
     isKubernetesComponent(one) && isNew(one)
@@ -236,7 +236,7 @@ export function checkNodeObjects(
 /** A pod that is waiting for its image, or a warning event about a controller that creates pods. */
 export interface PodWarning {
   readonly namespace: string;
-  /** An example is "ReplicaSet/web-6d4cf56db6". */
+  /** The kind and name of the object, e.g. "ReplicaSet/web-6d4cf56db6". */
   readonly object: string;
   readonly reason: string;
   readonly message: string;
@@ -292,7 +292,7 @@ const maxEventAgeMs = 20 * 60_000;
 
 /** Returns one finding for each namespace and reason. */
 export function checkPodStartFailures(warnings: Loaded<readonly PodWarning[]>, now: number): DoctorCheck {
-  // The events of a pod outlive it, so only its status counts.
+  // A pod's events outlive the pod, so they are ignored and only its current status counts.
   const isCurrent = ({ lastAt, object }: PodWarning): boolean =>
     lastAt == null || (now - lastAt < maxEventAgeMs && !object.startsWith('Pod/'));
   const list = getLastValue(warnings)?.filter(isCurrent) ?? null;

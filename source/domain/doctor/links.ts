@@ -8,7 +8,7 @@ const networkTabLink = { tab: 'network' } as const;
 
 const isPhysicalPort = (link: NetworkLink): boolean => !isVirtualLink(link) && link.kind === '';
 
-/** A down port only matters if it has an address, unlike a spare one. Failed auto-negotiation ends in half duplex. */
+/** Finds ports that have an address but no signal, and ports at half duplex (a sign of failed auto-negotiation). */
 function findPortProblems(links: readonly NetworkLink[], { getDetail }: DiagnosedNode): readonly NodeFinding[] {
   const addresses = (getLastValue(getDetail('addresses')) ?? []).filter(({ scope }) => scope === 'global');
   const common = { name: 'network-card', gravity: 'warning', isAlone: true, opens: networkTabLink } as const;
@@ -20,7 +20,7 @@ function findPortProblems(links: readonly NetworkLink[], { getDetail }: Diagnose
       const next = 'Check its cable and the port at the other end.';
       return [{ ...common, key: `no signal:${name}`, text, next }];
     }
-    // Faster links have no half duplex, whatever their driver reports.
+    // Links above 100 Mbit/s never run at half duplex, whatever their driver reports.
     if (duplex !== 'Half' || !isLinkUp(link) || (speedMegabits ?? 0) > 100) return [];
     const text = `${name} runs at half duplex (${speedMegabits} Mbit/s), so packets collide`;
     const next = 'Check its cable, and that the switch port negotiates speed and duplex automatically.';
@@ -28,7 +28,7 @@ function findPortProblems(links: readonly NetworkLink[], { getDetail }: Diagnose
   });
 }
 
-/** A port may have no cable, but a bond member should have one. */
+/** An unplugged port is normal, unless it is a member of a bond. */
 function findDownBondMembers(links: readonly NetworkLink[]): readonly NodeFinding[] {
   const bondNameByIndex = new Map(links.filter(({ kind }) => kind === 'bond').map(({ index, name }) => [index, name]));
   return links

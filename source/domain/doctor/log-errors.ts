@@ -26,10 +26,10 @@ interface LogEntry {
 const stackTracePattern =
   /^(?:\s|$|goroutine \d|created by |\[signal |exit status \d|runtime stack:|stack backtrace:|note: .*RUST_BACKTRACE|[\w./*()[\]{}-]+\(.*\)$)/;
 const usagePattern = /^\s*usage\b/i;
-/** This applies only to lines without a level and to warnings, since etcd logs most errors as warnings. */
+/** Recognises errors in lines without a level, and in warnings, since etcd logs most errors as warnings. */
 const errorKeywordPattern =
   /\b(?:error|fail(?:ed|ure)?|fatal|panicked|cannot|unable|invalid|denied|refused|rejected|unhealthy|timeout|fault|illegal|unknown|missing|no such|not (?:found|permitted))\b/i;
-/** Matches a logged Talos API request, which most likely came from this program. */
+/** Matches a logged Talos API request, which most likely came from talos-tui itself. */
 const apiRequestPattern = /\[\/[\w.]+\/\w+\] /;
 /** These messages are a result of stopping, not the reason for it. */
 const shutdownMessagePattern =
@@ -79,7 +79,7 @@ function withoutUsageText(entries: readonly LogEntry[]): readonly LogEntry[] {
   });
 }
 
-/** A logger that panics has just logged the same message, with its fields. */
+/** A logger logs its message, with fields, just before it panics, so the panic line is a duplicate. */
 const isNotRepeatedPanic = ({ text }: LogEntry, index: number, all: readonly LogEntry[]): boolean =>
   !goPanicPattern.test(text) || !all[index - 1]?.text.startsWith(text.replace(goPanicPattern, ''));
 
@@ -100,7 +100,7 @@ function getRelevantEntries(lines: readonly string[], now: number): readonly Log
   return entries;
 }
 
-/** Older errors of a running program count as resolved, unless the problem is just as old. */
+/** A running program's errors count as resolved after this time, unless the problem itself began that long ago. */
 const maxErrorAgeMs = 10 * minuteMs;
 /** Errors that stopped more than this long before the last one count as unrelated. */
 const relatedErrorWindowMs = 2 * minuteMs;

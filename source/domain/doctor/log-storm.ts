@@ -38,7 +38,7 @@ const groupLogErrors = memoizeByLog((lines: readonly string[]) => {
 });
 
 interface RunningComponent extends Pick<LogToRead, 'part' | 'name'> {
-  /** Examples are "kubelet" and "coredns". */
+  /** The service or workload name, e.g. "kubelet" or "coredns". */
   readonly id: string;
 }
 
@@ -60,7 +60,7 @@ function listRunningComponents({ node, getDetail }: DiagnosedNode): readonly Run
 const isPastStartup = ({ node, now }: DiagnosedNode): boolean =>
   node.contact.state === 'answering' && now - (getBootTime(node) ?? 0) > maxBootDurationMs;
 
-/** Reading each log starts a process. */
+/** The number is limited because reading each log starts a process. */
 const maxLogsToRead = 18;
 
 /** Selects every API server, one instance of each other workload, and everything on unhealthy nodes. */
@@ -91,7 +91,7 @@ export function listStormLogsToRead(
 /** Go errors mention these ports while an API server restarts. */
 const apiServerPortPattern = /:(?:6443|7445|443)\b/;
 
-/** Only the end of a log is read, and a fast storm fills it within seconds. */
+/** Errors that fill the log's tail count as a storm however brief they are, because only the tail is read. */
 function isErrorStorm(
   errorLines: readonly string[],
   { times, lastsMs }: Recurrence,
@@ -117,7 +117,7 @@ function findStormInLog(
     // etcd logs nearly everything that goes wrong as a warning.
     const errors = same.filter(({ level }) => id === 'etcd' || level > 3);
     const times = errors.map(({ time }) => time);
-    // A healthy kubelet's housekeeping logs an error every five minutes, so the allowed gap is shorter.
+    // A healthy kubelet logs a housekeeping error every five minutes, so a storm must repeat faster than that.
     const series = findRecurrence(times, nodeNow, 4.5 * minuteMs);
     const pods = new Set(errors.flatMap(({ pod }) => pod ?? []));
     if (!series || pods.size === 1 || pods.size === 2) return [];
@@ -160,7 +160,7 @@ export function findLogStorms(
   const unhealthy = new Set(explaining.map(({ node }) => node));
   const down = new Set(explaining.filter(({ name }) => !podNetworkFindingNames.includes(name)).map(({ node }) => node));
   const failing = new Set(findings.map(({ node, key }) => `${node} ${key}`));
-  // The kubelet, the runtime and the control plane only repeat what keeps pods from starting.
+  // While pods are stuck, the kubelet, the runtime and the control plane only log errors about those pods.
   const arePodsStuck = findings.some(({ name }) => name === 'pods');
   const isEcho = (id: string): boolean =>
     arePodsStuck && ['kubelet', 'cri', 'kube-controller-manager', 'kube-scheduler'].includes(id);

@@ -46,11 +46,11 @@ const unlistedAddressFields = {
 };
 
 const checkPowerRemedy = 'Check its power, its console, and whether its port 50000 can be reached.';
-/** Kubernetes takes up to a minute to notice that a machine is gone. */
+/** The advice is to try again, because Kubernetes takes up to a minute to notice that a machine is gone. */
 const stillReadyRemedy =
   'Kubernetes still reports it as Ready, so try again: this computer or the endpoint may be busy. If that persists, the machine is running and only its Talos API is down: check that it reaches trustd on port 50001 of the control planes.';
 
-/** A single failure is ignored because it may be a lost packet. `overrides` holds what other sources know. */
+/** Ignores a single failure, which may be a lost packet. `overrides` replaces fields of the resulting finding. */
 export function checkTalosApiContact(
   diagnosed: Pick<DiagnosedNode, 'node' | 'object' | 'withoutCredentials'>,
   overrides: Partial<Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since' | 'evidence'>> = {},
@@ -228,7 +228,7 @@ const unsyncedClockFinding: NodeFinding = {
   next: 'Check that it can reach its time servers. The network tab lists them.',
 };
 
-/** Compares the clock with the other machines, which needs no time server. */
+/** Compares the node's clock with those of the other machines, so no time server is needed. */
 export function findClockSkew(node: NodeRecord): readonly DoctorFinding[] {
   const offset = describeClockSkew(node);
   if (offset === null) return [];

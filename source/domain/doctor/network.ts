@@ -73,7 +73,7 @@ export const checkKubeSpan = (diagnosed: DiagnosedNode, others: readonly NodeRec
     fine: (peers) => (peers.length === 0 ? 'not in use' : `${pluralize(peers.length, 'peer')} up`),
   });
 
-/** Reports a virtual IP that no control plane has. The result is unknown if an unresponsive one might have it. */
+/** Reports a virtual IP that no control plane holds. The result is unknown while a control plane is unresponsive. */
 export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
   const controlPlanes = diagnosedNodes.filter(({ node }) => getNodeRole(node) === 'controlplane');
   const responding = controlPlanes.filter(({ node }) => !isUnresponsive(node));

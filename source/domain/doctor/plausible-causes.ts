@@ -44,7 +44,7 @@ function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean
   if (cause.name === 'controller') return dependsOnController(effect, cause);
   // A node that goes down stops its services. It does not crash them.
   if (cause.name === 'stuck') return canFollowStop(effect);
-  // With only a warning, the disk still has space, and the API may be unreachable from this computer alone.
+  // At warning level these explain nothing: the disk still has space, and the API may be down only for this computer.
   if (cause.name === 'disk-full' || cause.name === 'api-down') return cause.gravity === 'bad';
   // A cluster-wide pull failure concerns pod images, not the images of Talos services.
   if (cause.name === 'image-pull' && cause.node === null) return !isService && !isEtcdFinding(effect);
@@ -57,11 +57,11 @@ function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean
 
 /** A machine usually survives these incidents, so they only explain problems that started at about the same time. */
 const incidentFindingNames: readonly FindingName[] = ['out-of-memory', 'kernel', 'network-card', 'hardware'];
-/** The start time of these findings is reliable. For others, a log may show only the latest part. */
+/** These findings have a reliable start time. Others may be dated from a log that has lost its oldest lines. */
 const reliablyDatedNames: readonly FindingName[] = ['not-responding', 'stuck'];
 
 function isPlausibleByTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
-  // A volume that cannot be closed keeps the time of its last phase change, so its time means little.
+  // A volume's time is unreliable: if it cannot be closed, it keeps the time of its last phase change.
   if (cause.since == null || effect.since == null || effect.name === 'volume') return true;
   const lead = effect.since - cause.since;
   // A process that is killed repeatedly started failing long before the latest kill.

@@ -15,10 +15,10 @@ export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running
   readonly runtimeClass?: string;
 }
 
-/** After a run of this length, the kubelet also forgets earlier crashes. */
+/** A container that has run this long is stable. The kubelet also forgets earlier crashes after this time. */
 export const minStableRunMs = 10 * minuteMs;
 
-/** A container without a readiness probe is ready in the seconds between two crashes. */
+/** Detects a crash loop while the container is briefly up. Without a readiness probe, it then counts as ready. */
 export function isBetweenCrashes({ restarts, running, lastExit }: PodFailure, now: number): boolean {
   const ranMs = lastExit?.ranMs ?? minStableRunMs;
   if (!running || (restarts ?? 0) < 5 || ranMs >= 2 * minuteMs) return false;
@@ -33,8 +33,8 @@ export function isRestartingOften({ restarts, running, lastExit }: PodFailure, n
 }
 
 /**
- * Counts a pod's consecutive crashes from the kubelet's back-off delay, which doubles from 10 s. The kubelet log has
- * this even while Kubernetes is down.
+ * Counts a pod's consecutive crashes from the kubelet's back-off delay, which doubles from 10 s. The delay is read from
+ * the kubelet log, which is available even while Kubernetes is down.
  */
 export function countCrashesInLog(
   id: string,
@@ -59,7 +59,7 @@ export function findExitedPods(containers: readonly Container[]): readonly PodFa
   });
 }
 
-/** Lists the log of the container that exited last, then one more container's, then the kubelet's. */
+/** Lists up to two container logs, starting with the container that exited last, and then the kubelet's log. */
 function listPodEvidenceLogs(pod: PodFailure, containers: readonly Container[]): readonly EvidenceLog[] {
   const { id, container, lastExit } = pod;
   const listed = containers.filter((one) =>

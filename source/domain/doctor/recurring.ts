@@ -8,9 +8,9 @@ export interface Recurrence {
   readonly lastsMs: number;
 }
 
-/** Two logs may have the same entry. */
+/** Times closer together than this count as one event, because two logs may contain the same entry. */
 const duplicateWindowMs = 1000;
-/** The doctor reads once a minute. */
+/** A series needs at least this much silence to count as over, because the doctor reads only once a minute. */
 const minIdleTimeoutMs = 3 * minuteMs;
 
 /** Returns the latest series with no gap over `maxGapMs`, or null if it has paused for twice its median gap. */

@@ -16,7 +16,7 @@ export function groupMatchingFindings(
   const toGroupKey = ({ name, key }: DoctorFinding, text: string): string => JSON.stringify([name, key, text]);
   const equal = Map.groupBy(findings, (one) => toGroupKey(one, one.text));
   const groups = Map.groupBy(findings, (one) => {
-    // A text that several nodes share may name all of them.
+    // If several nodes have the identical text, it may list all their names, so it is left unmasked.
     const isShared = (equal.get(toGroupKey(one, one.text))?.length ?? 0) > 1;
     return toGroupKey(one, isShared ? one.text : maskNodeName(one.text, one.node, getNodeName));
   });

@@ -26,7 +26,7 @@ export interface RestartLoop {
 
 /** Two exits can be bad luck, e.g. while the runtime starts. */
 const minLoopExits = 3;
-/** Exits that are further apart are separate incidents. */
+/** Exits that are further apart than this are separate incidents. */
 const maxExitGapMs = 30 * minuteMs;
 
 /** Returns the latest series of exits, newest first, or nothing if the service was since started on request. */
@@ -39,8 +39,7 @@ function listLatestExits(events: ServiceEvents): readonly { readonly at: number;
 }
 
 /**
- * A loop is over once the service has run for twice as long as it usually did.
- *
+ * A loop counts as over once the service has stayed up for twice the usual time between its exits.
  * @param readAt - when the events were read
  */
 function findLoopInEvents(
@@ -91,7 +90,7 @@ export function findRestartLoop(
   return loops.flatMap((loop) => loop ?? []).toSorted((a, b) => b.exits - a.exits)[0] ?? null;
 }
 
-/** A boot or a few changes to the machine config restart a service fewer times than this. */
+/** It takes this many stops to count as a loop, since a boot or a few config changes also restart a service. */
 const minLoopStops = 5;
 
 export interface RepeatedEvent extends Recurrence {
@@ -124,7 +123,7 @@ function findRepeatedEvent(
 /** Talos logs these when someone applies a machine config, or stops or restarts a service. */
 const userRequestPattern = /apply config request|MachineService\/Service(?:Restart|Stop)/;
 
-/** A controller can stop and start a service forever, although it is healthy again within seconds each time. */
+/** Detects a service that a controller keeps stopping and starting, even if it is healthy again within seconds. */
 export function findStopStartLoop(service: TalosService, machine: ServiceCheckInput): RepeatedEvent | null {
   const loop = findRepeatedEvent(service, machine, minLoopStops, ({ state }) => state === 'Finished');
   if (!loop) return null;
@@ -152,9 +151,9 @@ export const findHealthFlapping = (service: TalosService, machine: ServiceCheckI
 
 /** The services of a healthy machine are up and stable by this time after the boot. */
 const bootSettleMs = 90_000;
-/** If a service loops on even more nodes, the cause is the same. */
+/** Reading more nodes than this would add nothing, as a service that loops on so many has a single cause. */
 const maxNodesPerService = 30;
-/** Reading each service's events starts a process. */
+/** The number is limited because reading each service's events starts a process. */
 const maxServicesToRead = 6;
 
 /** Selects running services that are unhealthy, or that changed recently and long after the boot. */

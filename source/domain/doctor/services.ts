@@ -81,7 +81,7 @@ function describeExit(message: string): string {
   return formatLastEvent({ message }).replace(/ \(last log ".*/, '');
 }
 
-/** The last line of a panic is only the bottom of its stack. */
+/** Drops a Go stack frame, because the last line of a panic does not say what went wrong. */
 const omitStackFrame = (line: string | null): string | null => (/\.go:\d+ \+0x/.test(line ?? '') ? null : line);
 
 /** A container that could not be created wrote nothing, so its log is from an earlier run. */
@@ -96,7 +96,7 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Node
   const { message } = loop ?? service;
   const exit = describeExit(message);
   const known = startErrorRules.find(({ words }) => words.test(message));
-  // Other errors may have a process ID in them, and would look like a new problem each time.
+  // Only the exit code or signal is used. Other errors may contain a process ID, and would look new each time.
   const code = /^(?:exit (?:code|status) \d+|signal: [a-z]+(?: [a-z]+)?)/.exec(exit)?.[0];
   const wasKilled = /\b(?:137|killed)$/.test(code ?? '');
   const lastLog = omitStackFrame(parseLastLogLine(message, wasKilled));
@@ -207,7 +207,7 @@ function findFlappingService(service: TalosService, machine: ServiceCheckInput):
     {
       name: 'service',
       key: `service:${id}`,
-      // A few minutes of heavy load can cause the first three failures.
+      // Three failures may be just a few minutes of heavy load, so a warning needs more of them over a longer time.
       gravity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * 60_000 ? 'warning' : 'notice',
       text: `${id} is healthy now, but keeps failing its health check`,
       next: `Check its log, and the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,

@@ -13,11 +13,11 @@ import { isDownForRestart } from './history.ts';
 /** A reason why a machine is not ready for a few minutes. Each one needs evidence and has a time limit. */
 type NodeTransition = 'away' | 'going down' | 'booting' | 'joining' | 'reconfigured';
 
-/** This allows for a drain followed by the installer. */
+/** This is long enough for a drain followed by a run of the installer. */
 const maxGoingDownMs = 15 * minuteMs;
 /** The kubelet or a static pod restarts within this time. */
 const maxComponentRestartMs = 2 * minuteMs;
-/** Smaller differences between clocks are not corrected (clocks.ts). */
+/** Clock differences below this are not corrected (see clocks.ts), so times may be off by this much. */
 const clockToleranceMs = 2 * minuteMs;
 
 /** A time far in the future is rejected, because it would stay recent indefinitely. */
@@ -33,7 +33,7 @@ function isNormalDuring(name: FindingName, transition: NodeTransition): boolean 
   return normalWhile !== undefined && transitionOrder.indexOf(normalWhile) <= transitionOrder.indexOf(transition);
 }
 
-/** These findings appear elsewhere, but are really about the machines in their `concerns`. */
+/** These findings are reported for another node or the cluster, but are about the machines in their `concerns`. */
 const indirectFindingNames: readonly FindingName[] = ['kubespan', 'virtual-ip', 'data-degraded', 'unknown', 'api-down'];
 
 function haveServicesRunFor({ facts }: NodeRecord, ms: number, now: number): boolean {
@@ -82,7 +82,7 @@ function isJustReconfigured(diagnosed: DiagnosedNode, own: readonly DoctorFindin
   return isRecent(at, maxComponentRestartMs, now) && restarted.length > 0 && restarted.every(isCausedByChange);
 }
 
-/** The stage may have been read just before our own command, which is still running, took the machine down. */
+/** Detects a restart by talos-tui that is still running, which the last stage read may not show yet. */
 const isBeingRestarted = ({ node, now }: DiagnosedNode, changes: readonly PastChange[]): boolean =>
   changes.some(
     ({ node: of, restarts, endedAt, at }) =>
@@ -123,8 +123,8 @@ function detectTransition(
 }
 
 /**
- * Returns the machines that are known to be starting or restarting, and the findings that this does not explain. A lost
- * quorum is always kept.
+ * Returns the machines that are known to be starting or restarting, and the findings that those starts do not explain.
+ * A finding about a lost quorum is always kept.
  */
 export function withoutTransientFindings(
   findings: readonly DoctorFinding[],
@@ -148,7 +148,7 @@ export function withoutTransientFindings(
     const own = node === null ? undefined : transitioning.get(node);
     if (own && isExpectedFinding(finding, own.diagnosedNode, own.transition)) return true;
     if (!indirectFindingNames.includes(name) || concerns.length === 0 || isPermanentFailure(finding)) return false;
-    // A virtual IP stays on a control plane whose API server restarts.
+    // One restarting machine explains the warning, as a virtual IP stays with it while its API server restarts.
     return name === 'api-down' && gravity === 'warning'
       ? concerns.some(isTransitioning)
       : concerns.every(isTransitioning);

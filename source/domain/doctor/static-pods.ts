@@ -51,7 +51,7 @@ function buildStaticPodFinding(
     ...podFields,
     name: 'static-pods',
     key: `static-pod:${name}`,
-    // These components exit whenever they lose their lease, and another control plane then takes over.
+    // The scheduler and controller manager exit whenever they lose their lease, and another node takes over.
     gravity:
       isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= minStableRunMs ? 'notice' : 'warning',
     ...getCrashFailureFields(id, diagnosed),

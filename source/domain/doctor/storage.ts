@@ -21,7 +21,7 @@ function diskFullFindings(fileSystem: FileSystem): readonly NodeFinding[] {
   const isPodVolume = mountPoint.startsWith(podVolumePrefix);
   if (fullness === null || (isPodVolume && fullness !== 'full')) return [];
   const freeText = `${formatSize(availableBytes)} of ${formatSize(totalBytes)} free`;
-  // This is a warning because the kubelet evicts pods before its own disk is full.
+  // Outside user volumes, filling up is already a warning: the kubelet evicts pods before its disk is full.
   const filling = mountPoint.startsWith(userVolumePrefix) ? 'notice' : 'warning';
   const used = Math.round(usedPercent ?? 0);
   const words = fullness !== 'full' ? 'is filling up' : used < 100 ? 'is nearly full' : 'is full';

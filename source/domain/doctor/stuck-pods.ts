@@ -31,7 +31,7 @@ const sigillExitCode = 132;
 /** Matches scheduler errors about missing huge pages, storage or plugin devices such as nvidia.com/gpu. */
 const missingDevicePattern = /Insufficient (?:hugepages|[\w.-]+\/)|did not have enough free storage/;
 
-/** Of the many reasons why a container may fail to start, only this one is caused by its image. */
+/** Matches a missing program, the only start error that is caused by the image rather than the machine. */
 const missingProgramPattern = /\bexec: /;
 
 const getPodId = ({ namespace, object }: PodWarning): string => object.replace('Pod', namespace);
@@ -156,8 +156,8 @@ function podGroupFindings(group: readonly StuckPod[], key: string): readonly Doc
 }
 
 /**
- * Reports failing pods in any namespace. Failures of single applications use a separate finding name, so that users can
- * mute only those. Pods on `notReadyNodes` are skipped, because the node explains their state.
+ * Reports failing pods in any namespace. Failures of single applications have their own finding name, so they can be
+ * muted separately. Pods on `notReadyNodes` are skipped, because the node explains their state.
  */
 export function stuckPodFindings(
   warnings: readonly PodWarning[],

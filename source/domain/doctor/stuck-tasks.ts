@@ -85,7 +85,7 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
   }
   // If the task is unknown, the machine may be writing to its disk, so no power cycle is suggested.
   if (task === null && (stage === 'upgrading' || stage === 'resetting')) return { next: getTaskHint(task) };
-  // A reboot can interrupt only a reboot or a reset (runtime/sequencer.go), and would leave a reset half done.
+  // Talos lets a reboot interrupt only a reboot or a reset (runtime/sequencer.go). A reset must not be cut short.
   const version = getLastValue(node.facts.version)?.talosVersion ?? null;
   return stage === 'rebooting' && isAtLeastMinor('1.12', version) === true
     ? {
@@ -104,9 +104,9 @@ export function stuckShutdownFinding(machine: NodeContext): NodeFinding | null {
   const { stage = '', changedAt } = getLastValue(node.facts.machineStatus) ?? {};
   const log = getLastValue(getDetail('kernelLog')) ?? [];
   const open = findOpenTask(log).task;
-  // A start task is left over from the boot, which means that the log predates the current stage.
+  // An open "start…" task is left over from the boot, and means that the log predates the current stage.
   const task = open?.name.startsWith('start') ? null : open;
-  // Service changes alone cannot date the start, because the drain comes first and changes no service.
+  // Service changes do not show when the shutdown began, because the drain comes first and changes no service.
   const startedAt = toLocalClock(node, task?.startedAt ?? getLastPhaseTime(log) ?? changedAt) ?? 0;
   // Health checks and restart loops continue while the machine hangs, so they do not count as progress.
   const stops = (getLastValue(node.facts.services) ?? []).filter(

@@ -27,7 +27,7 @@ const messageToEvidence = (message: TalosMessage | undefined) =>
   message ? [{ label: 'Talos log', text: formatTalosMessage(message) }] : [];
 
 const failedTaskPattern = /^task (\w+) \(\d+\/\d+\): failed: (.*)/;
-/** Talos waits before it reboots, so that the config can be fixed. */
+/** Matches a failure after which Talos delays the reboot, so that the config can be fixed. */
 const pausedTaskPattern = /(\w+) failed, rebooting in \d+ minutes.*?error:(.*)/;
 const failedInstallerPattern = /^(installation|upgrade) failed: exit_code=[1-9]/;
 const failedSequencePattern = /^fatal sequencer error in "(\w+)" sequence: (.*)/;
@@ -42,7 +42,7 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): rea
     pausedTaskPattern.exec(text) ??
     failedInstallerPattern.exec(text) ??
     failedSequencePattern.exec(text);
-  // One failure cancels the other tasks, and so does a reboot.
+  // Cancelled tasks are skipped, because they only result from another task's failure or from a reboot.
   const failure = own.find((one) => matchFailure(one) && !one.text.endsWith('context canceled'));
   const [, task, error] = (failure && matchFailure(failure)) ?? [];
   const isRunning = getLastValue(diagnosed.node.facts.machineStatus)?.stage === 'running';
@@ -75,7 +75,7 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): rea
   ];
 }
 
-/** `talosctl bootstrap` succeeds before the machine has opened the snapshot. */
+/** Finds a failed etcd restore. `talosctl bootstrap` misses it, as it returns before the snapshot is opened. */
 function findFailedRestore(diagnosed: DiagnosedNode): readonly NodeFinding[] {
   const etcd = getServices(diagnosed).find(({ id, state }) => id === 'etcd' && state === 'Failed');
   const error = /error recovering from the snapshot: (.*)/s.exec(etcd?.message ?? '')?.[1];

@@ -104,7 +104,7 @@ export interface MessageStreak {
 
 /** Talos restarts a failed controller after 90 s at most, and the controller may need a minute to fail again. */
 const maxStreakGapMs = 150_000;
-/** The doctor reads a log once a minute. */
+/** A streak is over after this much silence, which allows for the doctor reading a log only once a minute. */
 const maxStreakIdleMs = 180_000;
 
 /** Returns the unbroken series at the end of these messages, or null if it has stopped. */

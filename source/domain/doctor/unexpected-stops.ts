@@ -73,7 +73,7 @@ function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly Known
     ...(recent.some(({ detail }) => detail !== null) && {
       next: 'Its kernel crashed. If that began after a Talos upgrade, roll back or try the latest patch release. Otherwise test its memory.',
     }),
-    // A machine that has run since then has other causes for its other problems.
+    // Once the machine has been up for a while, its stops no longer explain its other problems.
     ...(!isRare && now - last.at < hourMs / 2 ? { hasFailed: true } : { isAlone: true }),
     since: isRare ? last.at : first.at,
     evidence: [

@@ -1,7 +1,7 @@
 /** The nodes that get a patch: all of them, those with one role, or a list of host names or addresses. */
 export type PatchNodes = 'all' | 'controlplane' | 'worker' | readonly string[];
 
-/** config.json stores this. The keys are in the order in which the patches are applied. */
+/** The assignments as config.json stores them. The keys are in the order in which the patches are applied. */
 export type NodesByPatch = Readonly<Record<string, PatchNodes>>;
 
 export type AssignmentSource =

@@ -49,7 +49,7 @@ interface CompareContext {
   readonly document: Pick<ConfigurationDocument, 'kind' | 'name'>;
   readonly path: readonly KeyPathSegment[];
   readonly field: KnownConfigField;
-  /** This is true inside maps with arbitrary keys, such as labels and sysctls, where empty values count. */
+  /** True inside maps with arbitrary keys, such as labels and sysctls, where an empty value differs from none. */
   readonly isOpen: boolean;
   /** The parent field and this value's key in it, which decide how much of the value may be shown. */
   readonly holder: { readonly field: KnownConfigField; readonly key: string };
@@ -130,7 +130,7 @@ function diffLists(
   if (isReordered) return [createDifference(location, folder, node)];
   if (pairs.length === 0) return [];
   const { field, key } = location.holder;
-  // Secrets are hidden across the whole list, because an argument may be secret due to the one before it.
+  // Redact the list as a whole, because an argument can be a secret because of the flag that precedes it.
   const [inFolder, onNode] = [folder, node].map((list) => toArray(redactField(field, key, list)));
   return pairs.flatMap(({ label, folder: one, node: other }) => {
     const entry = { folder: inFolder?.[one?.index ?? -1], node: onNode?.[other?.index ?? -1] };

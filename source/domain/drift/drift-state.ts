@@ -41,7 +41,7 @@ export interface FolderLocation {
  * never applied.
  */
 export interface PartialReadReason {
-  /** An example is "topf is not installed here". */
+  /** Why the rest could not be read, e.g. "topf is not installed here". */
   readonly reason: string;
   readonly next: string;
   /** The file of the folder error or note that reports the same cause, if there is one. */
@@ -54,9 +54,9 @@ export interface FolderConfiguration extends FolderConfigEntry {
   /** The reason why the configuration could not be read or rendered. If set, there are no documents. */
   readonly problem?: string;
   readonly leftToNode?: ValuesLeftToNode;
-  /** The readable patches in the order they apply, used instead of `documents`. Only their fields are compared. */
+  /** The readable patches, in order. They replace `documents`, and only the fields that they set are compared. */
   readonly layers?: readonly (readonly ConfigurationDocument[])[];
-  /** The names of the fields that something else may also set. If this is undefined, any field may be. */
+  /** The names of the fields that an unreadable source may also set. If this is undefined, it may set any field. */
   readonly alsoSet?: ReadonlySet<string>;
   /** This is set if the configuration was only partly read. */
   readonly missing?: PartialReadReason;
@@ -64,9 +64,9 @@ export interface FolderConfiguration extends FolderConfigEntry {
   readonly wanted?: RunningVersions;
   /** The paths that the folder deletes from the node's configuration, e.g. with `$patch: delete`. */
   readonly deletes?: readonly ConfigDeletion[];
-  /** If set, values with no location in the folder are talosctl's defaults for a new cluster, not choices. */
+  /** If set, a value that is written nowhere in the folder is talosctl's default, not the user's choice. */
   readonly hasDefaults?: true;
-  /** The location where the configuration starts, if it is one of the entries in a file. */
+  /** Where the configuration starts, if its file holds several entries. */
   readonly place?: FolderLocation;
   /** Returns the location that a difference comes from, or null if that is unknown. */
   readonly locate?: (difference: ConfigDifference) => FolderLocation | null;
@@ -111,7 +111,7 @@ export type FolderReading =
       readonly lacksValues?: true;
       readonly notes?: readonly FolderNote[];
       readonly assignments?: PatchAssignments;
-      /** The command that would render complete configurations. It is set until the user allows it. */
+      /** The command that would render complete configurations. Only set while the user has not allowed it yet. */
       readonly asks?: readonly string[];
     };
 
@@ -121,7 +121,7 @@ export type FolderView =
   | Exclude<FolderReading, { readonly kind: 'read' }>
   | (Omit<Extract<FolderReading, { readonly kind: 'read' }>, 'entries'> & {
       readonly unmatched: readonly string[];
-      /** The start of each unmatched configuration that is one of the entries in a file. */
+      /** Where each unmatched configuration starts, if its file holds several entries. */
       readonly unmatchedPlaces?: Readonly<Record<string, FolderLocation>>;
       /** The time of the last comparison of all nodes in epoch milliseconds, or null before the first one. */
       readonly comparedAt: number | null;
@@ -152,7 +152,7 @@ export type NodeComparison =
     };
 
 interface LegacyFileCounts {
-  /** `files` counts those that can be converted automatically. The others must be converted by hand. */
+  /** `files` counts the files that can be converted automatically, and `byHand` those that cannot. */
   readonly files: number;
   readonly byHand: number;
 }
@@ -168,7 +168,7 @@ export interface DriftState {
   readonly oldForm?: LegacyFileCounts | null;
   /** The preview of the conversion, while it awaits confirmation. */
   readonly conversion?: readonly ConversionPreviewLine[];
-  /** These report whether each node still derives the same state from its converted configuration after a reboot. */
+  /** For each node, whether the converted configuration still produces the same state after a reboot. */
   readonly proofs?: readonly ConversionCheckResult[];
 }
 

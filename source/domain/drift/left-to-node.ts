@@ -2,7 +2,7 @@ import { isPlainObject, type PlainObject } from '../plain-object.ts';
 import { getDocumentValue } from './configuration-facts.ts';
 import type { ConfigurationDocument } from './difference.ts';
 
-/** Flags the values that the folder does not set, so that each node keeps its own. */
+/** Says which values the folder leaves unset. For these, each node keeps its own value. */
 export interface ValuesLeftToNode {
   readonly installer: boolean;
   /** The disk that Talos is installed on. */

@@ -52,7 +52,7 @@ export function matchConfigsToNodes<T extends FolderConfigEntry>(
   const [named, shared] = [true, false].map((isSpecific) =>
     entries.filter((one) => isMachineSpecific(one, nodes) === isSpecific),
   );
-  // The host name itself may be the setting that has changed.
+  // A configuration whose host name matches no node may rename one, so it is matched by address or file name.
   const renamed = named?.filter(({ hostname }) => hostname && !nodes.some((node) => hasHostname(node, hostname)));
   const matches = nodes.map((node) => {
     const candidates = [

@@ -194,11 +194,11 @@ export function explainDifference(difference: ConfigDifference, talosVersion: st
 
 const toBareVersion = (value: unknown): string => extractVersion(value).replace(/^v/, '');
 
-/** Schematics have no order, so only the user knows which side is outdated. */
+/** Schematic IDs cannot be ordered like versions, so only the user knows which side is outdated. */
 export const isSchematicDifference = ({ kind, path }: ConfigDifference): boolean =>
   kind === 'running' && path[0] === 'schematic';
 
-/** Returns both versions (without "v") or schematics if an upgrade may have outdated the folder, else null. */
+/** Returns the folder's and the node's version (without "v") or schematic if the folder may be outdated, else null. */
 export const getFolderVersionUpdate = (
   difference: ConfigDifference,
 ): { readonly from: string; readonly to: string } | null =>

@@ -208,13 +208,13 @@ function mergeValue(
   return { ...from, ...Object.fromEntries(changed) };
 }
 
-/** All other lists are empty in the output of `gen config`. */
+/** These lists may already have entries in the output of `gen config`. All other lists start out empty. */
 const pregeneratedLists = new Set([
   ...Object.keys(mergeKeysByList),
   ...['certSANs', 'acceptedCAs', 'namespaces', 'usernames', 'runtimeClasses'],
 ]);
 
-/** Builds a patch that deletes those lists in `patch` that only patches fill. */
+/** Builds a patch that deletes each list in `patch` whose entries come only from patches. */
 function buildListDeletions(
   patch: PlainObject,
   fieldPath: FieldPath,
@@ -241,7 +241,7 @@ const findIncompleteLists = (value: unknown): readonly string[] =>
           : findIncompleteLists(one),
       );
 
-/** Removes the lists that only the folder's patches fill, since the patches contain all their entries. */
+/** Removes the lists whose entries all come from the folder's patches, so that the patches can rebuild them. */
 const withoutPatchOnlyLists = (
   node: ConfigDocuments,
   patches: ConfigDocuments,
@@ -261,7 +261,7 @@ const isSameDocument = (one: ConfigurationDocument, other: ConfigurationDocument
 
 /**
  * Applies the folder's patches to a node's configuration, in order. The result differs from the node only if a patch
- * sets another value or lacks an entry of a list that it fills.
+ * sets a different value, or if the node has an extra entry in a list that only patches fill.
  * @param others - the fields that an unreadable source may set, or null if it may set any
  */
 export function withPatchLayers(

@@ -76,7 +76,7 @@ export interface NodeDrift {
   readonly isThisCluster: boolean;
 }
 
-/** A newer active configuration is on trial, whereas a newer one on disk is staged. */
+/** A change is on trial if the active configuration is newer than the one on disk, and is staged otherwise. */
 export const inferPendingKind = ({
   active,
   disk,
@@ -117,7 +117,7 @@ export function getDesiredVersions(folder: readonly ConfigurationDocument[]): Ru
   };
 }
 
-/** An upgrade changes the running version, but not the configuration. */
+/** The running versions are compared separately, because an upgrade changes them but not the configuration. */
 function diffRunningVersions(desired: RunningVersions, running: RunningVersions): readonly ConfigDifference[] {
   const versions = [
     ['Talos', desired.talos, running.talos],

@@ -69,7 +69,7 @@ export function isSameTalosValue(one: unknown, other: unknown, getPublicKey: Pub
   return key !== null && key === getPublicKey(b);
 }
 
-/** Marks a value that the folder does not have in clear text, e.g. in a template. The node then keeps its own. */
+/** Stands in for a value that the folder lacks in clear text, e.g. in a template. The node keeps its own value. */
 export const placeholderMarker = 'TALOS-TUI-OPEN';
 
 /** Matches stand-ins for a value that only the folder's tools, a vault or Talos itself know. */
@@ -98,7 +98,7 @@ function isRedactedKey(value: string): boolean {
 
 const templateVariablePattern = /\$\{\w+[^}]*\}|(?<=^|=)\$[A-Z][A-Z\d_]+$|\{\{.*?\}\}/g;
 
-/** Text with other whitespace does not count, since scripts and templates for the node also have variables. */
+/** Whitespace outside the variables suggests a script or template meant for the node, which is no placeholder. */
 const isUnfilledTemplate = (text: string): boolean => {
   const rest = text.replace(templateVariablePattern, '');
   return rest.length < text.length && !/\s/.test(rest);

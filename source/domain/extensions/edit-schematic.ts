@@ -15,7 +15,7 @@ const parseKernelArgLine = (line: string): string => line.trim().replace(/^- (['
 export const listKernelArgs = (schematic: string): readonly string[] =>
   listKernelArgLines(schematic).map((line) => hideSecrets(parseKernelArgLine(line)));
 
-/** The schematic's ID can only be computed here if the factory writes the argument without quotes. */
+/** Checks that the factory would write the argument without quotes. Only then can we compute the schematic's ID. */
 export const isUnquotedKernelArg = (text: string): boolean =>
   /^-?[A-Za-z][\w./=,:+@?&-]*(?<!:)$/.test(text) && !/^(true|false|yes|no|on|off|null|[yn])$/i.test(text);
 

@@ -15,7 +15,7 @@ export interface ApiServerReadings {
 
 /** Within this time a kubelet starts and reports its static pods, and an API server that cannot start exits. */
 const kubeletSettleMs = 2 * minuteMs;
-/** A container that ran for longer, e.g. until a power cut, was not part of a crash loop. */
+/** A container that ran for longer than this, e.g. until a power cut, was not in a crash loop. */
 const maxCrashLoopRunMs = 10 * minuteMs;
 
 const isApiServerPod = ({ id }: { readonly id: string }): boolean => id.startsWith('kube-system/kube-apiserver-');

@@ -62,7 +62,7 @@ function describeQuorum({ quorum, healthyVoters }: EtcdSummary): string {
   return quorum ? `${healthyVoters} healthy, ${quorum.needed} needed: can lose ${quorum.tolerates}` : '';
 }
 
-/** Explains why the members' state is unknown. A read error fails, but members that were never read only warn. */
+/** Explains why the members' state is unknown. A read error fails the check, whereas unread members only warn. */
 function unknownEtcdFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   const failure = explainUnknownEtcdState(etcd);
   if (failure === null) return [];

@@ -78,7 +78,7 @@ export function nodesRespondCheck(nodes: readonly NodeRecord[], failure: Failure
   return createHealthCheck({ ...titles, findings, reading: null });
 }
 
-/** Covers a node that only waits for services, which the doctor reports just once, under the services. */
+/** Reports a node that is unready only because of its services. The doctor lists that under the services alone. */
 function notReadyFindings(node: NodeRecord): readonly DoctorFinding[] {
   const status = getLastValue(node.facts.machineStatus);
   if (status === null || status.ready || isUnresponsive(node)) return [];
@@ -130,7 +130,7 @@ export const servicesUpCheck = (nodes: readonly NodeRecord[], now: number): Heal
     },
   });
 
-/** This check only appears if an API server has a problem, since finding none does not prove that they serve. */
+/** Returns a check only if an API server has a problem, since finding no problem does not prove that they work. */
 export function apiServersCheck(nodes: readonly NodeRecord[]): readonly HealthCheck[] {
   const look: NodeChecker = (node) => checkApiServer({ node });
   const failing = nodes.filter((node) => !isUnresponsive(node) && look(node).length > 0);

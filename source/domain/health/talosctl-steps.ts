@@ -39,7 +39,7 @@ function stepFindings(
   );
 }
 
-/** A cordon is not a fault, but talosctl would wait until it ends, so the cordon is reported instead. */
+/** talosctl would wait for as long as a node is cordoned. A cordon is no fault, so this step only gets a warning. */
 function cordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): HealthCheck {
   const findings = cordoned.map((node) =>
     createHealthFinding(
@@ -96,7 +96,7 @@ export function evaluateHealthSteps(
   const checks = steps.map((step) =>
     isLeftOut(step) ? cordonedCheck(step, cordoned) : toStepCheck(step, isOver, nodes),
   );
-  // talosctl timed out waiting for the cordon.
+  // If only a cordon held talosctl up, its timeout needs no report of its own.
   const isExplained = steps.some(isLeftOut) && getWorstState(checks.map(({ state }) => state)) !== 'failed';
   const isSilent = isOver && steps.length === 0 && problem === null;
   const ending = problem ?? (isSilent ? 'it printed nothing' : null);

@@ -9,7 +9,7 @@ import type {
   OtherKubeconfigFile,
 } from './types.ts';
 
-/** Tools that display a kubeconfig cannot handle longer names. */
+/** Tools that display a kubeconfig cannot handle names longer than this. */
 const maxContextNameLength = 253;
 
 /** Returns an error message, or null if the name is valid. */
@@ -41,8 +41,8 @@ interface ExistingEntry {
 }
 
 /**
- * `elsewhere` lists the entries of the other files, which a new entry with the same name would hide. `renews` is true
- * if the existing entry is for the same cluster.
+ * `elsewhere` lists the entries in the other kubeconfig files, which a new entry of the same name would hide. `renews`
+ * is true if the existing entry is for the same cluster.
  */
 function planEntry(
   requested: string,

@@ -34,7 +34,7 @@ export interface KubeconfigSummary {
   readonly current: string | null;
 }
 
-/** Another file in KUBECONFIG. kubectl merges them, and the first with an entry or a current context wins. */
+/** Another file in KUBECONFIG. kubectl merges all these files, and the first one that defines a value wins. */
 export interface OtherKubeconfigFile extends KubeconfigSummary {
   readonly path: string;
   /** Whether kubectl reads this file before the one that is written. */

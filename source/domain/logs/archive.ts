@@ -36,7 +36,7 @@ export interface LogArchive {
 }
 
 const maxChunkBytes = 256 * 1024;
-/** Chunks are dropped whole, so each must be small. With its line index, a chunk takes up to twice its bytes. */
+/** Chunks are dropped whole, so each must be a small share of the memory. Its line index can double its size. */
 const minChunkCount = 64;
 
 /** `memoryBytes` is the limit for all lines together. */
@@ -60,7 +60,7 @@ export function createLogArchive(memoryBytes: number): LogArchive {
 
   function enforceMemoryLimit(): void {
     while (total > memoryBytes) {
-      // Drop from the largest ring, so that a flood never removes a quiet log.
+      // Drop from the largest ring, so that a flooding log never pushes out the lines of a quiet one.
       const largest = rings.reduce((max, ring) => (ring.bytes > max.bytes ? ring : max));
       updateRing(largest, (own) => own.dropOldest());
     }

@@ -28,7 +28,7 @@ const initialLineCapacity = 32;
 const indexBytesPerLine = 4 + 8 + 1;
 /** This approximates the memory of the objects around the arrays. */
 const chunkOverheadBytes = 512;
-/** With shorter lines, the line count limits the chunk, because each line's index entry takes memory too. */
+/** A chunk of lines shorter than this is limited by its line count, because each line's index entry takes memory. */
 const minAverageLineBytes = 16;
 const utf8Decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 

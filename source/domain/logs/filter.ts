@@ -37,7 +37,7 @@ export function compileRegexSearch(source: string): SearchPattern | PatternError
 export function compileTextSearch(text: string): SearchPattern | null {
   if (text === '') return null;
   const escaped = text.replace(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
-  // Text without alternatives cannot backtrack, so V8's own case-insensitive mode is safe here.
+  // Literal text cannot cause backtracking, so V8's own case-insensitive mode is safe here.
   const flags = /\p{Lu}/u.test(text) ? 'gm' : 'gim';
   return { regex: new RegExp(escaped, flags), needsLowerCase: false, length: text.length };
 }

@@ -133,7 +133,7 @@ export function toMessageParts(
   return { message: decodeFieldValue(text, message), rest: formatLogFields(text, others, head) };
 }
 
-/** Formats all fields but time and level as `key=value`. The caller comes last, as users rarely need it. */
+/** Formats all fields except time and level as `key=value`. The `caller` field goes last, as it is rarely needed. */
 export function formatLogFields(text: string, fields: readonly FieldRange[], head: TimeAndLevel): string {
   const { time, level } = head;
   const timeField = fields.find(
@@ -151,7 +151,7 @@ function decodeFieldValue(text: string, { from, to }: FieldRange): string {
   return isQuoteAt(text, from) ? decodeEscapes(text.slice(from + 1, to - 1)) : text.slice(from, to);
 }
 
-/** A value keeps its quotes and escapes if they carry meaning. */
+/** The quotes are dropped unless the value is empty or contains a space, a quote, a backslash or "=". */
 function formatField(text: string, { key, from, to }: FieldRange): string {
   const inner = isQuoteAt(text, from) ? text.slice(from + 1, to - 1) : '';
   return `${key}=${/^[^\s"\\=]+$/.test(inner) ? inner : text.slice(from, to)}`;

@@ -39,7 +39,7 @@ function findValueEnd(text: string, from: number): number {
   return text[from] === '{' || text[from] === '[' ? findNestedEnd(text, from) : findLiteralEnd(text, from);
 }
 
-/** Handles numbers, true, false and null. One that ends the text is rejected, because it may be cut off. */
+/** Finds the end of a number, true, false or null. Returns -1 at the end of the text, where it may be cut off. */
 function findLiteralEnd(text: string, from: number): number {
   let at = from;
   while (at < text.length && !', }]"{[:'.includes(text.charAt(at))) at += 1;

@@ -12,7 +12,7 @@ interface ChunkHits {
   /** Lines [from, to) were scanned. */
   from: number;
   to: number;
-  /** The values ascend. Each is twice the line number relative to `base`, plus 1 for a mark. */
+  /** The matching lines in ascending order, each stored as twice its number relative to `base`, plus 1 for a mark. */
   members: Uint32Array;
   size: number;
   /** The number of members that are not marks. */

@@ -43,7 +43,7 @@ export function parseTimeAndLevel(
     const { time, level } = parseHead(text, near);
     return { time, level };
   }
-  // The runtime's time is exact, and lines arrive in its order.
+  // Prefer the container runtime's time, because it is exact and matches the order in which lines arrive.
   return { time: cri.time, level: parseHead(text.slice(cri.end), near).level };
 }
 

@@ -55,7 +55,7 @@ interface MergeDirection<L> {
   readonly next: (lineSet: L, cursor: number) => number | null;
   /** Returns the cursor just past a line in this direction. */
   readonly behind: (line: number) => number;
-  /** Whether a line from a later set goes first. Ties are resolved by the order of the sets. */
+  /** Whether a line from a later set precedes the best line so far. On equal times, the order of the sets decides. */
   readonly isFirst: (time: number, than: number) => boolean;
 }
 
@@ -140,7 +140,7 @@ export interface LogSequence {
   from(time: number, count: number): readonly LogLinePosition[];
   /** The known number of retained lines in the sequence, excluding marks. */
   readonly count: number;
-  /** The number of lines that arrived since the sequence was created, for "12 new". It never decreases. */
+  /** The number of lines that arrived since the sequence was created, shown as e.g. "12 new". It never decreases. */
   readonly arrived: number;
 }
 

@@ -57,9 +57,9 @@ const regexTokenPattern =
 const lookaroundMessage = 'look-around and back-references are not supported, because they can take forever';
 const modifiersMessage = 'modifiers such as (?i) are not supported; lower-case letters match capitals too';
 const tooLargeMessage = 'the regular expression is too large; use counts up to 16';
-/** The length counts repeats written out, because the linear engine may try all of it at each step. */
+/** The limit applies after repeats are written out, because the linear engine may try the whole regex at each step. */
 const maxExpandedLength = 2000;
-/** V8's linear engine does not accept larger counts. */
+/** V8's linear engine does not accept repeat counts above this. */
 const maxRepeatCount = 16;
 
 /**
@@ -110,7 +110,7 @@ function hasCapital(text: string): boolean {
   return /\p{Lu}/u.test(text.replace(/\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|c[a-z]|.)/gisu, ''));
 }
 
-/** The result matches the same within a line, never crosses line ends, and repeats single tokens only with small counts. */
+/** Rewrites the regex so that it never matches across line ends, and splits large repeat counts of single tokens. */
 function rewriteTokens(tokens: readonly string[]): string | null {
   const parts: string[] = [];
   for (const text of tokens) {
@@ -142,8 +142,8 @@ function expandRepeat(atom: string, min: number, max: number, lazy: string): str
 }
 
 /**
- * The class contents of \s, \W and \D without the line feed. Each ends with a range, so that a following "-" stays
- * literal.
+ * The characters of \s, \W and \D without the line feed, for use inside [ ]. Each list ends with a range, so that a
+ * following "-" stays literal.
  */
 const singleLineClasses: Readonly<Record<string, string>> = {
   '\\s': '\\t\\v\\f\\r \\xa0\\u1680\\u2028\\u2029\\u202f\\u205f\\u3000\\ufeff\\u2000-\\u200a',

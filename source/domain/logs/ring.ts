@@ -15,7 +15,7 @@ import {
 import { type LogLevel, noLevel } from './level.ts';
 import type { LogSource } from './source.ts';
 
-/** An entry between two log lines that the service did not write. Times are in ms since the epoch. */
+/** A marker between two log lines, added by talos-tui rather than the service. Times are in ms since the epoch. */
 export type LogMark =
   /** The stream was interrupted and resumed without losing any lines. */
   | { readonly kind: 'resumed'; readonly from: number; readonly to: number }
@@ -190,7 +190,7 @@ function resolveSortTime(contents: RingState, at: number | null, arrivedAt: numb
     return at;
   }
   if (contents.timed) return lastTime;
-  // Earlier lines got their arrival time. It is corrected here, or the whole history would move to now.
+  // This is the first line with a time. Backdate the earlier lines to it, or all history would sort as just arrived.
   contents.timed = true;
   for (const { times, count } of contents.chunks) {
     for (let index = 0; index < count; index++) times[index] = Math.min(at, times[index] as number);
@@ -222,7 +222,7 @@ function resizeChunk(contents: RingState, chunk: LogChunk, change: (chunk: LogCh
   contents.bytes += getChunkMemoryBytes(chunk) - before;
 }
 
-/** Returns the first index in [from, to) that matches, or else `to`. All later indexes must match too. */
+/** Returns the first matching index in [from, to), or `to` if none matches. All indexes after a match must match. */
 export function binarySearchFirst(from: number, to: number, isMatch: (index: number) => boolean): number {
   let low = from;
   let high = to;

@@ -79,7 +79,7 @@ function scanText({ regex }: SearchPattern, text: string, ends: LineEnds, onMatc
     if (match === null) return;
     line = findLineAtOffset(ends, match.index, line);
     const end = ends.at(line);
-    // A match that runs into the next line proves only that none starts earlier, so the line is tested alone.
+    // A match that runs into the next line does not prove that this line matches, so the line is retested alone.
     if (match.index + match[0].length <= end || hasMatch(regex, sliceLine(text, ends, line))) onMatch(line);
     line++;
     at = end + 1;

@@ -15,7 +15,7 @@ const tokenPrefixSource = String.raw`eyJ|LS0tLS1CRUdJTi|gh[oprsu]_|github_pat_|g
 /** These match secrets by their format. The first group of each pattern is kept. */
 const secretPatterns: readonly RegExp[] = [
   /()-----BEGIN (?!CERTIFICATE|PUBLIC)(?:[^"\\]|\\{1,8}[nr])*?(?:-----END [A-Z\d ]{1,40}-----|(?="|\\(?!\\{0,7}[nr])|$))/g,
-  // Matches URL credentials. A password may contain a slash or be cut off, but a port or digest is not one.
+  // Matches URL credentials, even if the password has a slash or is cut off. Ports and digests are not matched.
   /(:\/\/)[^\s"/:[@]{0,100}:(?!\d{1,5}(?!\w))[^\s"]{1,200}(?=@(?!sha\d{3}:)|…)/g,
   /(:\/\/)[^\s"/]{1,2000}(?=@(?!sha\d{3}:))/g,
   // Matches credentials without a URL scheme, as in a database address.
@@ -33,7 +33,7 @@ const secretPatterns: readonly RegExp[] = [
 
 const base64Pattern = new RegExp(String.raw`${wordStartSource}(?<![+/])[A-Za-z\d+/]{22,}={0,2}`, 'g');
 
-/** Hashes have no capitals, and paths and names have longer lower-case runs than random text does. */
+/** Tells keys from hashes, which have no capitals, and from paths and names, which have long lower-case runs. */
 function isBase64Key(text: string): boolean {
   if ((text.length < 40 && !text.endsWith('==')) || !/[A-Z]/.test(text)) return false;
   const words = text.match(/[a-z]+/g) ?? [];
@@ -108,7 +108,7 @@ interface SecretCandidate {
   readonly after: string;
 }
 
-/** Only a variable's value or a random value counts here. Hex is exempt, as the kernel names public keys in it. */
+/** After a vague name, only an environment variable or random-looking text is secret. Hex may be a public key ID. */
 function isSecretAfterVagueName({ name, before, separator, value }: SecretCandidate): boolean {
   if (separator === ' ') return hasRandomWord(value, 14) && /[^\da-f:]/.test(value);
   if (separator === '=' && /^key$/i.test(name) && before.endsWith('_')) return true;
@@ -116,7 +116,7 @@ function isSecretAfterVagueName({ name, before, separator, value }: SecretCandid
   return hasRandomWord(value, isLikeName ? 14 : 8) || /^[A-Z]{10,}$/.test(value);
 }
 
-/** A colon also separates the parts of an error, but rarely after a field name such as `client_secret`. */
+/** A colon may just separate the parts of an error message, but rarely does after a name like `client_secret`. */
 function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }: SecretCandidate): boolean {
   if (isQuoted) return true;
   if (errorWordPattern.test(value)) return false;
@@ -125,7 +125,7 @@ function isSecretAfterColon({ name, isPassword, isQuoted, value, before, after }
   return isPassword || isField || !isSentence;
 }
 
-/** The next word is either a flag's value or part of a sentence, in which "secret" precedes an object's name. */
+/** Decides on a word after a space: a flag's value is secret, but in prose, "secret" precedes an object's name. */
 function isSecretNextWord({ name, isPassword, separator, isQuoted, value, before }: SecretCandidate): boolean {
   if (/(?:^|[\s"'])--?(?:\w[\w-]*)?$/.test(before)) return !value.startsWith('-');
   if (separator.includes(',') || name.toLowerCase() === 'secret') return false;
@@ -156,7 +156,7 @@ function hideNamedValues(text: string): string {
   for (let match = secretNamePattern.exec(text); match; match = secretNamePattern.exec(text)) {
     if (!isFollowedBySecret(text, match)) continue;
     const { separator = '', opening } = match.groups ?? {};
-    // A number in JSON becomes a string.
+    // An unquoted JSON value, such as a number, needs quotes once it is hidden, so that the JSON stays valid.
     const [added = ''] = opening === undefined ? (/^\\*"(?= ?:)/.exec(separator) ?? []) : [];
     result += `${text.slice(done, secretNamePattern.lastIndex)}${added}${hiddenSecretText}${added}`;
     done = findValueEnd(text, secretNamePattern.lastIndex, opening);

@@ -12,8 +12,8 @@ const generatedEndingPattern = /(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-[bcdfg
 const stripGeneratedSuffix = (pod: string): string => pod.replace(generatedEndingPattern, '');
 
 /**
- * Finds the replacement of a stopped container in the same pod, or else in a new pod of the same workload, or returns
- * null. The `known` containers were listed with the followed one, so they are replicas or earlier runs.
+ * Finds the replacement of a stopped container: in the same pod if possible, or in a new pod of the same workload. The
+ * `known` containers were listed alongside the followed one, so they are replicas or earlier runs.
  */
 export function findSuccessorContainer(
   followed: string,

@@ -3,7 +3,7 @@ import type { FileEntry } from '../tabs/files.ts';
 import { computeDeviceRates, type DeviceCounters } from '../tabs/network.ts';
 import type { DiskMeter, TemperatureMeter, TrafficMeter } from './meters.ts';
 
-/** Returns the usage of /var, or null if it is not mounted. Of several mounts there, the last is visible. */
+/** Returns the usage of /var, or null if it is not mounted. If it is mounted several times, the last mount counts. */
 export function toDiskMeter(mounts: readonly Mount[]): DiskMeter | null {
   const mount = mounts.findLast(({ place }) => place === '/var');
   if (mount === undefined || mount.usedPercent === null) return null;
@@ -15,7 +15,7 @@ const uplinkNamePattern = /^(?:bond|en|eth|wl|ib)[^.]*$/;
 
 const getTotalBytes = ({ received, sent }: DeviceCounters): number => received.bytes + sent.bytes;
 
-/** Compares the traffic since boot. A bond counts the traffic of its ports, and wins a tie with them. */
+/** Picks the link with the most traffic since boot. A bond includes its ports' traffic and is preferred to them. */
 function findBusiestLink(devices: readonly DeviceCounters[]): string | undefined {
   const uplinks = devices.filter(({ device }) => uplinkNamePattern.test(device));
   const candidates = uplinks.length > 0 ? uplinks : devices.filter(({ device }) => device !== 'lo');
@@ -45,7 +45,7 @@ export const isCpuSensorChip = (name: string): boolean =>
 /** The most likely device comes first. AMD's sensor is function 3 of PCI device 18. */
 const cpuSensorPathPatterns = [/\/coretemp\./, /:00:18\.3\//, /\/thermal_zone\d+\//];
 
-/** Reading each chip's name takes a separate talosctl process. */
+/** The number is limited because reading each chip's name takes a separate talosctl process. */
 const maxProbedChips = 4;
 
 /** Ranks the entries of /sys/class/hwmon that may measure the CPU. Their numbers can change with each boot. */

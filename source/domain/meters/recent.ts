@@ -11,7 +11,7 @@ import {
 export interface RecentLoad {
   /** The second in which both series end, since the epoch. */
   readonly second: number;
-  /** The number of seconds in the series that come after the first measurement. */
+  /** How many seconds of the series have been filled since the first measurement. */
   readonly seconds: number;
   readonly cpu: PercentSeries;
   readonly memory: PercentSeries;
@@ -26,7 +26,7 @@ export interface LoadSample {
 }
 
 const maxRetainedSeconds = maxSeriesMinutes;
-/** A longer pause between two samples, e.g. a suspend, starts the graph again. */
+/** The graph starts over if two samples are further apart than this, e.g. after a suspend. */
 const maxPauseSeconds = 120;
 
 export function withLoadSample(before: RecentLoad | null, { at, cpu, memory }: LoadSample): RecentLoad {

@@ -35,14 +35,14 @@ function shiftMeters(meters: ClusterMeters, minute: number): ClusterMeters {
   return { minute, watched: shiftSeries(meters.watched, by), byAddress: Object.fromEntries(moved) };
 }
 
-/** Each value is a percentage or one of the marks. */
+/** Returns a percentage, `outageMark` or `unmeasuredMark` for both CPU and memory. */
 function sampleNode(node: NodeRecord, { clock, freshMs, canSee }: MeterTick): { cpu: number; memory: number } {
   if (canSee && isUnresponsive(node)) return { cpu: outageMark, memory: outageMark };
   const { cpu, memory } = node.facts;
   const isResponding = canSee && node.contact.state === 'answering';
   const isFresh = (at: number): boolean => isResponding && clock - at <= freshMs;
   const hasCpu = cpu.status === 'ok' && isFresh(cpu.at);
-  // An unchanged memory value keeps the time of its first reading, but is read as often as the CPU.
+  // Memory is read as often as the CPU, but its time is not updated while its value stays the same.
   const hasMemory = memory.status === 'ok' && (hasCpu || isFresh(memory.at));
   return {
     cpu: (hasCpu ? node.cpuPercent : null) ?? unmeasuredMark,
@@ -58,7 +58,7 @@ function withNodeMeters(meters: ClusterMeters, changed: readonly (readonly [stri
 /** Records each node's first value of the current minute. Returns the same object if there is nothing new. */
 export function recordMeters(before: ClusterMeters, step: MeterTick): ClusterMeters {
   const meters = shiftMeters(before, toEpochMinute(step.clock));
-  // A tick takes a little more than a minute, so it sometimes advances by two.
+  // Ticks are slightly over a minute apart, so one sometimes has to fill two minutes.
   const minutes = meters.minute - before.minute === 2 ? 2 : 1;
   const changed = Object.values(step.nodes.byId).flatMap((node) => {
     const [old, values] = [getNodeMeters(meters, node.address), sampleNode(node, step)];

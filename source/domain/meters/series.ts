@@ -26,7 +26,7 @@ export function shiftSeries(series: PercentSeries, minutes: number): PercentSeri
   return next;
 }
 
-/** Writes a percentage or a mark into those of the newest minutes that are unmeasured. */
+/** Writes a percentage or a mark into each of the last `minutes` entries that is still unmeasured. */
 export function fillNewestGaps(series: PercentSeries, value: number, minutes: number): PercentSeries {
   const from = maxSeriesMinutes - minutes;
   if (value === unmeasuredMark || !series.includes(unmeasuredMark, from)) return series;

@@ -20,9 +20,9 @@ import type { ApplyTask, FollowUpStep, PowerTask } from './types.ts';
 /** A staged configuration takes effect through a separate reboot step, with a drain. */
 export const stagedRebootTask = { kind: 'reboot', mode: 'default', drain: true } as const satisfies PowerTask;
 
-/** If more nodes share a finding, only their number is shown. */
+/** If more nodes than this share a finding, only their number is shown. */
 const maxListedNodes = 5;
-/** This limits the list of fields that stay on a node. The JSON output has all of them. */
+/** At most this many of the fields that a node keeps are named. The JSON output lists all of them. */
 const maxListedFields = 12;
 
 const pendingChangeStatus: ConfigChangeStatus = { kind: 'reading' };
@@ -91,7 +91,7 @@ export function describeApplySteps(input: PlanInput, task: ApplyTask, address: s
   return [`${pluralize(lines.length, 'change')}${removals}, ${methodText}`, ...lines];
 }
 
-/** Which follow-up is safe after a Kubernetes upgrade depends on what is staged or on trial. */
+/** The text defers to upgrade-k8s, because the safe follow-up depends on what is staged or on trial. */
 export const kubernetesUpgradeFollowUps: readonly FollowUpStep[] = [
   {
     address: null,
@@ -100,7 +100,7 @@ export const kubernetesUpgradeFollowUps: readonly FollowUpStep[] = [
   },
 ];
 
-/** Reports the nodes whose new configuration is blocked or left out, and what it does not change. */
+/** Reports the nodes whose new configuration is blocked or skipped, and the fields that stay on them unchanged. */
 export function configurationFindings(
   input: PlanInput,
   addresses: readonly string[],

@@ -69,7 +69,7 @@ function getPassedMessages(
   };
 }
 
-/** Checks that other tasks do not need. */
+/** These checks run only for the listed kinds of task. */
 const taskKindsByCheck: Partial<Record<PowerCheckId, readonly PowerTask['kind'][]>> = {
   wipe: ['reset'],
   configuration: ['apply', 'rollback'],
@@ -107,7 +107,7 @@ function describePendingReads(
   };
 }
 
-/** Runs the rules that an upgrade has, too. */
+/** Runs the rules that power plans share with upgrade plans. */
 function runSharedRules(
   input: PlanInput,
   task: PowerTask,

@@ -15,7 +15,7 @@ import { decideDrain, isEtcdMemberLost, isSelfDraining, type NodeGoingDown, type
 import { isDrainedForKubelet } from './outages.ts';
 import { isEphemeralWiped, isSystemDiskWiped, type PowerTask } from './types.ts';
 
-/** Says what a warning of the quorum rule means for this task. */
+/** Turns a warning from the quorum rule into a finding that is worded for this task. */
 export function describeQuorumWarning(
   input: PlanInput,
   task: PowerTask,
@@ -69,7 +69,7 @@ export function kubeletDrainFindings(input: PlanInput, task: PowerTask, going: N
   return drainFindings(report, task, going, getKubernetesNodeName(input, { ...going, address: going.record.address }));
 }
 
-/** Only os:admin gets the kubeconfig, so for any other role that is the reason, whatever the error says. */
+/** Only os:admin may fetch the kubeconfig, so for other roles this failure is shown instead of the actual error. */
 function getKubeconfigDenial(input: PlanInput): Failure | null {
   const message = findPermissionBlocker(input, 'kubeconfig');
   return message === null ? null : { kind: 'permission', message, hint: 'use a talosconfig with os:admin' };

@@ -78,7 +78,7 @@ export function describeNodeEffects(input: PlanInput, task: PowerTask, going: No
     : ['The node is not drained; its pods stop with it.'];
   switch (task.kind) {
     case 'reboot':
-      // The waits are listed here because the `reboot` command is confirmed from this plan, not during its run.
+      // The drain's waits are listed here because the user confirms a reboot from this plan, not during the run.
       return [...drained, ...(isDrained ? describeNodeDrainWaits(input, going) : []), rebootTextByMode[task.mode]];
     case 'shutdown':
       return [...drained, 'Its services stop and the machine powers off. Someone has to power it on again.'];

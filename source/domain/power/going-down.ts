@@ -30,8 +30,8 @@ export function isEtcdMemberLost(task: PowerTask): boolean {
 }
 
 /**
- * Lists the nodes in order, each with the state that the earlier ones leave etcd in. `gone` are the nodes that the run
- * has already taken down. Members that have left etcd are no longer in its list.
+ * Lists the nodes in order, each with the state of etcd after the earlier ones have gone down. `gone` lists the nodes
+ * that the run has already taken down. Members that have left etcd are no longer in its member list.
  */
 export function listNodesGoingDown(
   input: PlanInput,
@@ -98,7 +98,7 @@ function isDrainRequested(task: PowerTask): boolean {
 /** The node drains itself with its kubelet's kubeconfig, so it does not matter what this computer can reach. */
 export const isSelfDraining = ({ kind }: PowerTask): boolean => kind === 'shutdown' || kind === 'reset';
 
-/** When all nodes shut down, for example, the API server stops once the earlier ones have broken the quorum. */
+/** No drain is possible once earlier nodes have broken the quorum, e.g. when all nodes are shut down. */
 function findQuorumBlocker({ etcd }: PlanInput, { loss }: NodeGoingDown): string | null {
   const voters = (etcd.members ?? []).filter(({ learner }) => !learner);
   const left = voters.filter(({ id, healthy }) => healthy && !loss.down.includes(id));

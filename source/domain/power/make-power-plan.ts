@@ -138,8 +138,8 @@ function getPlanVerdict(
 }
 
 /**
- * Builds the plan for a request, with each node's exact command, effects and blockers. Each node is assessed in the
- * state that the earlier ones leave etcd in. `gone` are the nodes that a run has already taken down.
+ * Builds the plan for a request, with each node's exact command, effects and blockers. Each node is assessed as if the
+ * earlier ones were already done. `gone` lists the nodes that a run has already taken down.
  */
 export function buildPowerPlan(
   input: PlanInput,

@@ -32,7 +32,7 @@ export function checkSessionAccess(input: PlanInput, { kind }: PowerTask): reado
   ];
 }
 
-/** Whether the node next boots an unknown configuration from its disk. An apply run knows what it stored. */
+/** Whether the node will boot a stored configuration that needs checking. An apply run knows what it has stored. */
 export function isBootingStoredConfig(task: PowerTask): boolean {
   if (task.kind === 'apply' || task === stagedRebootTask) return false;
   return task.kind !== 'reset' || !isStateWiped(task);
@@ -44,13 +44,13 @@ export function isBootingDefaultEntry(input: PlanInput, task: PowerTask, address
   return task.kind !== 'reset' || !isSystemDiskWiped(task);
 }
 
-/** Warnings of services that are not up. */
+/** Returns a warning for each service that is not up. */
 const warnUnhealthyServices = (node: NodeRecord, name: string, now: number): readonly Finding[] =>
   checkServices(withoutNodeDetails(node, now)).findings.map(({ text, next }) =>
     makeFinding('warning', `${name}: ${text}`, next, { address: node.address }),
   );
 
-/** What only this task needs of a node that responds. An unhealthy node may be taken down: reboots exist for that. */
+/** Runs the task's own checks on a responding node. An unhealthy node may go down, since a reboot can be the fix. */
 export function checkNodeForTask(
   input: PlanInput,
   task: PowerTask,
@@ -109,8 +109,8 @@ function checkRebootMode(
 const firstMinorWithSkipUpgrade = '1.15';
 
 /**
- * Checks that the previous Talos can read the stored configuration and keeps the Kubernetes version. Talos does not
- * report that version, so the oldest possible one is assumed and the blockers can be overridden.
+ * Checks that the previous Talos version can read the stored configuration and keeps the Kubernetes version. Talos does
+ * not report its previous version, so the oldest possible one is assumed and the user may override.
  */
 export function checkRollbackConfig(input: PlanInput, { record, name }: NodeGoingDown): readonly Finding[] {
   const version = getTalosVersion(record);

@@ -76,7 +76,7 @@ export function checkAddOnConflicts(
   ];
 }
 
-/** Warns about replicas lost in a reset. A copy on a node that is reset earlier does not count. */
+/** Warns about replicas that a reset destroys. Copies on nodes that are reset earlier count as already lost. */
 export function checkWipedReplicas(
   input: PlanInput,
   task: PowerTask,

@@ -30,8 +30,8 @@ interface UnreadNode {
 }
 
 /**
- * Holds the results of reading the same value from several nodes. If only the latest read failed, a node is in both
- * `reported` and `unread`.
+ * Holds the results of reading the same value from several nodes. If only a node's latest read failed, it is listed
+ * both with its last value and in `unread`.
  */
 export interface NodeReadResults<T, N = NodePlan> {
   readonly told: readonly { readonly node: N; readonly value: T }[];
@@ -52,7 +52,7 @@ export function withoutSilentNodes(nodes: readonly NodePlan[], input: PlanInput)
   return nodes.filter(({ address }) => !addresses.has(address));
 }
 
-/** E.g. "intel, ryzen". */
+/** Returns e.g. "intel, ryzen". */
 export function formatNodePlanNames(nodes: readonly NodeLabel[]): string {
   return formatNameList(nodes.map(({ name }) => name));
 }
@@ -65,7 +65,7 @@ export function createGroupFinding(nodes: readonly NodeLabel[], make: (names: st
   return [{ ...make(formatNodePlanNames(nodes)), address: others.length === 0 ? first.address : null, concerns }];
 }
 
-/** Returns null if the value was read, or may still be. */
+/** Returns why the value could not be read, or null if it was read or is still loading. */
 function explainUnreadValue(loaded: Loaded<unknown>, address: string, { trouble, nodes }: PlanInput): string | null {
   const error = getLoadError(loaded);
   const node = nodes.find((one) => one.address === address);

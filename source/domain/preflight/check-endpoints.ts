@@ -16,7 +16,7 @@ import type { NodeDownPolicy, RuleResult } from './policy.ts';
 import { type Finding, getNodeSurvey } from './survey.ts';
 
 interface RoutedNode extends Pick<NodePlan, 'address' | 'name' | 'role'> {
-  /** It only gets a new configuration, so any endpoint that reaches it will do. */
+  /** True if the node only gets a new configuration and stays up, so any endpoint that reaches it will do. */
   readonly staysUp?: boolean;
 }
 
@@ -80,8 +80,8 @@ function warnUncertainRoutes(routes: readonly EndpointRoute[], words: string): r
 }
 
 /**
- * Finds the unread configurations that could still show an endpoint to be a virtual IP. The holder announces a virtual
- * IP as its own address, so only an address that the user gave for a node is certainly not virtual.
+ * Finds the unread configurations that could still reveal an endpoint as a virtual IP. A node announces a virtual IP
+ * that it holds as its own, so only an address that the user gave for a node is certainly not virtual.
  */
 function findMissingVirtualIpReads(
   routes: readonly EndpointRoute[],
@@ -114,7 +114,7 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
   const virtual = routes.filter(({ kind }) => kind === 'virtual');
   const vips = getVirtualIps(input.survey);
   const isHeld = ({ role, endpoint }: EndpointRoute) => role !== 'worker' && vips.has(toCanonicalHost(endpoint ?? ''));
-  // A plan only waits for what could block it.
+  // These reads are skipped if the policy tolerates the result, as a plan only waits for what could block it.
   const { reading, unread } = findMissingVirtualIpReads(policy.needsOtherEndpoint ? routes : [], controlPlanes, input);
   const lost = routes.filter(({ kind }) => kind === 'none' || kind === 'the node itself');
   const blocking = lost.filter(({ kind }) => kind === 'none' || policy.needsOtherEndpoint);

@@ -16,7 +16,7 @@ interface EtcdProblem {
   readonly kind: keyof NodeDownPolicy['etcd'];
   readonly reason: string;
   readonly remedy: string | null;
-  /** It is missing if the state of etcd is unknown. */
+  /** The affected member. This is missing if the state of etcd is unknown. */
   readonly member?: { readonly id: string; readonly address: string | null };
 }
 
@@ -73,7 +73,7 @@ function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: NodeD
   return `add a third control plane${alternative ? ` first${alternative}` : ', or remove one of the two'}`;
 }
 
-/** The last control plane has no quorum to keep. Returns null for any other node, and if it is the only member. */
+/** Handles the last control plane, which has no quorum to keep. Returns null for other nodes or a sole member. */
 function checkLastMember(etcd: EtcdSummary, { address, name, loss, isLast, losesMember }: DownNode): Finding | null {
   if (!isLast) return null;
   if (loss.leaves && loss.role !== 'worker') {
@@ -90,7 +90,7 @@ function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: NodeDownPolic
   const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   const isMember = loss.role !== 'worker';
   if (unknown !== null) {
-    // The check of the members already asks for an override.
+    // Only warn here, because `checkEtcdMembers` already asks for an override.
     return policy.etcd.unknown === 'override'
       ? makeFinding('warning', 'unknown whether etcd keeps quorum', null, { address })
       : makeFinding('blocked', unknown, explainUnknownEtcdState(etcd)?.hint ?? null);
@@ -110,8 +110,7 @@ function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: NodeDownPolic
 
 /**
  * Checks that the other members keep quorum while each node is down.
- *
- * @param warn - says what the task makes of a warning, e.g. that the node has the only member
+ * @param warn - turns a warning, e.g. that the node has the only member, into the task's findings
  */
 export function checkQuorum<N extends DownNode>(
   etcd: EtcdSummary,
@@ -125,7 +124,7 @@ export function checkQuorum<N extends DownNode>(
     const warnings = risk ? [] : findEtcdBlockers(etcd, node.loss).warnings.flatMap((one) => warn(node, one));
     return (risk ? [risk] : warnings).map((found) => ({ node, found }));
   });
-  // What blocks one worker blocks all, so it is said once, unless each needs its own override.
+  // A reason shared by several nodes is reported once, unless each node needs its own override.
   const groups = Map.groupBy(all, ({ found }) => (found.canOverride ? found : found.reason));
   const findings = [...groups.values()].flatMap((same) =>
     createGroupFinding(

@@ -18,7 +18,7 @@ export type NodeOutcome = Finding | 'reading' | 'overdue' | null;
 
 interface CheckedNode {
   readonly record: NodeRecord;
-  /** An upgrade also checks the nodes that stay up. Other plans have no parts, because they only check those that go down. */
+  /** The node's part in an upgrade, which also checks nodes that stay up. Other plans leave this unset. */
   readonly part?: NodeParticipation;
 }
 
@@ -37,7 +37,7 @@ function checkNodeResponds({ record, part }: CheckedNode, now: number): NodeOutc
   if (!isUnresponsive(record)) return 'reading';
   const since = contact.since === null ? '' : ` for ${formatTimeSince(contact.since, now)}`;
   const why = contact.error ? `: ${contact.error.message}` : '';
-  // A silent worker does not affect quorum. A node that goes down must take the command.
+  // A silent worker may be overridden, as it does not affect quorum, unless it has to receive a command.
   const isWorker = getNodeRole(record) === 'worker';
   const canOverride = isWorker && part !== undefined && part !== 'upgrade';
   if (contact.isPending && !canOverride) return 'overdue';
@@ -126,7 +126,7 @@ export function checkNodes(
     findings: [
       ...checkDuplicateMachines(input.nodes.filter(({ facts }) => identities.has(getLastValue(facts.identity)))),
       ...results.flatMap(({ outcome }) => (outcome === null || typeof outcome === 'string' ? [] : [outcome])),
-      // Nodes whose requests are only pending block too, but nothing is known to be wrong with them.
+      // A node with an overdue response also blocks, although nothing is known to be wrong with it.
       ...createGroupFinding(
         results.filter(({ outcome }) => outcome === 'overdue'),
         (names) =>
@@ -137,7 +137,10 @@ export function checkNodes(
   };
 }
 
-/** A machine that is changing its stage blocks. One that never gets beyond `booting` only warns, because the task may be the cure. */
+/**
+ * Blocks while a machine is between stages. A machine stuck in `booting` only gets a warning, because the task may be
+ * the fix.
+ */
 export function checkStage(record: NodeRecord, now: number, policy: NodeDownPolicy): readonly Finding[] {
   const { address, facts } = record;
   const name = nodeName(record);

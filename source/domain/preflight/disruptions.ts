@@ -82,9 +82,9 @@ export function isEvictedByDrain({
 }
 
 /**
- * Follows the API server's rules (pkg/registry/core/pod/storage/eviction.go): pending and terminating pods are not
- * protected, two budgets for one pod always block, and an unhealthy pod may be evicted if its budget allows that or is
- * met without it.
+ * Follows the API server's rules (pkg/registry/core/pod/storage/eviction.go). Pending and terminating pods are not
+ * protected. Two budgets for one pod always block. An unhealthy pod may be evicted if its budget allows that, or if
+ * enough other pods are healthy.
  */
 function findBlockingBudgets(pod: Pod, budgets: readonly DisruptionBudget[]): readonly DisruptionBudget[] {
   if (pod.phase === 'Pending' || pod.isTerminating) return [];

@@ -1,7 +1,7 @@
 import { formatNameList } from '../count-text.ts';
 import type { KubernetesReport } from './survey.ts';
 
-/** A run waits this long for running backups, and as long again for volumes to detach. */
+/** A run waits up to this long for running backups, and then up to this long for volumes to detach. */
 export const volumeWaitMinutes = 2;
 
 /** An operator delays this pod's eviction until it has lifted a budget or migrated a virtual machine. */

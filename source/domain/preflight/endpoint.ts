@@ -93,7 +93,7 @@ function classifyEndpoint(endpoint: string, address: string, input: PlanInput): 
   if (owner) return canForwardCalls(owner, isInUse) ? 'another node' : 'none';
   if (listed.has(host)) return isInUse ? 'another node' : 'none';
   if (!isIpAddress(host)) return host === 'localhost' ? 'tunnel' : 'host name';
-  // The address belongs to no node. Given empty node lists, this call only tests whether it is non-local.
+  // The address belongs to no node. With empty node lists, this call only rules out a loopback address.
   return isNonNodeEndpoint(endpoint, [], []) ? 'virtual' : 'tunnel';
 }
 

@@ -83,7 +83,7 @@ function isQuorumAlreadyLost(members: readonly EtcdMemberCondition[], { down }: 
   return !computeQuorum(voters.length, voters.filter(({ id }) => !down.includes(id)).length).held;
 }
 
-/** A worker has no vote. But if etcd has already lost quorum, its pods cannot start elsewhere. */
+/** A worker has no vote, but is still blocked if etcd has lost quorum, as its pods could not start elsewhere. */
 function findWorkerEtcdBlockers(members: readonly EtcdMemberCondition[], { name, down }: EtcdNodeOutage): EtcdBlockers {
   const voters = members.filter(({ learner }) => !learner);
   const healthy = voters.filter((member) => member.healthy && !down.includes(member.id)).length;

@@ -14,7 +14,7 @@ export function getKubernetesNodeFact({ nodes }: PlanInput, address: string): Lo
   return node ? markStaleIfSilent(node, node.facts.kubernetes) : loadingState;
 }
 
-/** Falls back to the node's own name. */
+/** Falls back to the node's display name if its Kubernetes name is unknown. */
 export function getKubernetesNodeName(
   input: PlanInput,
   node: { readonly address: string; readonly name: string },

@@ -43,8 +43,8 @@ export function findRollbackTarget(
 }
 
 /**
- * Reports a node whose next boot would start another version. An upgrade keeps the default installation and deletes the
- * other, which in this case is the running one.
+ * Reports a node whose next boot would start another version. That matters for an upgrade, which keeps the default
+ * installation and so would delete the running one.
  */
 export function checkNextBoot(
   input: PlanInput,

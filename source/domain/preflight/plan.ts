@@ -197,7 +197,7 @@ export interface Check {
   readonly summary: string;
   /** While the status is `reading`, this names what is being read, e.g. "the version of intel". */
   readonly awaits?: string;
-  /** The run handles these matters itself. They are not warnings, but the JSON lists them among the findings. */
+  /** Notes on things that the run handles itself. They are not warnings, but the JSON lists them as findings. */
   readonly notes?: readonly Finding[];
   readonly findings: readonly Finding[];
 }

@@ -105,8 +105,9 @@ function isCordoned(input: PlanInput, node: NodeRecord): boolean {
 }
 
 /**
- * Returns null to skip the drain: nothing could uncordon a sole control plane, a drain would remove an administrator's
- * cordon, and without the Kubernetes API or a kubelet it fails after the installation (docs/dev/talos.md, "Upgrades").
+ * Returns null to skip the drain in three cases: nothing could uncordon a sole control plane; a drain would lift an
+ * administrator's cordon; or the Kubernetes API or kubelet is down, so the drain would fail after the installation
+ * (docs/dev/talos.md, "Upgrades").
  */
 function chooseDrainOptions(input: PlanInput, node: NodeRecord): { readonly timeoutSeconds: number } | null {
   const isOnlyControlPlane = isControlPlane(node) && input.nodes.filter(isControlPlane).length === 1;
@@ -165,15 +166,15 @@ export function planSnapshotCommand(input: PlanInput, name: string): PlannedComm
 const isCommand = (command: PlannedCommand | null): command is PlannedCommand => command !== null;
 
 /**
- * The gate's exit code says whether the next node may go down. `talosctl health` never passes while a node is cordoned
- * (docs/dev/talos.md, "Health"), so in that case only the etcd members are checked.
+ * Builds the command whose exit code says whether the next node may go down. `talosctl health` never passes while a
+ * node is cordoned (docs/dev/talos.md, "Health"), so in that case only the etcd members are checked.
  */
 function buildHealthGateArgs(input: PlanInput): readonly string[] {
   const isAnyCordoned = input.nodes.some((node) => isCordoned(input, node));
   return isAnyCordoned ? ['etcd', 'status'] : ['health', '--wait-timeout', '10m'];
 }
 
-/** A gate is needed between two nodes because talosctl waits for the machine but not for etcd. */
+/** A health check is needed between two nodes, because talosctl waits for the machine but not for etcd. */
 function planHealthGateStep(input: PlanInput, next: NodePlan, last: NodePlan, gate: readonly string[]): PlannedStep {
   const controlPlanes = input.nodes.filter(isControlPlane);
   const stays = controlPlanes.find(({ address, contact }) => address !== next.address && contact.state === 'answering');

@@ -5,11 +5,11 @@ import type { Finding } from './survey.ts';
 /** `override` blocks each node that the problem puts at risk, until the user types its name. */
 type EtcdEffect = 'block' | 'block control planes' | 'override' | 'warn';
 
-/** All plans that take a node down have the same rules for nodes, endpoints, etcd and quorum. They differ only in this. */
+/** All plans that take a node down share the rules for nodes, endpoints, etcd and quorum. This sets how strict they are. */
 export interface NodeDownPolicy {
   /** The node must be running, with a known role and etcd member, and etcd must have quorum now. */
   readonly needsWorkingNode: boolean;
-  /** An endpoint that goes down with the node blocks, unless there is no other control plane. */
+  /** If true, an endpoint that goes down with the node blocks the plan, unless there is no other control plane. */
   readonly needsOtherEndpoint: boolean;
   readonly canOverrideQuorum: boolean;
   readonly etcd: Readonly<Record<'unknown' | 'etcd-member' | 'etcd-join' | 'etcd-alarm', EtcdEffect>>;
@@ -38,13 +38,13 @@ export const repairPolicy: NodeDownPolicy = {
 
 export interface DownNode extends NodeLabel {
   readonly loss: EtcdNodeOutage;
-  /** All other control planes are shut down or wiped before it. */
+  /** True if all other control planes are shut down or wiped before this node. */
   readonly isLast?: boolean;
-  /** Its etcd member stays down, or is wiped. */
+  /** True if the node's etcd member stays down or is wiped. */
   readonly losesMember?: boolean;
 }
 
-/** What a rule has found, and what it still reads. */
+/** The findings of a rule, and a description of the data that it is still waiting for. */
 export interface RuleResult {
   readonly findings: readonly Finding[];
   readonly reading: string | null;

@@ -48,8 +48,8 @@ export function checkKnownProblems(
         : makeFinding('warning', reason, next, about),
     ];
   }
-  // For a node that is not running, only the first problem is shown, as the rest follow from its stage. Upgrades check
-  // this separately.
+  // For a node that is not running, only the first problem is shown, as the rest follow from its stage. Upgrade plans
+  // skip this, because they have their own check for stages.
   const notRunning = (canBlock ? [] : nodes)
     .filter((node) => !isUnresponsive(node) && !isNodeRunning(node))
     .flatMap((node) =>

@@ -3,7 +3,7 @@ import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import type { DataCopy, StorageState } from '../storage/types.ts';
 import type { KubernetesReport } from './survey.ts';
 
-/** This rates the data on a lost node. `with the others` means that its other good replicas are lost first. */
+/** The risk to data on a lost node. `with the others` means that its other good replicas are on nodes lost earlier. */
 type ReplicaRisk = 'last' | 'with the others' | 'unknown' | 'safe';
 
 /** Groups the names of a node's data by risk. `node` and the `earlier` lost nodes are Kubernetes names. */

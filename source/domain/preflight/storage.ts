@@ -33,7 +33,7 @@ type StorageConcern = Pick<DataDamage, 'key' | 'subject' | 'message' | 'remedy'>
 
 const getConcernKind = ({ key }: StorageConcern): string => key.split('/', 2).join('/');
 
-/** A group's key changes with its members, so that an override does not cover a new member. */
+/** A group's key depends on its members, so that an earlier override does not cover a new member. */
 function groupSimilarConcerns(concerns: readonly StorageConcern[]): readonly StorageConcern[] {
   return [...Map.groupBy(concerns, getConcernKind)].flatMap(([kind, same]) => {
     const [first, ...others] = same;
@@ -60,7 +60,7 @@ function concernsToFindings<T extends StorageConcern>(
   ];
 }
 
-/** The first node's name overrides the finding, but the finding is not about that node. */
+/** Marks a finding as cluster-wide, although the user overrides it by typing the first node's name. */
 const markClusterWide = (item: Finding): Finding => ({ ...item, concerns: [] });
 
 function checkStorageState(state: StorageState, outages: readonly NodeOutage[], first: NodeOutage, mayBlock: boolean) {

@@ -135,7 +135,7 @@ export interface VirtualMachine {
   readonly node: string;
   /** These pods run the machine. Each is given as NAMESPACE/NAME. */
   readonly pods: readonly string[];
-  /** The drain is blocked by `refuses` (it must migrate but cannot) and `no target` (no other node is schedulable). */
+  /** `refuses` (it must migrate but cannot) and `no target` (no other node is schedulable) both block the drain. */
   readonly onEviction: 'moves' | 'stops' | 'refuses' | 'no target';
 }
 
@@ -230,11 +230,11 @@ export interface Finding {
   readonly reason: string;
   /** This is null if waiting is the best option. */
   readonly remedy: string | null;
-  /** If `remedy` also offers an override, this is the fix alone. A run shows it because it allows no overrides. */
+  /** The remedy without its offer to override. It is shown during a run, where overrides are not possible. */
   readonly fix?: string;
   /** This is the affected node, or null if the finding concerns several nodes or the cluster. */
   readonly address: string | null;
-  /** This lists every affected address. It is empty for a cluster finding, even if a node's name overrides it. */
+  /** Every affected address. This is empty for a cluster-wide finding, even if typing a node's name overrides it. */
   readonly concerns: readonly string[];
   /** If true, typing the node's name overrides the finding. */
   readonly canOverride: boolean;

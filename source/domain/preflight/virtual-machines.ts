@@ -84,7 +84,7 @@ function buildMigrationFinding(machine: VirtualMachine, address: string, mayBloc
 
 /**
  * Reports the virtual machines on a node that will not migrate.
- * @param mayBlock - false if a failed drain would leave nothing half done
+ * @param mayBlock - false to only warn, for tasks in which a failed drain leaves nothing half done
  */
 export function checkVirtualMachines(
   { virtualMachines = [] }: KubernetesReport,

@@ -29,7 +29,7 @@ export function listUnjoinedControlPlanes(
   return groupControlPlanes(nodes).responding.filter((node) => !isVoter(node) || getEtcdLeaderId(node) !== leader);
 }
 
-/** A kubelet started before the restore knows newer revisions than now exist, so it misses changes. */
+/** Lists workers whose kubelet has failed or predates the restore. An old kubelet misses changes to the restored data. */
 const listStaleKubeletNodes = (nodes: readonly NodeRecord[], restoredAt: number): readonly NodeRecord[] =>
   nodes.filter((node) => {
     const kubelet = getLastValue(node.facts.services)?.find(({ id }) => id === 'kubelet');
@@ -42,7 +42,7 @@ const listStaleKubeletNodes = (nodes: readonly NodeRecord[], restoredAt: number)
 function findJoinProblem(node: NodeRecord, waitedMs: number): JoinProblem | null {
   const service = getEtcdService(node);
   if (service && hasGivenUpJoining(service)) return 'gave up';
-  // A voter follows another leader, or none, only for a moment during an election.
+  // A voter that follows another leader, or none, for longer than an election takes must have old data.
   if (isVoter(node)) return waitedMs < restoreTimeoutsMs.broken ? null : 'old data';
   return waitedMs < restoreTimeoutsMs.join ? null : 'late';
 }

@@ -6,7 +6,7 @@ import { compareMinors, getMinorVersion } from '../minor-versions.ts';
 import type { NodeRecord, TalosService } from '../node.ts';
 import { type ControlPlaneDetails, type RestoreObservation, restoreTimeoutsMs } from './restore-state.ts';
 
-/** This applies only to control planes that respond. */
+/** The state of etcd on a control plane that responds. */
 export type ControlPlaneEtcdState =
   /** The machine is shutting down. */
   | 'leaving'
@@ -52,9 +52,9 @@ export function hasEtcdImage(images: readonly string[], expected: string | null)
 }
 
 /**
- * Talos logs this line every 30 s while etcd has its image but no data (`buildInitialCluster` in
- * system/services/etcd.go). After a later state change (system/service_runner.go) it proves nothing, as etcd may have
- * joined since.
+ * Talos logs the "waiting to join" line every 30 s while etcd has its image but no data (`buildInitialCluster` in
+ * system/services/etcd.go). The line proves nothing after a later state change (system/service_runner.go), as etcd may
+ * have joined since.
  */
 export function isEtcdEmptyInLog(kernelLog: readonly string[]): boolean {
   const waits = kernelLog.findLastIndex((line) => line.includes('etcd is waiting to join the cluster'));
@@ -68,7 +68,10 @@ function classifyEtcdFailure(service: TalosService): ControlPlaneEtcdState {
   return service.message.includes('error recovering from the snapshot') ? 'restore failed' : 'crashes';
 }
 
-/** An etcd with data is also briefly in the state `Preparing`. The wipe step waits this long itself. */
+/**
+ * An etcd with data is also briefly `Preparing`, so the state means "empty" only after this time. The wipe step waits
+ * this long itself.
+ */
 const preparingGraceMs = 10_000;
 
 export function getNodeEtcdState(observation: RestoreObservation, node: NodeRecord): ControlPlaneEtcdState {

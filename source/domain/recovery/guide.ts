@@ -64,7 +64,7 @@ export interface RecoveryUi {
   chooseData(): Promise<'mine' | 'newest'>;
 }
 
-/** What the talosconfig and the context must allow. */
+/** Maps each task to the command that the talosconfig's role and the context must allow. */
 export const guardedCommandByTask = {
   backup: 'etcd snapshot',
   restore: 'bootstrap',

@@ -65,7 +65,7 @@ function isEtcdCorrupt({ nodes }: RestoreObservation, { accepted }: RestoreProgr
   return corruption === 'all' || corruption === 'unnamed' || (corruption === 'some' && accepted.includes('corrupt'));
 }
 
-/** Nothing is decided while a machine restarts, except that a corrupt etcd must first lose its leader. */
+/** Waits for restarting machines, unless a corrupt etcd still has a leader, which a wiped machine would rejoin. */
 function waitForRestarts({ observation, away, where, hasLeader, withData }: RestoreContext): RestoreStep | null {
   const leaving = where('leaving');
   const hanging = leaving.filter(
@@ -78,7 +78,7 @@ function waitForRestarts({ observation, away, where, hasLeader, withData }: Rest
   );
 }
 
-/** A silent control plane may save etcd if it returns. Once given up, it must never return with its old data. */
+/** Asks the user to give up a silent control plane. It could save etcd now, but must not return with old data later. */
 function handleSilentNodes({ observation, away, responding }: RestoreContext): RestoreStep | null {
   if (responding.length === 0) return { kind: 'unreachable' };
   const plane = away.find((node) => !isRestartingAfterWipe(observation, node));
@@ -156,8 +156,8 @@ function waitForEtcdStatus({ observation, memory, where, withData, hasLeader }: 
 }
 
 /**
- * A leaderless member proves that others are missing. Discovery forgets a machine after 30 minutes, so the known
- * control planes explain this only if most of them are down and they look like a whole cluster.
+ * A leaderless member proves that other members are missing, and discovery forgets a machine after 30 minutes. The
+ * known control planes account for them only if most are down and their number fits a whole cluster.
  */
 function canHaveUnknownMembers({ observation, where, hasLeader }: RestoreContext): boolean {
   const { responding, silent } = groupControlPlanes(observation.nodes);

@@ -60,7 +60,7 @@ export type ReplacementStep =
   /** Nothing is left of the machine, so its successor can join. */
   | { readonly kind: 'join' };
 
-/** Kubernetes takes up to 50 s (node-monitor-grace-period), and longer if the dead machine led its controllers. */
+/** Kubernetes needs up to 50 s to notice a dead node (node-monitor-grace-period), or more if it led the controllers. */
 const notReadyTimeoutMs = 120_000;
 
 type BlockedStep = Extract<ReplacementStep, { readonly kind: 'blocked' }>;
@@ -86,7 +86,7 @@ const findOwnNodeObjects = ({ node, nodes, member, objects }: ReplacementObserva
 const getRemovalKey = (request: RemovalRequest): string =>
   request.kind === 'remove member' ? `member ${request.memberId}` : `node ${request.name}`;
 
-/** The dead member goes first, as it counts against quorum. Then go the Node objects, which keep volumes attached. */
+/** The dead member is removed first, as it counts against quorum. Its Node objects follow, as they hold volumes. */
 export function listPendingRemovals(
   observation: ReplacementObservation,
   { removed }: ReplacementHistory,

@@ -20,7 +20,7 @@ export function buildRestoreHistory(
   const changes = mapChangesToNodes(history, nodes);
   const wipes = changes.flatMap((one) => (one.kind === 'reset' && one.wipesEtcd && one.end !== 'failed' ? [one] : []));
   const order = changes.findLast(({ kind }) => kind === 'restore');
-  // Only a wipe of the same node cancels the restore. Other nodes may be wiped later in order to join it.
+  // Only a wipe of the restored node cancels the restore. Other nodes may be wiped later so that they can join.
   const isCurrent = order?.node && order.at > (wipes.findLast(({ node }) => node === order.node)?.at ?? 0);
   return {
     restore:

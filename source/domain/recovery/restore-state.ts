@@ -56,7 +56,7 @@ export interface RestoreAnswers {
   /** These are the addresses of the control planes that are permanently lost. */
   readonly lost: readonly string[];
   readonly accepted: readonly RestoreRisk[];
-  /** `takesSaved` picks the saved data of this revision over the user's snapshot. This is null until asked. */
+  /** The user's choice of data, or null until asked. `takesSaved` prefers the data saved at `revision` to the snapshot. */
   readonly choice: { readonly revision: number; readonly takesSaved: boolean } | null;
 }
 
@@ -88,7 +88,7 @@ export const createRestoreProgress = (answers: RestoreAnswers = emptyRestoreAnsw
   unchanged: null,
 });
 
-/** `leader` waits for the restored etcd to elect one. `order` waits for etcd to start after the restore command. */
+/** `leader` waits for the restored etcd to elect a leader. `order` waits for etcd to start after the restore command. */
 export type RestoreWaitReason = 'restart' | 'start' | 'clock' | 'image' | 'status' | 'order' | 'leader' | 'join';
 
 /** `unread` means that a value needed for a check could not be read. */

@@ -181,7 +181,7 @@ export function joinAdviceLines(
   }
 }
 
-/** Confirming restarts one by one is quick up to this many. Above it, other tools are suggested. */
+/** With more kubelets than this, confirming each restart is tedious, so other tools are suggested. */
 const maxManualKubeletRestarts = 10;
 
 export const kubeletRestartLines = ({ left }: RestoreStepOfKind<'restart kubelet'>): readonly string[] => [

@@ -52,7 +52,7 @@ export interface RecoverySession {
   /** This text describes what is in progress. */
   readonly words: string;
   readonly notes: readonly RecoveryNote[];
-  /** This many notes came before the last answer. */
+  /** The number of notes that had been shown when the user last answered a question. */
   readonly answered: number;
   readonly question: RecoveryQuestion | null;
   /** This holds the confirmed change until its result is known. */

@@ -100,8 +100,8 @@ export function findNewerBackup(all: readonly BackupFile[], chosen: number | nul
 }
 
 /**
- * Lists the pre-wipe snapshots that can be deleted once a restore has finished. Those within a day of the last one
- * stay, as does any with a higher revision, because the restore took longer or etcd went back and lacks its data.
+ * Lists the pre-wipe snapshots that can be deleted once a restore has finished. Those within a day of the last one are
+ * kept. So is an older one with a higher revision, because it may hold data that the restored etcd lacks.
  */
 export function listSupersededSaves(all: readonly BackupFile[], now: number): readonly string[] {
   const saves = all.filter(

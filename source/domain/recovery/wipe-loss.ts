@@ -39,7 +39,7 @@ function imagePullWarnings(observation: RestoreObservation, planes: readonly Nod
   ];
 }
 
-/** A wipe reboots the machine, and leaves the configuration on its disk. */
+/** A wipe reboots the machine with the configuration on its disk, so a staged or trial configuration matters. */
 function pendingConfigWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
   return planes
     .flatMap((node) =>

@@ -12,7 +12,7 @@ export interface FetchedReleases {
   readonly latest: readonly string[];
 }
 
-/** The number of digits is limited because longer numbers cannot be compared. */
+/** The number of digits is limited, because very large version numbers cannot be compared. */
 const stableVersionPattern = /^v[1-9]\d{0,2}(?:\.(?:0|[1-9]\d{0,3})){2}$/;
 
 /** The input is untrusted. Anything other than a list of versions gives an empty result. */
@@ -28,8 +28,8 @@ export function listLatestPatches(list: unknown): readonly string[] {
 }
 
 /**
- * Returns null if the Image Factory's response is not a list of withdrawn versions. An older factory ignores the query
- * and lists its good versions again.
+ * Returns null if the Image Factory's response is not a list of withdrawn versions. That happens with older factories,
+ * which ignore the query and return the normal version list.
  */
 export function parseWithdrawnVersions(response: unknown, offered: readonly string[]): readonly string[] | null {
   // Go writes an empty list as null.
@@ -39,7 +39,7 @@ export function parseWithdrawnVersions(response: unknown, offered: readonly stri
   return versions.length > 1000 || versions.some((version) => good.has(version)) ? null : versions;
 }
 
-/** Accepts only known minors and those that follow without a gap, so a "v9.9.9" cannot outdate every cluster. */
+/** Accepts only known minors and those that directly follow, so that a bogus "v9.9.9" makes no cluster look old. */
 function filterPlausiblePatches(known: readonly { readonly minor: string }[], fetched: readonly string[]) {
   const minors = new Set(known.map(({ minor }) => minor));
   return listLatestPatches(fetched).flatMap((latest) => {

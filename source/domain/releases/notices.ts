@@ -35,7 +35,7 @@ export const shouldShowNotice = ({ notices }: ReleaseNotice): boolean => notices
 export function releaseBadgeVariants({ notices, version, patches, latest, newest }: ReleaseNotice): readonly string[] {
   const [fact] = notices;
   if (fact === undefined) return [];
-  // No patch makes an unsupported minor supported again.
+  // An unsupported minor is pointed to the newest release, because no patch would make it supported again.
   const target = patches > 0 && fact !== 'unsupported' ? latest : newest;
   if (target === null || target === version) return [fact];
   const arrows = [`↑ ${target}`, `↑ ${target.slice(1)}`, '↑'];

@@ -29,7 +29,7 @@ export interface VersionLag {
 /** A kubelet's image tag may have a variant suffix after the version. */
 const stripTagVariant = (tag: string | null): string => tag?.replace(/-(?:fat|slim)$/, '') ?? '';
 
-/** A list has a date but no time, so in effect this is one to two days. */
+/** A list is dated by day only, so in effect it stays fresh for one to two days. */
 const maxFreshListAgeMs = 2 * 86_400_000;
 
 function getListMetadata({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now: number) {

@@ -117,7 +117,7 @@ export function getConfirmationWord(
 /** Asks the user to confirm the step, unless the check found a blocker. */
 export function handleChecked(state: RunState, { blocked, found }: RunEventOfType<'checked'>): RunTransition {
   const turn = getCurrentStep(state);
-  // The trial continues and ends by itself, so the node is checked again until then.
+  // A blocked `keep` does not halt the run. The trial ends by itself, and the node is watched until then.
   if (state.action === 'keep' && blocked.length > 0) return resumeWatchingNode(state, blocked);
   if (!turn || blocked.length > 0) return haltRun(state, blocked);
   const { node } = turn;
@@ -183,8 +183,8 @@ const canReuseConfirmation = ({ plan, nodes, at }: RunState): boolean =>
   isCoveredByPreviousStep(plan, at) && nodes[at - 1]?.state === 'done';
 
 /**
- * Confirms a Kubernetes upgrade step automatically unless it has new warnings. A healthy trial is kept, and a control
- * plane component (or, optionally, the workers' kubelet) is confirmed only on its first node.
+ * Confirms a Kubernetes upgrade step automatically unless it has new warnings. A healthy trial is kept without asking.
+ * For a control plane component (optionally also the workers' kubelet), the user confirms only the first node.
  * @param isUserPresent - whether the user has confirmed anything since this program started
  */
 export function getAutoConfirmation(state: RunState, isUserPresent: boolean): RunEventOfType<'confirmed'> | null {
@@ -199,7 +199,7 @@ export function getAutoConfirmation(state: RunState, isUserPresent: boolean): Ru
   return { type: 'confirmed', ticket, address: turn.node.address, typed: getConfirmationWord(turn.node, plan) };
 }
 
-/** From here on, the step may have been started. A run that finds this in its journal must not start it again. */
+/** After the confirmation the step may be running, so a run resumed from the journal must not start it again. */
 export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'confirmed'>): RunTransition {
   const turn = getCurrentStep(state);
   if (!turn || !state.asked || typed === '' || typed !== getConfirmationWord(turn.node, state.plan))

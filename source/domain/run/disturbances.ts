@@ -83,7 +83,7 @@ export function listDisturbances(
   return [...etcdReasons, ...nodes];
 }
 
-/** This applies only between nodes. With one member lost, starting the next node would break quorum. */
+/** Reports lost members only while no node is in progress, because starting the next one could then break quorum. */
 function describeLostMembers(
   baseline: ClusterObservation,
   now: ClusterObservation,

@@ -9,8 +9,8 @@ import type { PendingConfirmation, RunAction, RunState, StepAttempt } from './ty
 type StepCommand = Pick<StepAttempt, 'action' | 'command'>;
 
 /**
- * Whether the node drains itself for this command. Talos skips pods without a controller and goes down even if a pod
- * cannot be evicted (pkg/kubernetes/kubernetes.go). The earlier drain by talos-tui skips the same pods.
+ * Whether the node drains itself for this command. Talos skips pods without a controller, and goes down even if a pod
+ * cannot be evicted (pkg/kubernetes/kubernetes.go). If talos-tui drains first, it skips the same pods.
  */
 export function isDrainedByTalos({ action, command }: StepCommand): boolean {
   const { generation, isDrained } = getCommandTraits(action, command.command);
@@ -25,11 +25,11 @@ function isWorthDraining({ plan, at }: RunState, step: StepCommand, { nodes }: K
   const task = getTaskAt(plan, at);
   if (step.action === 'apply') return shouldDrainForStep(getKubeUpgrade(task));
   if (!isDrainedByTalos(step)) return getCommandTraits(step.action, step.command.command).isDrained;
-  // If no node remains, no volume moves, and a budget would only delay the end.
+  // If no node stays up, volumes have nowhere to move, and disruption budgets would only cause a delay.
   return nodes.length > (isDownAfterTask(task) ? plan.nodes.length : 1);
 }
 
-/** Only a drain by talos-tui can stop at a disruption budget. It needs a ready kubelet, or no pod would leave. */
+/** Only a drain by talos-tui honours disruption budgets. It needs a ready kubelet, or no pod could be evicted. */
 function describeBudgetWait(step: StepCommand, report: KubernetesReport, node: string | null): readonly string[] {
   const own = report.nodes.find(({ name }) => name === node);
   const isGuarded = own?.ready === true && (report.evictable[own.name] ?? 0) > 0 && isDrainedByTalos(step);

@@ -12,8 +12,8 @@ import { getTaskAt } from './transitions.ts';
 import type { RunPlanNode, RunState, RunTask } from './types.ts';
 
 /**
- * This says when talosctl can be stopped so that the node stays up. `later` means after the installer, during the
- * drain. `no` means that the node continues without talosctl or has already been told to reboot.
+ * When talosctl can be stopped without the node going down. `later` means after the installer, during the drain. `no`
+ * means that the node continues without talosctl or has already been told to reboot.
  */
 type StopOpportunity = 'now' | 'later' | 'no';
 
@@ -55,7 +55,7 @@ export function listNodesTakenDown({ plan, nodes, at }: RunState, etcd: EtcdSumm
   return gone.filter((one, index) => gone.findIndex(({ address }) => address === one.address) === index);
 }
 
-/** Overriding one unhealthy member is no reason to skip reading the others. */
+/** Matches only the override of an unknown etcd state. After overriding one member, the others are still read. */
 const isEtcdUnknownOverride = ({ check, key = etcdUnknownFindingKey }: PowerOverride): boolean =>
   check === 'etcd' && key === etcdUnknownFindingKey;
 

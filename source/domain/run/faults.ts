@@ -27,8 +27,8 @@ const lastBootMessage = (diagnosed: DiagnosedNode) =>
   parseKernelMessages(kernelLogOf(diagnosed)).findLast(({ isDuringBoot }) => isDuringBoot);
 
 /**
- * Whether the kernel may have logged this once at every boot. A failing disk or link keeps logging, so even a wrapped log
- * would have shown it, and an oops is too grave to pass.
+ * Whether this may be an error that the kernel logs once at every boot. Disk and link errors never qualify, since they
+ * repeat and so would have shown even in a wrapped log. An oops is too serious to excuse.
  */
 function isBootError({ name, since, cannotBeMuted }: DoctorFinding, diagnosed: DiagnosedNode): boolean {
   const bootEnd = toLocalClock(diagnosed.node, lastBootMessage(diagnosed)?.at);
@@ -50,7 +50,7 @@ export function recordExistingFaults(diagnosed: DiagnosedNode): FaultBaseline {
 }
 
 /**
- * A rebooted machine with steady workloads is still not done if it has a fault that it did not have before.
+ * Reports the faults that a machine has after its reboot but did not have before. They keep it from being done.
  * @param isLate - true once the time allowed for a volume or link to come up has passed
  */
 export function assessNewFaults(existing: FaultBaseline, diagnosed: DiagnosedNode, isLate: boolean): WorkloadReport {

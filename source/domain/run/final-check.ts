@@ -87,8 +87,8 @@ const problemTimeoutsMs = {
   /** This applies if a node, etcd, an API server or a pod has failed, or data cannot be read. */
   failure: 30_000,
   /**
-   * This counts from the last progress. Ceph refreshes its status once a minute, and Longhorn pauses before it reuses a
-   * replica.
+   * This timeout restarts on any progress. It is long because Ceph refreshes its status only once a minute, and
+   * Longhorn pauses before it reuses a replica.
    */
   recovery: 180_000,
 };

@@ -58,7 +58,7 @@ export function isLeftCordoned(before: NodeBeforeStep | null, now: RunNodeObserv
   return before?.cordoned === false && now?.cordoned === true;
 }
 
-/** A broken workload of each kind keeps this Talos readiness condition unmet (machine_status.go in Talos). */
+/** Maps each kind of workload to the Talos readiness condition that stays unmet if it breaks (machine_status.go). */
 const talosConditionByWorkload: Partial<Record<WorkloadKind, string>> = {
   service: 'services',
   'static pod': 'staticPods',

@@ -52,7 +52,7 @@ export const getStepLabel = (task: RunTask, plan: Pick<RunPlan, 'step' | 'task'>
     ? kubernetesPartLabels[task.upgrade.part]
     : getActionNoun(task.kind, plan);
 
-/** Only an upgrade names just the cluster as its target, because "Reset homelab" would suggest all of its nodes. */
+/** Only an upgrade is titled with just the cluster's name. "Reset homelab" would suggest that all nodes are reset. */
 function getRunSubject({ task, step, clusterName, nodes }: RunTitleInput) {
   const noun = getActionNoun(task.kind, { task, step });
   if (task.kind === 'upgrade') return { noun, target: clusterName };

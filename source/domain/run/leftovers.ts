@@ -74,7 +74,7 @@ function describePendingChanges({ name, address }: RunPlanNode, { condition, see
   }
 }
 
-/** Describes what the step at index `at` left behind, apart from a running talosctl and what later steps undid. */
+/** Describes what the step at index `at` left behind. Omits the current talosctl and anything that later steps undid. */
 export function describeStepLeftovers(state: RunState, at: number): readonly string[] {
   const { plan, nodes } = state;
   const [node, own] = [plan.nodes[at], nodes[at]];
@@ -83,7 +83,7 @@ export function describeStepLeftovers(state: RunState, at: number): readonly str
   const later = nodes.filter((_, index) => index > at && plan.nodes[index]?.address === address);
   const isBooted = later.some(({ before, seen }) => before && seen && hasRebooted(before, seen) === true);
   const isCordonKnown = later.some(({ seen }) => typeof seen?.cordoned === 'boolean');
-  // The node was cordoned before its own step, though perhaps after the run started.
+  // A cordon that existed before the node's step is not the run's, even if it was set after the run started.
   const who = own.before?.cordoned === true ? ', not by this run' : '';
   return [
     ...(own.isTalosctlLeft ? [`talosctl of ${name} was left running and may still run`] : []),

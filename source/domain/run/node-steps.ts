@@ -46,7 +46,7 @@ interface ObservedProgress {
   readonly isUncordoned: boolean;
 }
 
-/** Before this point, a silent node suggests a network problem rather than a reboot. */
+/** Whether the node may be rebooting by now. Any earlier, a silent node suggests a network problem. */
 function isDowntimeExpected({ step, told: reported }: StepRowContext): boolean {
   if (reported === null || step.end !== null) return true;
   const hasStarted = (name: ProgressStepName) =>
@@ -98,7 +98,7 @@ function getObservedRowTimes(
   return { startedAt: name === 'services' ? runningAt : null, endedAt: null };
 }
 
-/** A row that talosctl reports as done is kept. For other rows, the node itself is the better source. */
+/** A row that talosctl reports as done is kept. For any other row, the observed state overrides talosctl's report. */
 function mergeObservedState(row: StepRow, watch: ObservedProgress, seen: NodeMilestoneTimes | null): StepRow {
   const own = getObservedRowState(row.name, watch);
   if (own === null || row.state === 'done' || row.state === own) return row;
@@ -113,7 +113,7 @@ function mergeObservedState(row: StepRow, watch: ObservedProgress, seen: NodeMil
   };
 }
 
-/** These steps are over once the node goes down or comes back. That cannot be inferred for the others. */
+/** These steps must be over once the node goes down or comes back. A reboot proves nothing about the other steps. */
 const rowsEndedByBoot: readonly StepRowName[] = ['stop', 'reboot', 'down'];
 
 /** A step that the node has already passed cannot still be running. */
@@ -139,7 +139,7 @@ function buildVerifyRow(
   if (isAsExpected) return { ...row, ...times, state: 'done' };
   const words = reasons.length > 0 ? reasons.join('; ') : null;
   const isPastServices = reported?.steps.some(({ name, state: how }) => name === 'services' && how === 'done') ?? false;
-  // For a machine that stays down, other members still report whether its etcd member left.
+  // A machine that stays down can still be verified, because the other etcd members report whether it has left.
   const isAwayForGood = condition === 'not well' && turn.own.seen?.answers === false;
   if (!watch.isBooted && !isPastServices && !isAwayForGood) return row;
   if (state !== 'working') return { ...row, ...times, state: 'failed', words };
@@ -173,7 +173,7 @@ interface StepActivity {
   readonly step: StepAttempt;
 }
 
-/** These steps follow automatically once the node is back, so the next one counts as running. */
+/** These steps follow automatically once the node is back, so the first one still waiting is shown as running. */
 const rowsAfterBoot: readonly StepRowName[] = ['boot', 'services', 'uncordon', 'verify'];
 
 const stopRunningRow = (row: StepRow): StepRow => (row.state === 'running' ? { ...row, state: 'not seen' } : row);
@@ -195,7 +195,7 @@ function findRunningRowIndex(rows: readonly StepRow[], step: StepAttempt): numbe
   return isBack && rowsAfterBoot.includes(rows[next]?.name ?? 'pull') ? next : -1;
 }
 
-/** While the node is in progress, only the first row that talosctl or the node shows as running stays running. */
+/** Marks at most one row as running while the node is in progress, and none afterwards. */
 function withSingleRunningRow(rows: readonly StepRow[], { isAtWork, step }: StepActivity): readonly StepRow[] {
   if (!isAtWork) return rows.map(stopRunningRow);
   const at = findRunningRowIndex(rows, step);

@@ -24,7 +24,7 @@ export function withoutOverrides(plan: RunPlan, ended: readonly RunOverride[]): 
   };
 }
 
-/** A storage problem that has healed, wholly or partly, is no longer accepted at its earlier extent. */
+/** Shrinks or drops accepted storage problems that have healed, so that they block the run if they get worse again. */
 export function withReducedStorageBlockers(state: RunState, reduced: readonly ReducedStorageBlocker[]): RunState {
   const extents = new Map(reduced.map(({ key, extent }) => [key, extent]));
   const retain = <T extends AcceptedStorageBlocker>(all: readonly T[]): readonly T[] =>

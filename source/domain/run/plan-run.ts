@@ -73,7 +73,7 @@ function findNodeIdentity(address: string, { nodes }: PlanInput): string | null 
   return node ? getNodeIdentity(node) : null;
 }
 
-/** Versions are left out because a new Talos brings different ones. */
+/** Extension versions are left out, because they change with the Talos version. */
 function listExtensionNames(address: string, { nodes }: PlanInput): readonly string[] {
   const node = nodes.find((one) => one.address === address);
   return (node && getLastValue(node.facts.extensions))?.list.map(({ name }) => name) ?? [];
@@ -97,8 +97,8 @@ function isStayingOnOldEtcd({ part, role, from }: NodePlan, step: TalosUpgradeSt
 }
 
 /**
- * Each component is upgraded on all nodes before the next. In a downgrade the API servers come last, because nothing
- * may be newer than they are. An API server that is down always comes first, because most steps wait for it.
+ * Each component is upgraded on all nodes before the next component. In a downgrade the API servers come last, as no
+ * component may be newer than they are. An API server that is down always comes first, as most steps wait for it.
  */
 export function orderKubernetesSteps<Node extends { readonly address: string }>(
   nodes: readonly Node[],
@@ -130,7 +130,7 @@ function findPreviousPatch(to: string, nodes: readonly NodeRecord[]): string | u
     .at(-1);
 }
 
-/** Whether every control plane stays down, or so many that quorum is lost. */
+/** Whether the task leaves all control planes down, or enough of them to lose quorum. */
 function isTakingClusterDown(task: PowerStepTask, nodes: readonly RunPlanNode[], input: PlanInput): boolean {
   const addresses = new Set(nodes.map(({ address }) => address));
   const planes = input.nodes.filter(isControlPlane);

@@ -1,6 +1,6 @@
 import type { InstallStatus, RunAction, TalosctlExit } from './types.ts';
 
-/** talosctl 1.13 and newer drives an upgrade itself. Before that, and with `--legacy`, the node's machined does. */
+/** Since 1.13, talosctl drives an upgrade. With an older talosctl or `--legacy`, the node's machined drives it. */
 export type UpgradeDriver = 'client-driven' | 'legacy';
 
 /** Which of these steps exist, and in what order, depends on the `UpgradeDriver`. */
@@ -70,7 +70,7 @@ export interface ReportedProblem {
 export interface ReportedProgress {
   readonly generation: UpgradeDriver;
   readonly steps: readonly ProgressStep[];
-  /** These pods delay the drain, longest first. A legacy drain by the node itself does not name them. */
+  /** These pods delay the drain, longest wait first. They are unknown in a legacy upgrade, where the node drains itself. */
   readonly evictions: readonly PendingEviction[];
   readonly problems: readonly ReportedProblem[];
   /** talosctl prints "post check passed" once the boot id has changed and the node is ready, even after a rollback. */
@@ -83,13 +83,13 @@ export interface ReportedProgress {
 export interface CommandTraits {
   readonly action: 'upgrade' | 'reboot' | 'shutdown' | 'reset' | 'apply';
   readonly generation: UpgradeDriver;
-  /** This is true if talosctl drains, or the node does for a shutdown or reset. A legacy upgrade drains regardless. */
+  /** True if talosctl drains the node, or the node drains itself in a shutdown or reset. A legacy upgrade always drains. */
   readonly isDrained: boolean;
 }
 
 const rebootStepNames: readonly ProgressStepName[] = ['reboot', 'down', 'boot', 'services'];
 
-/** This also covers a reset. Whether the machine boots afterwards depends on what is wiped. */
+/** Lists the steps of a shutdown or reset. No boot is listed, because whether one follows depends on what is wiped. */
 function getShutdownStepNames({ action, isDrained }: CommandTraits): readonly ProgressStepName[] {
   const drain: readonly ProgressStepName[] = isDrained ? ['drain'] : [];
   if (action === 'shutdown') return [...drain, 'stop', 'down'];
@@ -109,8 +109,8 @@ export function getProgressStepNames(command: CommandTraits): readonly ProgressS
 }
 
 /**
- * Only a talosctl that drives the upgrade itself is given a drain flag (preflight/planned-commands.ts), so without one
- * the node drives it. `command` excludes the program, as in a `PlannedCommand`.
+ * A drain flag is passed only if talosctl drives the upgrade (preflight/planned-commands.ts), so a command without that
+ * flag is driven by the node. `command` excludes the program, as in a `PlannedCommand`.
  */
 export function getCommandTraits(action: RunAction, command: readonly string[]): CommandTraits {
   if (action === 'shutdown' || action === 'reset') {
@@ -155,7 +155,7 @@ export function isInterruptedInDrain({ generation, steps }: ReportedProgress, en
 const getStepState = ({ steps }: ReportedProgress, name: ProgressStepName): ProgressState | null =>
   steps.find((step) => step.name === name)?.state ?? null;
 
-/** The node continues without talosctl, so only a failure in an earlier step proves that nothing was installed. */
+/** The node continues without talosctl, so only a failure before the install step proves that nothing was installed. */
 function inferLegacyInstalled(progress: ReportedProgress): InstallStatus {
   const before: readonly ProgressStepName[] = ['pull', 'drain', 'stop'];
   return before.some((name) => getStepState(progress, name) === 'failed') ? 'no' : 'not known';
@@ -168,10 +168,10 @@ function inferClientInstalled(
   end: TalosctlExit,
 ): InstallStatus {
   const at = steps.findIndex(({ name }) => name === 'install');
-  // An uncordon also follows a failure.
+  // The uncordon proves nothing about the installation, because it also runs after a failure.
   const later = steps.slice(at + 1).filter(({ name }) => name !== 'uncordon');
   if (later.some(hasStepStarted)) return 'yes';
-  // talosctl reported the failure before requesting the installation. With an unknown exit code, output may be lost.
+  // talosctl failed before requesting the installation. This needs a known exit code, or output may have been lost.
   const hasFailedBefore = install === 'waiting' && end.kind === 'code' && end.code !== 0;
   return hasFailedBefore ? 'no' : 'not known';
 }

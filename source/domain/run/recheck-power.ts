@@ -67,8 +67,8 @@ export interface RecheckResult {
 }
 
 /**
- * Plans this one node again from the current cluster, in which earlier nodes may be down. Unread data blocks the step,
- * except for Kubernetes, which may never respond and only causes a warning.
+ * Makes a new plan for this one node from the current cluster, in which earlier nodes may be down. Data that is still
+ * being read blocks the step. Missing Kubernetes data only causes a warning, as it may never arrive.
  * @param bootId - the node's boot id as just read, or null if reading failed
  */
 export function recheckPowerStep(
@@ -179,7 +179,7 @@ function findNodeBlockers(restart: RestartContext, action: RestartAction): reado
   ];
 }
 
-/** Only this one node goes down, so no earlier losses are counted. */
+/** Only this node goes down, so no other nodes are counted as taken down or removed by the run. */
 function checkEtcdForRestart({ input, record, node, role }: RestartContext): EtcdBlockers {
   const memberId = role === 'worker' ? null : findNodeMemberId(record, input.etcd);
   return findEtcdBlockers(input.etcd, { name: node.name, role, memberId, leaves: false, down: [], left: [] });

@@ -24,7 +24,7 @@ import { withoutStorageBlockers } from './storage-wait.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { RunAction, RunPlanNode, RunState } from './types.ts';
 
-/** A node under repair may fail these checks without blocking another attempt. */
+/** When a failed node is retried, these checks do not block the new attempt. */
 const checksWaivedOnRetry: readonly CheckId[] = ['stages', 'cordons', 'health', 'kubernetes', 'drain'];
 
 /** These overrides are implied by a retry. They do not come from the user. */
@@ -38,7 +38,7 @@ function isOwnCordon(run: RunState, { node, own }: CurrentStep): boolean {
 }
 
 /**
- * Leaves out all other nodes and ends the path at this run's step, even if some nodes have already taken it. It also
+ * Limits the plan input to the current node and this run's target version, even if other nodes already run it. Also
  * hides what the run itself changed: recent boots, pulled images and a cordon from an earlier attempt.
  */
 function narrowInputToNode(run: RunState, turn: CurrentStep, input: PlanInput): PlanInput {
@@ -67,7 +67,7 @@ function narrowInputToNode(run: RunState, turn: CurrentStep, input: PlanInput): 
   };
 }
 
-/** An older boot is no longer hidden, because its age shows whether the machine is stuck. */
+/** Whether the run recently rebooted the node. A boot past the time limit is excluded, as the machine may be stuck. */
 function isFreshBootByRun({ plan, nodes }: RunState, record: NodeRecord, now: number): boolean {
   const at = getBootTime(record);
   if (at !== null && now - at >= maxBootDurationMs) return false;
@@ -92,7 +92,7 @@ function buildRecheckSurvey(run: RunState, node: RunPlanNode, input: PlanInput, 
 function withoutBootTime(record: NodeRecord): NodeRecord {
   const strip = (status: MachineStatus) => ({ ...status, bootMarker: null });
   const machineStatus = mapLoaded(record.facts.machineStatus, strip);
-  // The services' timestamps would reveal the boot too.
+  // The services' timestamps are cleared too, because they would reveal the boot time.
   const services = mapLoaded(record.facts.services, (all) => all.map((one) => ({ ...one, changedAt: null })));
   return { ...record, facts: { ...record.facts, machineStatus, services } };
 }
@@ -169,13 +169,13 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
       ...describeBlockers(findings),
       ...reading.map(({ summary }) => `still ${summary}`),
     ],
-    // Two checks may report the same silent node.
+    // Warnings are deduplicated, because two checks may report the same unresponsive node.
     found: before && command ? { before, command, does: [], meanwhile, warnings: [...new Set(warnings)] } : null,
     checks,
   };
 }
 
-/** Nothing can be overridden during a run, so the remedies leave out that offer. */
+/** Nothing can be overridden during a run, so the remedies do not offer an override. */
 function describeBlockers(findings: readonly Finding[]): readonly string[] {
   const blocked = findings.filter((one) => !isWarning(one));
   const sentences = blocked.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy }));
@@ -208,7 +208,7 @@ function findPlanMismatches({ node, own }: RecheckContext, planned: NodePlan): r
   const { name, fromVersion, toVersion } = node;
   const { part, from, to, image } = planned;
   if (part === 'at target') return [`${name} is already at the target`];
-  // Planned on its own, a newer node would look like a downgrade of the cluster to an older patch.
+  // A node that has become newer than the target is blocked here, because its own plan would look like a downgrade.
   const wasNewer = compareVersions(fromVersion, toVersion) > 0;
   const isNewer = !wasNewer && from !== null && compareVersions(from, toVersion) > 0;
   if (isNewer) return [`${name} runs ${from}, newer than ${toVersion}`];

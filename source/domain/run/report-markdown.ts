@@ -32,7 +32,7 @@ function makeBacktickFence(value: string, minLength: number): string {
   return '`'.repeat(Math.max(minLength, longest + 1));
 }
 
-/** The result must not be used in a table if it may contain a `|`. */
+/** Formats the value as inline code. A value that may contain `|` must not be put in a table this way. */
 function inlineCode(value: string): string {
   const content = toSingleLine(value);
   const fence = makeBacktickFence(content, 1);
@@ -86,7 +86,7 @@ function summaryLines(report: RunReport): readonly string[] {
   ];
 }
 
-/** The step is named as well if a node has several steps or the steps differ. */
+/** Returns the node's name, followed by the step's name if a node has several steps or the steps differ. */
 const formatStepName = ({ name, task, part }: ReportNode, nodes: readonly ReportNode[]): string =>
   escapeText(
     part || getRunUnit(nodes) === 'step'
@@ -99,7 +99,7 @@ const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |
 const isUnreached = ({ state, commands, reasons }: ReportNode): boolean =>
   state === 'waiting' && commands.length === 0 && reasons.length === 0;
 
-/** More rows of unreached steps would bury the others, so one sentence replaces them. */
+/** Beyond this many steps that the run did not reach, one sentence replaces their table rows. */
 const maxUnreachedRows = 5;
 
 function nodeTableLines(nodes: readonly ReportNode[]): readonly string[] {
@@ -166,7 +166,7 @@ function formatPlannedVersions({ versionBefore, versionPlanned }: ReportNode): s
 }
 
 function nodeDetailLines(node: ReportNode, _: number, nodes: readonly ReportNode[]): readonly string[] {
-  // The node's row in the table already says everything.
+  // A node without commands or reasons needs no details, because its table row says everything.
   if (node.commands.length === 0 && node.reasons.length === 0) return [];
   const turn = [
     ...(node.startedAt === null ? [] : [`started ${formatUtcTime(node.startedAt)}`]),

@@ -45,15 +45,15 @@ function hasNewImage({ condition, seen, installed }: RunNodeState, node: RunPlan
 }
 
 /**
- * Patches the document that has the old image, because Talos refuses a configuration that sets it in two documents.
- * JSON strings are valid YAML, so an image name can never become a key.
+ * Patches the document that has the old image, because Talos refuses a configuration that sets it in two documents. The
+ * image name is quoted as JSON, which is valid YAML, so that it cannot inject YAML keys.
  */
 function buildInstallImagePatch(image: string, { document, diskSelector }: InstallImage): string {
   const value = JSON.stringify(image);
   if (document === '.machine.install') return `machine:\n  install:\n    image: ${value}\n`;
   const patch = `apiVersion: v1alpha1\nkind: ${document}\ninstaller:\n  image: ${value}\n`;
   if (diskSelector === undefined) return patch;
-  // Without the selector the patch would clear it (Talos source: Expression.Merge) and Talos would refuse it.
+  // The patch repeats the disk selector, as omitting it clears it (Expression.Merge in Talos), which Talos refuses.
   return `${patch}provisioning:\n  diskSelector:\n    match: ${JSON.stringify(diskSelector)}\n`;
 }
 
@@ -263,7 +263,7 @@ export function describeNextUpgradeStep(state: RunState): string | null {
   const { plan } = state;
   const path = getKubeUpgrade(plan.task)?.way;
   if (path) {
-    // A Talos upgrade may come next, but not before all nodes have this Kubernetes version.
+    // The path may continue with a Talos upgrade, but only after all nodes have this Kubernetes version.
     const next = isRunComplete(state) ? path.next : listStageCommands([{ kind: 'kubernetes', to: path.to }], path.to);
     return `This was one step on the path to Kubernetes ${path.to}. For the next one, run: ${next.join(', then ')}`;
   }
@@ -273,7 +273,7 @@ export function describeNextUpgradeStep(state: RunState): string | null {
     : `This was one step on the path to ${version}. For the next one, run: ${talosTuiLine('upgrade', '--to', version)}`;
 }
 
-/** Says how to undo a Kubernetes patch that turns out bad after its trial, if there is an older one to return to. */
+/** Says how to return to the previous Kubernetes patch version, if known, in case the new one turns out bad later. */
 export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' | 'nodes'>): readonly string[] {
   const { from, to } = getKubeUpgrade(plan.task) ?? {};
   const isUsed = nodes.some(({ state }) => state === 'done');
@@ -282,7 +282,7 @@ export function describeDowngradeOption({ plan, nodes }: Pick<RunState, 'plan' |
     : [];
 }
 
-/** Only touched nodes get manual steps. For others they would be harmful, e.g. removing a live node's etcd member. */
+/** Lists manual steps only for nodes that the run changed. On other nodes they could do harm, e.g. remove a live member. */
 function listFollowUpSteps(state: RunState): readonly string[] {
   const { plan, nodes } = state;
   // The manifests need updating only once all nodes have the new Kubernetes version.

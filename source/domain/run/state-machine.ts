@@ -182,7 +182,7 @@ function handleStorageEvent(
 ): RunTransition {
   if (!isAwaitingStorage(state) || event.ticket !== state.ticket) return withoutEffects(state);
   if (event.type === 'storage awaited') return withoutEffects(withStorageWait(state, { awaited: event.awaited }));
-  // The wait before a repair accepts any storage status, so it does not clear `wasNodeDown`.
+  // The wait before a repair does not check that the storage status is fresh, so `wasNodeDown` stays set.
   return proceedToNextPhase(state.storage?.isRepair ? state : withStorageWait(state, { wasNodeDown: false }), true);
 }
 
@@ -194,7 +194,7 @@ function handleClusterChecked(
   return (isFinal ? finishFinalCheck : withoutEffects)({ ...state, finalProblems: problems });
 }
 
-/** If Kubernetes was unreadable during planning, the run discovers storage here and must wait for it first. */
+/** If Kubernetes was unreadable during planning, this check may be the first to find storage. The run then waits for it. */
 function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): RunTransition {
   const state = { ...before, plan: withoutOverrides(before.plan, event.endedOverrides ?? []) };
   if (!event.isStorageFound || state.storage) return handleChecked(state, event);
@@ -202,7 +202,7 @@ function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): 
   return proceedToNextPhase({ ...state, storage: { ...emptyStorageWait, wasNodeDown } });
 }
 
-/** An earlier snapshot is kept, because pulling the images again may not produce a new one. */
+/** An earlier etcd snapshot is kept, because a repeated preparation may only pull images and take no new snapshot. */
 function handlePrepared(state: RunState, { problems, snapshot }: RunEventOfType<'prepared'>): RunTransition {
   const next = { ...state, snapshot: snapshot ?? state.snapshot };
   return problems.length > 0 ? haltRun(next, problems) : proceedToNextPhase({ ...next, isPrepared: true });
@@ -258,7 +258,10 @@ function handleContinued(state: RunState): RunTransition {
   return state.phase === 'paused' ? proceedToNextPhase(state) : withoutEffects(state);
 }
 
-/** Repeats open requests, watches a step that may have been started, and leaves a waiting run waiting. */
+/**
+ * Resumes a run in a new process: repeats unanswered requests and watches any step that may have started. A paused run
+ * stays paused.
+ */
 function handleResumed(state: RunState): RunTransition {
   const [turn, { step, phase }] = [getCurrentStep(state), state];
   if (phase === 'paused' || !turn) return withoutEffects(state);

@@ -23,7 +23,7 @@ import type {
   StepVerdict,
 } from './types.ts';
 
-/** This is the last step of the current node, which is the only one whose events count. */
+/** This is the current node with its latest attempt. Events of earlier attempts are ignored. */
 interface ActiveStep extends CurrentStep {
   readonly step: StepAttempt;
 }
@@ -111,7 +111,7 @@ function handleObservation(state: RunState, observation: RunNodeObservation, cur
   const verdict = getCurrentVerdict(current, observation);
   const { condition, reasons, needsReboot } = verdict;
   const isDone = condition === stepDefinitionByKind[task.kind].wanted;
-  // Any configuration that somebody else applies stops the trial's timer.
+  // If somebody else applies a configuration, the trial's timer stops, so the trial never reverts.
   const isEndless = own.before?.configuration && condition === 'not as planned' && step.end !== null;
   const noted = withTrialFailureReasons(current, observation);
   const updated = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
@@ -121,7 +121,7 @@ function handleObservation(state: RunState, observation: RunNodeObservation, cur
   const follows = stepDefinitionByKind[task.kind].follows?.(condition, step) ?? null;
   if (follows !== null) return proceedToNextPhase({ ...next, action: follows });
   if (condition === 'reverted' && step.isRevertChosen) return moveToNextStep(next, { state: 'skipped' });
-  // The step fails only after the uncordon, because a CLI command exits as soon as the step has failed.
+  // After a drain without a reboot, the step fails only once uncordoned, because a CLI command exits on failure.
   const isDrainWasted = isDrainedWithoutReboot(current, verdict, observation);
   if (!isDone && verdict.isFinal && !isDrainWasted) return withoutEffects(failCurrentNode(next));
   return { state: next, effects: getObservationEffects(current, verdict, observation) };
@@ -164,7 +164,7 @@ function withTrialFailureReasons(
   return { ...step, saveProblem: lacks.length === 0 ? [] : [...causes, ...lacks] };
 }
 
-/** The node is assessed on what has been observed so far. */
+/** Ends the wait and assesses the node on what has been observed so far. */
 export function stopWaitingForNode(state: RunState): RunTransition {
   const [turn, { step }] = [getCurrentStep(state), state];
   return turn && step ? handleTimeout(state, { ...turn, step }) : withoutEffects(state);
@@ -191,7 +191,7 @@ const notAppliedConditions: readonly NodeCondition[] = [
   'staged',
 ];
 
-/** Whether the node still runs as before although talosctl is gone. The request then takes effect soon or never. */
+/** Whether talosctl has exited but the node still runs as before. The command will then take effect soon or never. */
 function isCommandNotApplied(
   { task, own, step }: ActiveStep,
   { condition }: StepVerdict,
@@ -203,7 +203,7 @@ function isCommandNotApplied(
   return condition === 'not well' && stepDefinitionByKind[task.kind].takesDown && isAsBefore;
 }
 
-/** If talosctl hangs, it never removes its cordon, even if everything else is fine. */
+/** Starts a short wait if only talosctl's exit or uncordon is missing (it may hang), or the command had no effect yet. */
 function getGracePeriodEffects(
   current: ActiveStep,
   verdict: StepVerdict,
@@ -216,10 +216,10 @@ function getGracePeriodEffects(
   return [{ type: 'grace', address: node.address, ticket: step.ticket }];
 }
 
-/** talosctl's uncordon also removes an administrator's cordon, so it is set again each time it goes missing. */
+/** talosctl's uncordon also removes an administrator's cordon, so the run restores that cordon whenever it disappears. */
 function getRecordonEffects(current: ActiveStep, now: RunNodeObservation): readonly RunEffect[] {
   const { node, own, step } = current;
-  /** Whether the earlier cordon is the only thing still missing. */
+  /** Whether the step would be finished if only the administrator's cordon were back. */
   const isLost = (then: RunNodeObservation): boolean =>
     own.before?.cordoned === true &&
     then.cordoned === false &&

@@ -24,7 +24,7 @@ export type StorageReadResult =
   | { readonly readings: readonly StorageReading[]; readonly node: string }
   | { readonly problem: string };
 
-/** Returns nothing if the last read failed. */
+/** Returns an empty list if the last read failed. */
 export function getFreshStorageReadings({ cluster: { kubernetes } }: PlanInput['survey']): readonly StorageReading[] {
   return (kubernetes.status === 'ok' && kubernetes.value.storage) || [];
 }
@@ -55,7 +55,7 @@ function isDrainPlanned({ plan, at, action }: RunState): boolean {
   return task.kind === 'apply' || action === 'upgrade';
 }
 
-/** An API server that has just started may not serve every API group yet. */
+/** Adds planned storage systems that are no longer listed, as unreadable. A new API server may not serve them yet. */
 function withMissingSystems({ plan }: RunState, readings: readonly StorageReading[]): readonly StorageReading[] {
   const missing = (plan.storage?.systems ?? [])
     .filter(({ id }) => !readings.some((one) => one.id === id))
@@ -87,8 +87,8 @@ const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
   getTaskAt(plan, at).kind === 'shutdown' && nodes.slice(0, at).some(({ starts }) => starts > 0);
 
 /**
- * Lists the reasons why the current node must not go down yet. A failed node may itself be why data is degraded or the
- * API is down, so its repair waits for neither.
+ * Lists the reasons why the current node must not go down yet. The repair of a failed node does not wait for degraded
+ * data or an unreachable API, because that node may be the cause.
  */
 export function findNodeStorageBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
   const isRepair = run.storage?.isRepair === true;
@@ -112,7 +112,7 @@ export function listSoleCopiesOnNode(result: StorageReadResult): readonly string
 
 const getConfirmedSoleCopies = (run: RunState): readonly string[] => getCurrentStep(run)?.own.before?.onlyCopies ?? [];
 
-/** Finds unaccepted data that would become unavailable or be wiped with the node. A drain never causes this. */
+/** Finds data that would become unavailable or be wiped with the node, unless the user has accepted that. */
 export function findLastCopyBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
   if ('problem' in result) return [];
   const { node } = result;
@@ -136,12 +136,12 @@ const listDamages = (result: StorageReadResult): readonly DataDamage[] =>
 
 const emptyBlockerScope: StorageBlockerScope = { hazards: () => false, damages: false, absentNodes: false };
 
-/** The drain itself degrades data and stops data that has no other copy. This returns the damage beyond that. */
+/** Returns the damage that the drain does not explain. A drain degrades data and stops data without another copy. */
 function getDamageBeyondDrain(damage: DataDamage, node: string, onlyCopies: readonly string[]): readonly DataDamage[] {
   const { gravity, subject, problem, extent = 0, lostCopyNodes = [] } = damage;
   if (gravity === 'notice' || onlyCopies.includes(subject)) return [];
   if (gravity === 'unavailable' || problem !== undefined) return [damage];
-  // Longhorn keeps a failed replica for a while after building a new one, so only the surplus is certain.
+  // Longhorn still lists a failed replica after replacing it, so the losses on other nodes are capped by `extent`.
   const own = lostCopyNodes.filter((one) => one === node).length;
   const elsewhere = Math.min(lostCopyNodes.length - own, extent === 0 ? 1 : extent - own);
   return elsewhere > 0 ? [{ ...damage, extent: Math.min(extent, elsewhere) }] : [];
@@ -193,7 +193,7 @@ export function listReducedBlockers(run: RunState, result: StorageReadResult): r
   });
 }
 
-/** Runs one round of the wait. A status from before the last node came back also counts as a blocker. */
+/** Runs one round of the storage wait. A status that predates the last node's return also counts as a blocker. */
 export function evaluateStorageWait(
   run: RunState,
   result: StorageReadResult,
@@ -212,7 +212,7 @@ export function evaluateStorageWait(
 export const getAwaitedBlockers = (run: RunState): readonly StorageBlocker[] =>
   (isAwaitingStorage(run) && run.storage?.awaited) || [];
 
-/** Many volumes may share one remedy. */
+/** Each remedy is listed once, because many volumes may share it. */
 export const listDistinctRemedies = (obstacles: readonly StorageBlocker[]): readonly string[] => [
   ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? [])),
 ];

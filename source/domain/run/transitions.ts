@@ -38,11 +38,14 @@ export const getTaskAt = ({ task, nodes }: Pick<RunPlan, 'task' | 'nodes'>, at: 
 export const getKubeUpgrade = (task: RunTask): KubernetesUpgrade | null =>
   (task.kind === 'apply' && task.upgrade) || null;
 
-/** A node that was already cordoned is not drained. Whoever cordoned it has drained it or does not want that. */
+/** A node that was already cordoned is not drained: whoever cordoned it has drained it or wants its pods to stay. */
 export const shouldDrainForKubelet = ({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): boolean =>
   shouldDrainForStep(getKubeUpgrade(getTaskAt(plan, at))) && nodes[at]?.before?.cordoned === false;
 
-/** No data can stay available if the run takes the whole cluster down. Runs in older journals never watched a shutdown. */
+/**
+ * Storage is not watched if the run takes the whole cluster down, or for a shutdown from an older journal (no
+ * baseline).
+ */
 export function isStorageWatched({ plan, at, storage }: RunState): boolean {
   const task = getTaskAt(plan, at);
   const isLastRun = isDownAfterTask(task) && plan.nodes.some(({ confirmation }) => confirmation === 'cluster');
@@ -132,7 +135,7 @@ export function failCurrentNode(state: RunState, reasons: readonly string[] = ge
   return { ...withNodeState(state, { state: 'failed' }), phase: 'failed', pauseWanted: null, reasons };
 }
 
-/** A paused run stays paused. */
+/** Finishes the current step and moves on to the next. A paused run stays paused. */
 export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): RunTransition {
   const wasTouched = (getCurrentStep(state)?.own.starts ?? 0) > 0;
   const next: RunState = {

@@ -3,7 +3,7 @@ import { isSuccessfulExit } from './health.ts';
 import { getCurrentStep, getKubeUpgrade } from './transitions.ts';
 import type { ConfigReplacement, NodeCondition, RunAction, RunNodeObservation, RunState } from './types.ts';
 
-/** In these conditions, nothing reverts on its own any more. */
+/** In these node conditions the trial is over, so the configuration no longer reverts automatically. */
 const trialEndedConditions: readonly NodeCondition[] = [
   'configured',
   'not as planned',
@@ -11,7 +11,7 @@ const trialEndedConditions: readonly NodeCondition[] = [
   'on trial, without an end',
 ];
 
-/** A configuration that cuts the node off may also cut off talosctl, so an error does not rule out a trial. */
+/** A trial may be active even if talosctl failed, because the new configuration may have cut its connection. */
 function isTrialPossiblyActive({ step, nodes, at }: RunState): boolean {
   if (!step || step.end === null || step.isTrialOver) return false;
   const { condition } = nodes[at] ?? {};

@@ -16,7 +16,7 @@ export interface RunPlanNode {
   readonly address: string;
   /** This is the host name, or the address if that is unknown. The user types it to confirm a control plane. */
   readonly name: string;
-  /** This is the node id, or null if it was unknown. A step does not start if another machine responds. */
+  /** This is the node id, or null if it was unknown. A step does not start if the responding machine has another id. */
   readonly identity: string | null;
   readonly role: NodeRole | null;
   readonly fromVersion: string;
@@ -56,7 +56,7 @@ export interface RunPlan {
   readonly gateRetries: number;
   /** These sentences describe the overridden blockers for the report. */
   readonly overridden: readonly string[];
-  /** If the etcd minor changes, the old one no longer starts once all members run the new one. */
+  /** Says whether the etcd minor version changes. If so, the old etcd cannot start once all members run the new one. */
   readonly etcdMinor: 'same' | 'changes' | 'not known';
   /** This many control planes outside the run are sure to keep the old etcd. */
   readonly controlPlanesStaying: number;
@@ -75,7 +75,7 @@ interface PlannedStorage {
   readonly systems: readonly { readonly id: string; readonly title: string }[];
   /** These problems existed when the user accepted the plan. The run waits for them only if they get worse. */
   readonly accepted: readonly AcceptedStorageBlocker[];
-  /** The operators lift these disruption budgets. They are saved in case a system cannot be read later. */
+  /** The storage operators lift these disruption budgets themselves. They are saved in case a system becomes unreadable. */
   readonly budgets: readonly string[];
 }
 
@@ -121,11 +121,11 @@ export interface WorkloadBaseline {
 
 /** This records what the doctor found on a node before it went down. */
 export interface FaultBaseline {
-  /** These are the commands of the checks that could be read. Only those checks are compared. */
+  /** These commands identify the doctor checks that could be read. Only those checks are compared later. */
   readonly read: readonly string[];
   /** These are the keys of the findings of those checks. */
   readonly found: readonly string[];
-  /** The kernel log no longer had the boot, so the errors of the next boot cannot be compared. */
+  /** If true, the boot messages had already left the kernel log, so the next boot's errors cannot be compared. */
   readonly isLogWrapped?: boolean | undefined;
 }
 
@@ -141,7 +141,7 @@ export interface NodeBeforeStep {
   readonly bootId: string | null;
   readonly bootMarker: string | null;
   readonly schematic: string | null;
-  /** This is null if the node is not registered in Kubernetes. If it cannot be read, the check blocks. */
+  /** This is null if the node is not registered in Kubernetes. An unreadable cordon state blocks the step instead. */
   readonly cordoned: boolean | null;
   /** This is null for workers. */
   readonly memberId: string | null;
@@ -335,7 +335,7 @@ export interface RunNodeState {
   readonly reasons: readonly string[];
   /** This is copied from the node's last verdict. */
   readonly needsReboot?: true | undefined;
-  /** This is the state before the current step, but with the cordon and etcd member from before the first step. */
+  /** This is the node's state before the current attempt. Its cordon and etcd member date from before the first attempt. */
   readonly before: NodeBeforeStep | null;
   /** This is the latest observation since the node's last step started or ended, if there is one. */
   readonly seen: RunNodeObservation | null;
@@ -367,7 +367,7 @@ export interface RunState {
   readonly isGatePassed: boolean;
   /** This is missing until a storage system has been found. */
   readonly storage?: StorageWaitState | undefined;
-  /** This is set, until the next confirmation, if the run's drain failed before a command that would ignore that. */
+  /** Set if the run's own drain failed and the command would take the node down anyway. The next confirmation clears it. */
   readonly failedDrain?: { readonly reason: string; readonly isOverridden: boolean } | undefined;
   /** These are the problems found by the final check. This is missing until the last step is over. */
   readonly finalProblems?: readonly string[] | undefined;
@@ -413,11 +413,11 @@ export type RunEvent =
   | ({ readonly type: 'confirmed'; readonly typed: string } & NodeEffectResponse)
   /** The supervisor received talosctl's command. */
   | ({ readonly type: 'started' } & NodeEffectResponse)
-  /** The command certainly never ran, because the supervisor could not start it or never started itself. */
+  /** The command certainly never ran, because the supervisor failed to start it or was itself never started. */
   | ({
       readonly type: 'not started';
       readonly reason: string;
-      /** If true, the run's drain failed, but Talos would go down anyway. The user may accept that. */
+      /** If true, the run's drain failed, and the command would take the node down regardless. The user may accept that. */
       readonly isDrainFailed?: boolean | undefined;
     } & NodeEffectResponse)
   /** `installed` is inferred from the full output. It is also `no` if the server refused the request or rollback. */
@@ -455,7 +455,7 @@ export type RunEvent =
       readonly problems: readonly string[];
       readonly isFinal: boolean;
     } & EffectResponse)
-  /** Quorum or health was lost, or somebody else is upgrading. The node in progress does not count. */
+  /** Quorum or health was lost, or somebody else is upgrading. Problems of the node in progress are not reported here. */
   | { readonly type: 'disturbed'; readonly reasons: readonly string[] }
   | { readonly type: 'paused' }
   | { readonly type: 'continued' }

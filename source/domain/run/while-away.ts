@@ -54,7 +54,7 @@ function describeNodeChange(
     return [`${name}: ${describeStepCondition(now, now.at).heading}`];
   }
   const isDone = own.state === 'done' ? [`${name} is done and verified`] : [];
-  // The node's row already shows that it is not responding, for as long as that is true.
+  // An unresponsive node is not mentioned here, because its row already shows that.
   if (seen?.answers === false) return [];
   if (!seen || !own.before || hasRebooted(own.before, seen) !== true) return isDone;
   const wasKnown = then.seen !== null && then.before !== null && hasRebooted(then.before, then.seen) === true;

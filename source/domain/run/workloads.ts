@@ -5,7 +5,7 @@ import type { StaticPod } from '../tabs/containers.ts';
 import type { ApiServerState } from '../upgrade-k8s/serving.ts';
 import type { RunNodeObservation, WorkloadBaseline, WorkloadKind, WorkloadReport } from './types.ts';
 
-/** A workload belongs to one node, so it has to start there again after a reboot. */
+/** A workload is a pod or service tied to one node, so it has to start there again after a reboot. */
 export interface Workload {
   readonly kind: WorkloadKind;
   /** The id survives a reboot. It is NAMESPACE/NAME of a DaemonSet or static pod (without the node), or a service id. */
@@ -46,7 +46,7 @@ function staticPodToWorkload(pod: StaticPod, node: string | null): Workload {
   };
 }
 
-/** Only extension services are tracked. Talos' own must be healthy after every step, whatever their earlier state. */
+/** Only extension services are tracked. Talos' own services must be healthy after every step in any case. */
 function servicesToWorkloads(services: readonly TalosService[]): readonly Workload[] {
   return services
     .filter(({ id }) => id.startsWith('ext-'))
@@ -144,7 +144,7 @@ interface WorkloadRegression {
   readonly isUnknown?: true;
 }
 
-/** Pods often fail a few times until the network is up. The kubelet's back-off for five restarts totals 150 s. */
+/** Fewer restarts than this are normal while the network comes up. The kubelet's back-off for five totals 150 s. */
 const minCrashLoopRestarts = 5;
 
 const workloadKindLabels: Readonly<Record<WorkloadKind, string>> = {

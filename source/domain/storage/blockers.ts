@@ -13,7 +13,7 @@ export interface StorageBlocker {
 
 export type AcceptedStorageBlocker = Pick<StorageBlocker, 'key' | 'extent'>;
 
-/** Accepting a blocker does not cover a larger extent of it. */
+/** An accepted blocker counts as accepted only while its extent has not grown. */
 export const isBlockerAccepted = (
   accepted: readonly AcceptedStorageBlocker[],
   { key, extent }: AcceptedStorageBlocker,
@@ -77,7 +77,7 @@ export function listStorageBlockers(
   });
 }
 
-/** This maps each system's status to the first `checkedAt` that was read after the last node came back. */
+/** Maps each storage system to the first status timestamp (`checkedAt`) that was read after the last node came back. */
 export type FirstStatusTimes = ReadonlyMap<string, number>;
 
 /**

@@ -37,7 +37,7 @@ const unreplicatedDriverPatterns: readonly RegExp[] = [
   /proxmox|vsphere|openstack|ovirt|nutanix|harvesterhci|kubevirt|xenorchestra/,
   // The data is stored by a cloud provider.
   /\.(aws|azure|oraclecloud|alibabacloud|scaleway|linode|vultr|digitalocean|exoscale|upcloud|civo)\.com$|\.gke\.io$|hetzner|cloudscale/,
-  // Rook's Ceph has rules of its own, and any other Ceph is outside the cluster.
+  // Ceph run by Rook is checked separately, and any other Ceph keeps its data outside the cluster.
   /\.csi\.ceph\.com$/,
 ];
 

@@ -107,7 +107,7 @@ export interface ServerPort {
   readonly purpose: string | null;
 }
 
-/** The listening ports are needed because random client ports overlap with those of Talos (50000 and up). */
+/** Finds which end is the server. This needs the listening ports, as random client ports overlap with Talos' (50000+). */
 export function findServerPort(
   { protocol, local, remote }: Connection,
   listeningPorts: ReadonlySet<string>,

@@ -35,7 +35,7 @@ export interface FolderListing {
   readonly mayBeIncomplete: boolean;
 }
 
-/** This many directory levels are requested at once, since Talos scans every file below the path anyway. */
+/** Disk usage is requested this many directory levels deep, since Talos scans every file below the path anyway. */
 export const diskUsageDepth = 4;
 
 /** Holds the output of `talosctl usage PATH`, which gives total directory sizes several levels deep. */
@@ -84,7 +84,7 @@ function getRelativePath(folder: string, path: string): string | null {
   return path.startsWith(prefix) ? path.slice(prefix.length) : null;
 }
 
-/** Checks whether the usage read for `folder` also covers the directories in `path`. */
+/** Checks whether the disk usage that was read for `folder` is deep enough to include the subdirectories of `path`. */
 export function isCoveredByUsage(folder: string, path: string): boolean {
   const relative = getRelativePath(folder, path);
   return relative !== null && (relative === '.' || relative.split('/').length < diskUsageDepth);
@@ -97,7 +97,10 @@ export interface FolderUsage {
   readonly folders: ReadonlyMap<string, number>;
 }
 
-/** @param usageRoot - the directory whose usage was read */
+/**
+ * Returns the sizes of `path` and its subdirectories.
+ * @param usageRoot - the directory whose usage was read
+ */
 export function extractFolderUsage(usage: DiskUsageTree, usageRoot: string, path: string): FolderUsage {
   const relative = getRelativePath(usageRoot, path);
   const prefix = relative === '.' ? '' : `${relative}/`;
@@ -140,7 +143,7 @@ const secretFolderPattern =
 const secretFileNamePattern =
   /\.(key|pem|p12|pfx|jks|kdbx|age|asc|gpg)$|kubeconfig|talosconfig|secret|token|passw|credential|^id_(rsa|dsa|ecdsa|ed25519)$|^\.?(env|netrc|pgpass|dockerconfigjson)$|^environ$|^shadow-?$|^kcore$|^config\.ya?ml$/i;
 
-/** The check uses only the path, and errs on the side of caution. */
+/** Guesses from the path alone. In doubt, a file counts as secret. */
 export function mayHoldSecrets(path: string): boolean {
   return secretFolderPattern.test(path) || secretFileNamePattern.test(path.slice(path.lastIndexOf('/') + 1));
 }

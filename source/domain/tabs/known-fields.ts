@@ -166,7 +166,7 @@ ZswapConfig: maxPoolPercent shrinkerEnabled
 export interface KnownConfigField {
   /** A field with the rule `any` may hold arbitrary subfields, which are checked one by one. */
   readonly rule: 'shown' | 'secret' | 'any';
-  /** This is null for a leaf. For a secret field, it lists only the subfields that may be shown. */
+  /** These are the subfields, or null if there are none. For a secret field, only those that may be shown are listed. */
   readonly fields: ReadonlyMap<string, KnownConfigField> | null;
 }
 
@@ -195,7 +195,7 @@ function parseKindEntry(line: string): readonly [kind: string, field: KnownConfi
   return [kind, { rule: 'shown', fields: parseFields(words.toReversed()) }];
 }
 
-/** An indented line continues the previous one. */
+/** Each line of the spec defines one kind. An indented line continues the previous line. */
 const fieldsByKind = new Map(
   configFieldSpec
     .trim()

@@ -78,7 +78,7 @@ const virtualLinkNamePattern =
 
 /** The loopback, pod links and overlay network links count as virtual. */
 export function isVirtualLink({ name, type, kind }: Pick<NetworkLink, 'name' | 'type' | 'kind'>): boolean {
-  // In a container, the machine's own links are ends of veth pairs.
+  // If Talos runs in a container, its own links (eth0, …) are veth devices, and do not count as virtual.
   if (kind === 'veth' && /^eth\d+$/.test(name)) return false;
   return type === 'loopback' || virtualLinkKindPattern.test(kind) || virtualLinkNamePattern.test(name);
 }

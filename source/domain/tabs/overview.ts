@@ -41,8 +41,8 @@ export interface LoadAverage {
 }
 
 /**
- * For `talosctl time`, the node queries its first time server during the request. The duration of that query is not
- * subtracted (v1alpha1_time.go in machined), which limits the accuracy of the offset.
+ * This is the result of `talosctl time`, for which the node queries its first time server. The offset is approximate,
+ * because the duration of that query is not subtracted (v1alpha1_time.go in machined).
  */
 export interface TimeCheck {
   readonly server: string;
@@ -55,7 +55,7 @@ const clockToleranceMs = 1000;
 
 export const isClockOff = ({ aheadMs }: TimeCheck): boolean => Math.abs(aheadMs) > clockToleranceMs;
 
-/** At this offset and above, the network delay is negligible. */
+/** From this clock offset up, the network delay is too small to be worth mentioning. */
 const largeClockOffsetMs = 120_000;
 
 export function describeTimeCheck({ server, aheadMs }: TimeCheck): string {

@@ -1,7 +1,7 @@
 import { parseContainerId } from '../logs/source.ts';
 import type { Container, ContainerUsage } from './containers.ts';
 
-/** Holds the details of a container that Kubernetes knows and Talos does not. */
+/** Holds the container details that only Kubernetes reports, not Talos. */
 export interface ContainerReport {
   readonly name: string;
   readonly restarts: number;
@@ -61,7 +61,10 @@ export function getPodUsages(
 export const compareByLoad = (a: PodUsage | undefined, b: PodUsage | undefined): number =>
   (b?.cpuPercent ?? -1) - (a?.cpuPercent ?? -1) || (b?.memoryBytes ?? -1) - (a?.memoryBytes ?? -1);
 
-/** The total has a limit only if every container has one. */
+/**
+ * Adds up the reports of a pod's containers. The total has a memory or CPU limit only if every container has that
+ * limit.
+ */
 export function sumContainerReports(containers: readonly ContainerReport[]): Omit<ContainerReport, 'name'> {
   const limit = (limits: readonly (number | null)[]): number | null =>
     limits.length === 0 || limits.includes(null) ? null : sumValues(limits.map(Number));

@@ -1,6 +1,6 @@
 /** Describes a resource type from `talosctl get rd`. */
 export interface ResourceType {
-  /** This is the full name in lower case, e.g. "members.cluster.talos.dev". No other name is unique. */
+  /** This is the full name in lower case, e.g. "members.cluster.talos.dev". Unlike titles and aliases, it is unique. */
   readonly name: string;
   /** This is the name in talosctl's tables, e.g. "Member". */
   readonly title: string;
@@ -44,10 +44,10 @@ export function isSafeArgument(word: string): boolean {
 }
 
 /**
- * These types stay hidden until the user asks for them, even if `get rd`, which marks sensitive types, has not been
- * read. The pattern errs on the side of caution (see Sensitivity in pkg/machinery/resources of siderolabs/talos). Talos
- * lets every role read some of them: the arguments of extensions and of Talos itself, and META, which holds the
- * passphrase of STATE.
+ * Matching types stay hidden until the user asks for them, even before `get rd` has said which types are sensitive. The
+ * pattern errs on the side of caution (see Sensitivity in pkg/machinery/resources of siderolabs/talos). It also covers
+ * types that every role may read: the arguments of extensions and of Talos, and META, which holds the passphrase of the
+ * STATE partition.
  */
 const sensitiveTypePattern =
   /machineconfig|secret|cert|token|kubeconfig|encryption|manifest|registr|siderolink|linkspec|operatorspec|deviceconfig|auditpolicy|authentication|kubespanidentit|trustd|osroot|maintenance|extensionserviceconfig|environment|metakey|etcfile|^configs\b/;

@@ -14,11 +14,11 @@ export const redactedAnnotation = 'talos.dev/redacted';
 /** The value of an unknown field is hidden because it may be secret. */
 const hiddenUnknownFieldText = `${hiddenSecretText}: unknown field`;
 
-/** Matches keys and hashes, on one or more lines. Of such texts, only certificates are worth showing. */
+/** Matches a long base64 text, such as a key or hash, on one or more lines. It is hidden unless it is a certificate. */
 const longBase64Pattern = /^\s*[A-Za-z0-9+/_-]{40,}={0,2}(?:\s|$)/;
 const base64CertificatePrefix = 'LS0tLS1CRUdJTiBDRVJUSUZJQ0FUR';
 
-/** A certificate is public, unless its key follows it. */
+/** A certificate may be shown, unless its private key is appended to it. */
 function isPublicCertificate(encoded: string): boolean {
   if (!encoded.startsWith(base64CertificatePrefix)) return false;
   try {
@@ -43,7 +43,7 @@ function hideAllValues(value: unknown, placeholder = hiddenSecretText): unknown 
   return value === null || value === '' || typeof value === 'boolean' ? value : placeholder;
 }
 
-/** Replaces the value of each field, and hides names that are secrets themselves. */
+/** Applies `change` to the value of each field, and hides any field name that looks like a secret. */
 function mapFields(fields: FieldMap, change: (key: string, value: unknown) => unknown): FieldMap {
   return Object.fromEntries(
     Object.entries(fields).map(([key, value]) => [isLikelySecret(key) ? hiddenSecretText : key, change(key, value)]),
@@ -54,7 +54,7 @@ function mapFields(fields: FieldMap, change: (key: string, value: unknown) => un
 function hideEnvVariableValue(variable: unknown): unknown {
   if (isFields(variable) && typeof variable.name === 'string')
     return { ...(hideAllValues(variable) as FieldMap), name: variable.name };
-  // A text that ends with `=` is not a name but a base64 key.
+  // The `=` must be followed by a value. A text that ends with `=` is a base64 key, not a variable name.
   const name = typeof variable === 'string' ? /^[A-Z_]\w{0,200}=(?!=|$)/i.exec(variable)?.[0] : undefined;
   return name === undefined ? hideAllValues(variable) : `${name}${hiddenSecretText}`;
 }
@@ -66,7 +66,7 @@ const isEnvVariableList = (key: string, value: unknown): value is readonly unkno
 const isNamedSecret = ({ name }: FieldMap, key: string): boolean =>
   key === 'value' && typeof name === 'string' && isSecretKey(name);
 
-/** Detects secrets by name and value in free-form data, e.g. the configuration of a Kubernetes component. */
+/** Hides secrets in free-form data, e.g. a Kubernetes component's configuration, judging by field names and values. */
 export function withoutLikelySecrets(value: unknown): unknown {
   if (typeof value === 'string') return isLikelySecret(value) ? hiddenSecretText : value;
   if (Array.isArray(value))
@@ -98,7 +98,7 @@ function redactValue(value: unknown, field: KnownConfigField, placeholder: strin
   if (field.rule === 'secret') return hideAllValues(value);
   if (Array.isArray(value)) return value.map((one) => redactValue(one, field, placeholder));
   if (isFields(value)) return hideAllValues(value, placeholder);
-  // A URL may contain a password.
+  // Even a harmless field is hidden if its value contains a secret, e.g. a URL with a password.
   return typeof value === 'string' && isSecretText(value) ? hiddenSecretText : value;
 }
 
@@ -117,7 +117,7 @@ export function withoutSecrets(document: unknown): unknown {
   return redactValue(document, getFieldsForKind(kind), hiddenUnknownFieldText);
 }
 
-/** Holds two versions of a machine configuration as lines. Both are free of control characters. */
+/** Holds a machine configuration as lines, with and without its secrets. Neither has control characters. */
 export interface ConfigurationText {
   /** This is the text as Talos stores it, with comments and secrets. */
   readonly whole: readonly string[];

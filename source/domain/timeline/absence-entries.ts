@@ -94,17 +94,15 @@ function describePlannedBoot(absence: MachineAbsence, boot: KnownBoot, down: rea
   return describeRoutineEvent('boot', `${describeCompletedOperation(operation)}${by}`, down);
 }
 
-/**
- * An orderly reboot may leave the old reset reason in place, so the reason explains only a stop that is known to be
- * unexpected.
- */
+/** The reset reason is marked as possibly older, because an orderly reboot may leave the previous reason in place. */
 const hardwareResetLines = ({ hardware }: KnownBoot): readonly string[] =>
   hardware === null ? [] : [`Last hardware reset, which may be older: ${hardware}.`];
 
 const simultaneousStopSeries: NonNullable<EntryDescription['series']> = {
   name: 'stopped',
   withinMs: minuteMs,
-  // A reboot whose reason is unknown may have been planned.
+  // The text says "unexpectedly" only if that is known of every stop, as a reboot without a reason may have been
+  // planned.
   text: (count, all) =>
     `${count} machines ${all.every(({ gravity }) => gravity === 'bad') ? 'stopped unexpectedly' : 'rebooted'} within a minute`,
   advice: 'Check what they share: the power supply, the UPS, or the host of virtual machines.',
@@ -186,7 +184,7 @@ function draftAbsenceWithBoot(absence: MachineAbsence, boot: KnownBoot, { now, s
   return { ...moment, notBefore: last, ...describeUnplannedBoot(absence, boot, down) };
 }
 
-/** Returns null if the machine is overdue. */
+/** Returns null if the machine has been down for longer than a planned reboot takes. */
 function describePlannedAbsence(
   absence: MachineAbsence,
   period: MergedPeriod,

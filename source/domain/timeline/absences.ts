@@ -26,7 +26,10 @@ const maxDetectionDelayMs = 90_000;
 export const isDisruptiveChange = ({ restarts, kind }: PastChange): boolean =>
   restarts || kind === 'shutdown' || kind === 'reset';
 
-/** @param since - the time of the previous boot, by which older commands have already taken effect */
+/**
+ * Finds the commands that caused the downtime.
+ * @param since - the time of the previous boot; earlier commands had taken effect by then
+ */
 function findCausingChanges(
   { boot, spell: period }: Pick<MachineAbsence, 'boot' | 'spell'>,
   changes: readonly PastChange[],
@@ -44,7 +47,7 @@ function findCausingChanges(
   return recent.some(isCause) ? recent.filter((one) => isCause(one) || one.kind === 'upgrade') : [];
 }
 
-/** Absences that ended with a boot come first. */
+/** Finds each time that the machine was down. Those that ended with a boot are listed first. */
 export function findAbsences(
   { machine, notes }: MachineNotes,
   { spans, changes }: TimelineContext,
@@ -62,10 +65,10 @@ export function findAbsences(
   let from: string | null = null;
   for (const [index, boot] of boots.entries()) {
     const endsWith = ({ at, until, sawEnd }: MergedPeriod): boolean => {
-      // Downtime that starts after a boot belongs to that boot only if the machine returns without another.
+      // Downtime that was noticed just after a boot belongs to that boot only if it ended before the next boot.
       if (at > boot.at) return at <= boot.at + maxDetectionDelayMs && sawEnd && (times[index + 1] ?? Infinity) > until;
       if (boot.at <= until + maxDetectionDelayMs) return !sawEnd || until >= boot.at - minuteMs / 2;
-      // The machine's log may show that it was running all along.
+      // The downtime does not belong to this boot if the machine's log shows that it was still running afterwards.
       const keptRunning = (boot.previousEndedAt ?? 0) > until;
       return (
         !sawEnd && !keptRunning && !spans.some((span) => span.at > until && span.at < boot.at - maxDetectionDelayMs)
@@ -96,7 +99,7 @@ export function findAbsences(
 export const getLeavingStage = ({ spell: period }: MachineAbsence): string | null =>
   period?.parts.find(({ what }) => what === 'leaving')?.subject ?? null;
 
-/** Talos buffers its log, so the shutdown lines may be missing. Our own commands and observations come first. */
+/** Our own commands and observations take precedence over the kernel log, whose shutdown lines may have been lost. */
 export const isPlannedAbsence = (absence: MachineAbsence): boolean =>
   absence.ours.length > 0 ||
   getLeavingStage(absence) !== null ||

@@ -63,7 +63,7 @@ function parseClockJumpMs({ message }: KernelLogLine): number {
   return Number.isNaN(ms) ? 0 : sign ? -ms : ms;
 }
 
-/** A smaller jump cannot be distinguished from the time that a boot takes. */
+/** A clock jump below this size is ignored, because it cannot be told apart from the time that a boot takes. */
 const minClockJumpMs = 120_000;
 
 /** Returns a function that gives the offset to add to a line's time if the machine booted with a wrong clock. */
@@ -74,7 +74,7 @@ function createClockCorrection(lines: readonly KernelLogLine[]): (at: number, in
   const jump = sync ? parseClockJumpMs(sync) : 0;
   if (sync && Math.abs(jump) >= minClockJumpMs) {
     const isOld = (at: number): boolean => Math.abs(at - start) <= Math.abs(at - start - jump);
-    // Depending on its version, Talos keeps the wrong clock for all later lines of this log.
+    // Some Talos versions keep using the wrong clock in this log after the sync, so all lines then need the correction.
     const staysOld = isOld(sync.at ?? start);
     return (at, index) => (staysOld || (index < synced && isOld(at)) ? jump : 0);
   }
@@ -110,7 +110,7 @@ export function splitBoots(text: string): readonly BootLog[] {
   for (const group of groups) {
     const before = boots.at(-1)?.startedAt;
     const boot = buildBootLog(group, isSameBootTime(group[0]?.at, before));
-    // If the controller that writes the file restarts, it writes the whole boot again.
+    // Drops a duplicate boot. Talos writes the whole boot again if the controller that saves the log restarts.
     if (isSameBootTime(boot.startedAt, before)) boots.pop();
     boots.push(boot);
   }
@@ -121,8 +121,8 @@ export function splitBoots(text: string): readonly BootLog[] {
 const bootTimeToleranceMs = 10 * 60_000;
 
 /**
- * Finds the boot that was running at the moment or, with `isBeforeBoot`, the boot before the one that started then.
- * Without a moment, it returns the previous boot.
+ * Finds the boot that was running at `moment.at`. With `isBeforeBoot`, it finds the boot that ended just before that
+ * time. Without `moment`, it returns the boot before the current one.
  */
 export function findBootLogAt(boots: readonly BootLog[], moment: LogMoment | undefined): BootLog | undefined {
   if (!moment) return boots.at(-2);

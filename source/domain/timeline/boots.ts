@@ -2,8 +2,8 @@ import { type BootLog, type KernelLogLine, splitBoots } from './boot-log.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
 /*
- * test/fixtures/matched-words.txt gives the source of each log message that is matched here. Log text is passed on only
- * if a pattern allows it.
+ * test/fixtures/matched-words.txt gives the source of each log message that this file matches. Only text that a pattern
+ * has matched is passed on, never arbitrary log text.
  */
 
 type BootReason = Pick<PastBoot, 'cause' | 'detail'>;
@@ -32,7 +32,7 @@ const maxRequestAgeMs = 15 * 60_000;
 const isWithinRequestAge = (from: number | null, to: number | null): boolean =>
   from === null || to === null || to - from <= maxRequestAgeMs;
 
-/** Returns the last request in the lines, unless it is too old at the time `at`. */
+/** Returns the last reboot or shutdown request in the lines, or null if it was already too old at the time `at`. */
 function findShutdownRequest(lines: readonly KernelLogLine[], at: number | null): BootReason | null {
   for (const line of lines.toReversed()) {
     const reason = shutdownRequestPatterns.find(([pattern]) => pattern.test(line.message))?.[1];
@@ -41,7 +41,7 @@ function findShutdownRequest(lines: readonly KernelLogLine[], at: number | null)
   return null;
 }
 
-/** Talos reboots itself after these failures. A request also cancels a boot, but another sequence then follows. */
+/** Talos reboots itself after these failures. A boot cancelled by a request also fails, but a shutdown sequence follows. */
 const fatalFailurePattern = /^(boot|upgrade) sequence: failed|^controller runtime goroutine error/;
 
 function findFatalFailure(own: readonly KernelLogLine[], nextStart: number | null): BootReason | null {
@@ -49,7 +49,7 @@ function findFatalFailure(own: readonly KernelLogLine[], nextStart: number | nul
   const line = own[index];
   if (!line || own.slice(index).some(({ message }) => shutdownSequencePattern.test(message))) return null;
   const what = fatalFailurePattern.exec(line.message)?.[1] ?? 'controller runtime';
-  // If a request cancelled the boot, the failure may be the last line that reached the disk.
+  // A failure right after a shutdown request is only the cancelled boot, even if no later line reached the disk.
   if (what !== 'upgrade' && findShutdownRequest(own, line.at)) return null;
   const task = own.slice(0, index).findLast(({ message }) => /^(?:task|phase) \w{1,40} \S+ failed/.test(message));
   const step = task && isWithinRequestAge(task.at, line.at) ? `, at ${task.message.split(' ')[1]}` : '';
@@ -90,7 +90,7 @@ function hasInstalledUpgrade({ lines }: BootLog): boolean {
 
 const maxCallTraceLines = 80;
 
-/** A panic rarely reaches the disk, but the kernel bug that caused it may be the last entry that did. */
+/** A panic is rarely saved in the log, so this also looks for a "kernel BUG" line near the log's end. */
 function findKernelCrash({ lines }: BootLog): string | null {
   const kernelLines = lines.filter(({ writer }) => writer === 'kernel').map(({ message }) => message);
   const [bug] = kernelLines
@@ -136,7 +136,7 @@ function findHardwareResetReason({ lines }: BootLog): string | null {
 
 const extractPodUid = (cgroup: string): string | null => /\/pod([\da-f-]{32,36})/.exec(cgroup)?.[1] ?? null;
 
-/** The kernel logs a line for each killed process of a container. Lines this close count as one kill. */
+/** The kernel logs each killed process of a container separately. Lines within this time count as one kill. */
 const killGroupWindowMs = 2000;
 
 const oomKillPattern = /^(?:Memory cgroup )?[Oo]ut of memory[^:]*: Killed process \d+ \(([ -~]{1,16}?)\) /;

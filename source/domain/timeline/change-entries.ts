@@ -23,7 +23,7 @@ const draftChangeEntry = (kind: EntryDraft['kind'], at: number, text: string) =>
     series: { name: text, withinMs: 30 * minuteMs },
   }) as const;
 
-/** Pairs each note with the previous one if they differ. Two instances may have noted the same change. */
+/** Pairs each note with the previous one if their values differ. Two talos-tui instances may note the same value. */
 const findChangedPairs = <T>(notes: readonly T[], getValue: (note: T) => unknown): readonly (readonly [T, T])[] =>
   notes.flatMap((note, index) => {
     const before = notes[index - 1];
@@ -34,7 +34,7 @@ const findChangedPairs = <T>(notes: readonly T[], getValue: (note: T) => unknown
 const formatByYouSuffix = (changes: readonly PastChange[], at: number, notBefore = at): string =>
   changes.some((one) => one.end !== 'failed' && one.at <= at && one.at > notBefore - 10 * minuteMs) ? ', by you' : '';
 
-/** The same kill may be reported by both the kernel and Talos, or by two readings. */
+/** Kills within this time count as one, because the kernel and Talos, or two log readings, may report the same kill. */
 export const duplicateKillWindowMs = 3000;
 
 function draftMemoryKillEntries({ machine, notes }: MachineNotes): readonly EntryDraft[] {

@@ -79,7 +79,7 @@ export function mergeDraftSeries(drafts: readonly EntryDraft[]): readonly EntryD
     const last = group.at(-1);
     const start = group[0]?.at ?? draft.at;
     const changed = isPlannedChange(draft) ? draft.nodes.map(({ address }) => address) : [];
-    // Joining an earlier entry would hide a second change to the same machine, or reverse their order.
+    // A second change to the same machine starts a new entry, because merging would hide it or show it out of order.
     const isInOrder = changed.every((address) => (changedAt.get(address) ?? -Infinity) < start);
     const joins = last !== undefined && draft.at - last.at <= withinMs && isInOrder;
     for (const address of changed) changedAt.set(address, joins ? start : draft.at);

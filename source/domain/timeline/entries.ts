@@ -46,7 +46,7 @@ export interface TimelineInput {
 
 /** Services and etcd need this long to recover after a machine is back, or after a command. */
 const recoveryGraceMs = 5 * minuteMs;
-/** An election, or a member that lags briefly, takes less time than this and is ignored. */
+/** Problems shorter than this are ignored, e.g. an etcd election or a member that lags briefly. */
 const minProblemDurationMs = 15_000;
 
 const entryTemplateByKind = {
@@ -116,14 +116,17 @@ function draftPeriodEntries(
 const getEntryEnd = ({ at, endedAt, isOngoing }: TimelineEntry, now: number): number =>
   isOngoing ? now : (endedAt ?? at);
 
-/** Checks whether the part started during the incident and did not outlast it by much. */
+/** Checks whether the entry `part` started during the incident and did not outlast it by much. */
 const isDuringIncident = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
   part.at >= incident.at - minuteMs && getEntryEnd(part, now) <= getEntryEnd(incident, now) + recoveryGraceMs;
 
 const isOnIncidentNode = (part: TimelineEntry, incident: TimelineEntry): boolean =>
   incident.nodes.some(({ address }) => address === part.nodes[0]?.address);
 
-/** A service that fails for a minute, well after the machine is back, is not just starting. But etcd waits for its peers. */
+/**
+ * A service that fails for a minute, well after the machine is back, is a new failure. etcd is exempt, as it waits for
+ * peers.
+ */
 const isLaterFailure = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
   part.kind === 'service' &&
   part.log?.id !== 'etcd' &&
@@ -135,7 +138,7 @@ const isAtIncidentEdge = (part: TimelineEntry, incident: TimelineEntry, now: num
   isDuringIncident(part, incident, now) &&
   [incident.at, incident.endedAt ?? incident.at].some((at) => Math.abs(part.at - at) <= recoveryGraceMs);
 
-/** If the only endpoint reboots, the whole cluster becomes unreachable. */
+/** Whether the incident explains why the cluster was unreachable, e.g. because its only endpoint rebooted. */
 function isOutageExplainedBy(part: TimelineEntry, incident: TimelineEntry, now: number): boolean {
   if (incident.gravity === 'calm' && isDuringIncident(part, incident, now)) return true;
   const bootAt = incident.log?.isBeforeBoot ? incident.log.at : null;
@@ -238,7 +241,7 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
   const [withOwn, unexplained] = foldIntoIncidents(
     away,
     [...draftForMachines('service'), ...draftForMachines('member'), ...draftForMachines('problem')],
-    // Problems that a boot explains are never noted, so one that starts after the absence is a new incident.
+    // A problem that starts after the machine is back is a new incident, as problems caused by a boot are never noted.
     (part, incident) =>
       isOwnPart(part, incident) &&
       !isLaterFailure(part, incident, now) &&

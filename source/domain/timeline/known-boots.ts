@@ -25,7 +25,8 @@ function listLoggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
   for (const boot of all) {
     const last = boots.at(-1);
     if (!last || boot.at - last.at > logTimeToleranceMs) boots.push(boot);
-    // In a later reading, the previous boot may have been lost to log rotation.
+    // For the same boot, keep the reading that knows its cause. Log rotation may have removed the evidence from the
+    // other.
     else if (last.cause === 'unknown' && boot.cause !== 'unknown') boots[boots.length - 1] = boot;
   }
   return boots;
@@ -41,7 +42,7 @@ export function listKnownBoots(notes: readonly TimelineNote[]): readonly KnownBo
     const [near] = free
       .filter((boot) => Math.abs(boot.at - at) < maxBootMarkerDelayMs)
       .sort((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
-    // A wrong clock at boot skews the marker, but a log that was read during a boot always ends with that boot.
+    // If a wrong clock skewed the marker's time, the boot is matched as the last one in a log that was read during it.
     const started = logs.find((log) => log.marker === marker)?.boots.at(-1)?.startedAt ?? Number.NaN;
     const logged = near ?? free.find((boot) => Math.abs(boot.at - started) <= logTimeToleranceMs);
     const hardware = resets.find((reset) => reset.at === at)?.hardware ?? null;

@@ -16,7 +16,7 @@ export interface MachineHistoryContext {
 /** For this long after a boot, a machine is still reading its configuration and starting its services. */
 const startupDurationMs = 120_000;
 
-/** A machine in a boot loop, or a pod in a crash loop, must not fill the store. */
+/** Boots and kills per log are limited, so that a boot loop or a crash loop cannot fill the timeline's store. */
 const maxRecordsPerLog = 200;
 
 const toLocalClock = ({ node }: MachineHistoryContext, at: number): number => at - node.clockDifferenceMs;
@@ -111,7 +111,7 @@ export function findPastServiceFailures(
       failed = null;
     }
   }
-  // A failure that outlasted the live view ended with the next passed health check.
+  // If a failure was still open when the live view closed, it is taken to end with the next passed health check.
   for (const open of noted.filter(({ sawEnd, until }) => !sawEnd && until >= boot.at)) {
     const end = events.findLast(({ message, at }) => message === 'Health check successful' && (at ?? 0) > open.until);
     if (end?.at) periods.push({ ...open, at: open.until, until: end.at, sawStart: false, sawEnd: true });

@@ -40,11 +40,11 @@ export interface WatchState {
   readonly watch: NoteOfKind<'watch'>;
   /** The keys come from `getPeriodKey`. */
   readonly open: ReadonlyMap<string, PeriodNote>;
-  /** The state of these topics was known. See `getConditionTopic`. */
+  /** These are the topics (etcd, a node's services, …) whose state could be read. See `getConditionTopic`. */
   readonly known: ReadonlySet<string>;
 }
 
-/** A live view checks every minute, so a longer gap means that it was closed or suspended. */
+/** A live view checks every minute, so a gap longer than this means that it was closed or suspended. */
 export const maxWatchGapMs = 150_000;
 
 type ObservedCondition = Pick<PeriodNote, 'machine' | 'what' | 'subject' | 'reason'> & {
@@ -95,7 +95,7 @@ function findNodeConditions(node: NodeRecord): readonly ObservedCondition[] {
     }));
 }
 
-/** These findings are recorded as periods of another kind, or concern the local computer. */
+/** These findings get no `problem` period, because another period kind covers them or they concern this computer. */
 const excludedFindingNames: readonly FindingName[] = [
   'talosconfig',
   'access',
@@ -123,7 +123,7 @@ const findProblemConditions = (
 /** This topic records that the machine has been healthy during its current boot. */
 const getHealthyTopic = (node: NodeRecord): string => `healthy ${node.address} ${getBootMarker(node)}`;
 
-/** The doctor tolerates NotReady for minutes after a boot, but a node that was already healthy has finished booting. */
+/** Adds NotReady as a cause if the node was already healthy in this boot. The doctor would ignore it soon after a boot. */
 function withNotReadyCauses(
   { nodes, causes = [] }: TimelineObservation,
   known: ReadonlySet<string>,
@@ -165,7 +165,7 @@ export function trackPeriods(
   const { at } = observation;
   const before = last && at >= last.watch.until && at - last.watch.until <= maxWatchGapMs ? last : null;
   const topics = new Set(listKnownTopics(observation));
-  // A single failed request is inconclusive, so the known topics of that node stay known.
+  // One failed request proves nothing, so the node's contact and services keep their last known state.
   const uncertain = observation.nodes
     .filter((node) => observation.problem === null && !isResponding(node) && !isUnresponsive(node))
     .flatMap(({ address }) => [`contact ${address}`, `services ${address}`])
@@ -191,7 +191,7 @@ export function trackPeriods(
   return { watching: { watch, open, known: new Set([...topics, ...uncertain, ...healthy]) }, ended };
 }
 
-/** The age of a service, which gives the boot time, is accurate only to a few seconds. */
+/** Boot times within this tolerance count as equal, because they are derived from service ages, which are imprecise. */
 const bootTimeToleranceMs = 30_000;
 
 /** Returns null if the current boot is unknown. `own` holds the existing notes of this machine. */
@@ -208,7 +208,7 @@ export function getCurrentBootNote(
   const noted = filterNotesByKind(own, 'boot').findLast((one) =>
     isUnique ? one.marker === marker : Math.abs(one.at - at) < bootTimeToleranceMs,
   );
-  // The marker and the version are read separately, so around a reboot either may be stale.
+  // The version of a recent boot is updated, because around a reboot it may have been read before the marker changed.
   if (noted) return now - noted.at < maxBootDurationMs ? { ...noted, version } : noted;
   return { kind: 'boot', machine: toMachineSnapshot(node), at, marker: isUnique ? marker : String(at), version };
 }
@@ -261,8 +261,8 @@ export function buildBaselineNotes(
   const { of } = groupNotesByMachine(notes, observation.nodes);
   return [
     ...observation.nodes.flatMap((node) => buildNodeNotes(node, of(node), observation.at)),
-    // If the local clock was set back, a note from the future would stay the latest and cause a new note at every
-    // observation.
+    // Notes dated in the future (after the clock was set back) are ignored. They would always count as the latest and
+    // cause a new note at every observation.
     ...buildEtcdNotes(
       observation,
       notes.filter(({ at }) => at <= observation.at + maxWatchGapMs),

@@ -19,7 +19,7 @@ export function mergeWatchedSpans(watches: readonly WatchedSpan[]): readonly Wat
   return spans;
 }
 
-/** A live view has read everything after this long. */
+/** A live view needs up to this long after opening to read everything once. */
 const initialReadDurationMs = 20_000;
 
 /**
@@ -36,7 +36,7 @@ export interface MergedPeriod extends NoteOfKind<'spell'> {
   readonly parts: readonly NoteOfKind<'spell'>[];
   /** Counts how often the condition started. */
   readonly times: number;
-  /** This is the total time between the parts in which the condition was known to be over. */
+  /** This is the total time between the parts during which the condition was known to be absent. */
   readonly pausedMs: number;
   /** This is true if no live view was open for part of the period. */
   readonly hasGap: boolean;

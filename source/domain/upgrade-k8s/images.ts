@@ -185,10 +185,14 @@ const imageLocationByFlag = {
   '--proxy-image': imageLocationByPart['kube-proxy'],
 } as const;
 
-/** talosctl resets each image to its own default unless a flag names another, and it cannot keep a digest. */
+/**
+ * Builds the `upgrade-k8s` command. talosctl resets each image to its default unless a flag names it, and drops
+ * digests.
+ */
 export function buildManifestsUpdate(documents: ConfigDocuments, to: string): ManifestsCommandResult {
   const version = to.replace(/^v/, '');
-  // Without `--from`, talosctl uses the lowest version of all pods, and kube-proxy may be several minors behind.
+  // `--from` is needed because talosctl would otherwise start from the oldest pod, e.g. a kube-proxy several minors
+  // behind.
   const versions = ['--from', version, '--to', version];
   const command = ['upgrade-k8s', ...versions, '--upgrade-kubelet=false', '--pre-pull-images=false'];
   for (const [flag, location] of Object.entries(imageLocationByFlag)) {
@@ -249,7 +253,7 @@ export function resolveKubernetesTarget(
   return { to: isAhead ? newest : patch };
 }
 
-/** A tag may have a variant after its version. */
+/** Checks the image's tag, ignoring a variant suffix such as "-fat". */
 export const hasImageVersion = (image: string, version: string): boolean =>
   new RegExp(`:${version.replaceAll('.', '\\.')}(?:-(?:fat|slim))?(?:@|$)`).test(image);
 

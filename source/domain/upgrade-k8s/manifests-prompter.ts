@@ -11,7 +11,7 @@ export interface ManifestsQuestion {
   readonly decline: string;
 }
 
-/** The manifest update talks to the user through this, in plain lines or on a page. It makes no decisions. */
+/** The manifest update uses this interface to talk to the user, in plain output or on a page. */
 export interface ManifestsPrompter {
   say(lines: readonly string[]): Promise<void>;
   /** Announces work that lasts until the next line or question. */

@@ -16,7 +16,7 @@ import {
   withUpgradeRemedy,
 } from './images.ts';
 
-/** Holds the configuration that talosctl would send to a control plane again. */
+/** Holds a control plane's active configuration, which `talosctl upgrade-k8s` would apply to it again. */
 export interface ManifestsControlPlane {
   readonly name: string;
   readonly documents: readonly ConfigurationDocument[];
@@ -30,7 +30,7 @@ export interface ManifestsInput {
   readonly controlPlanes: readonly ManifestsControlPlane[];
   /** Names the control planes that could not be read. */
   readonly unread: readonly string[];
-  /** All control planes run this version, written with a "v". Kubelets may be older, but affect no manifest. */
+  /** All control planes run this version, written with a "v". Older kubelets do not matter for the manifests. */
   readonly version: string;
   /** This is the version of the talosctl that would run, or null if it is unknown. */
   readonly talosctl: string | null;
@@ -87,8 +87,8 @@ const isKubeProxyEnabled = (documents: readonly ConfigurationDocument[]): boolea
   getDocumentValue(documents, 'KubeProxyConfig', 'enabled') !== false;
 
 /**
- * talosctl first writes the kube-proxy image, even if kube-proxy is disabled, and then updates the manifests. If it
- * fails in between, the old kube-proxy keeps running.
+ * Checks both the configured and the running kube-proxy image. talosctl writes the image first, even if kube-proxy is
+ * disabled, so a failure before the manifest update leaves the old kube-proxy running.
  */
 function isKubeProxyUpdated({ documents, proxy }: ManifestsControlPlane, version: string): boolean {
   const isOld = proxy !== null && isKubeProxyEnabled(documents) && !hasImageVersion(proxy, version);
@@ -112,7 +112,8 @@ function findPendingConfigBlocker({ controlPlanes, unread }: ManifestsInput): st
 
 function findTalosctlBlocker({ talosctl, talos, version, releases }: ManifestsInput): string | null {
   const [tool, node] = [talosctl, talos].map((one) => getMinorVersion(one ?? ''));
-  // talosctl refuses a newer Talos minor here, although it can upgrade a node to that minor.
+  // For `upgrade-k8s`, talosctl must not be older than the nodes' Talos minor, although it can upgrade them to that
+  // minor.
   if (tool && node && compareMinors(tool, node) < 0) {
     return `talosctl ${talosctl} cannot do this for Talos ${talos}: install talosctl ${node} first`;
   }
@@ -144,7 +145,7 @@ export function manifestsReminderLines(
 
 const noPruneFlag = '--manifests-no-prune';
 
-/** Since 1.13, talosctl by default deletes objects that are no longer in the manifests. Older ones lack the flag. */
+/** Adds the flag that stops talosctl 1.13+ from deleting objects missing from the manifests. Older versions lack it. */
 const withoutPruning = (command: readonly string[], { talosctl, talos }: ManifestsInput): readonly string[] =>
   isAtLeastMinor('1.13', talosctl ?? talos) === false ? command : [...command, noPruneFlag];
 

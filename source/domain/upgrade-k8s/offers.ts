@@ -25,7 +25,8 @@ export function planNextKubernetesUpgrade(
   { drain, workersInRow } = { drain: false, workersInRow: false },
 ): KubernetesUpgrade {
   const stages = planUpgradeStages(goal, running, table);
-  // If Talos must be upgraded first, the plan is blocked and gives that reason.
+  // If Talos must be upgraded first, this still picks the Kubernetes version, and the plan later blocks with that
+  // reason.
   const { to } = stages.find(({ kind }) => kind === 'kubernetes') ?? { to: goal };
   const next = stages[0]?.kind === 'kubernetes' ? listStageCommands(stages.slice(1), goal) : [];
   const isNewMinor = running.kubernetes.some((one) => one !== null && getMinorVersion(one) !== getMinorVersion(to));

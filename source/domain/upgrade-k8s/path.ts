@@ -35,7 +35,7 @@ function checkKubernetesTooNew(
 ): readonly Finding[] {
   if (!isNewerThanMinor(newest, range.newest)) return [];
   const reason = `Kubernetes ${newest} is too new: ${describeSupportedRange(step.to, range)}`;
-  // A patch upgrade within the running minor makes nothing worse, and may fix the problem.
+  // A Talos patch upgrade only gets a warning, because it makes nothing worse and may fix the problem.
   if (getMinorVersion(step.from) === getMinorVersion(step.to)) return [clusterWarning(reason, null)];
   return [
     clusterBlocker(reason, 'upgrade by hand, following the release notes; Kubernetes cannot go back to an older minor'),
@@ -188,7 +188,7 @@ export function planUpgradeStages(
   const stages: UpgradeStage[] = [];
   while (compareVersions(oldest, target) < 0) {
     const distance = getMinorDistance(toMinorVersion(oldest), toMinorVersion(target));
-    // Minor upgrades never lead to another major version.
+    // The distance is infinite if the target has another major version, which minor upgrades cannot reach.
     if (!Number.isFinite(distance)) break;
     const to = distance <= 1 ? target : pickNextKubernetesVersion({ oldest, newest }, table).to;
     const first = listRequiredTalosUpgrades(to, talos, table);
@@ -203,7 +203,10 @@ export function planUpgradeStages(
   return stages;
 }
 
-/** Lists commands up to the first Kubernetes stage, whose command names the final target and plans the next step. */
+/**
+ * Lists the commands up to the first Kubernetes stage. Its command names the final target, so it covers the later
+ * stages.
+ */
 export function listStageCommands([first, ...rest]: readonly UpgradeStage[], target: string): readonly string[] {
   if (!first) return [];
   if (first.kind === 'kubernetes') return [talosTuiLine('upgrade-k8s', '--to', target)];

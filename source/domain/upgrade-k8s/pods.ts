@@ -3,7 +3,7 @@ import { isFullVersion } from '../minor-versions.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { compareVersions } from '../versions.ts';
 
-/** The parts are listed in upgrade order, because none may be newer than the API servers. */
+/** The parts are in upgrade order. The API server comes first, because no other part may be newer than it. */
 export const kubernetesParts = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'] as const;
 
 export type KubernetesPart = (typeof kubernetesParts)[number];
@@ -18,6 +18,6 @@ export const hasNewerImage = ({ images }: StaticPod, to: string): boolean =>
     return isFullVersion(tag) && compareVersions(tag, to) > 0;
   });
 
-/** Pods that are still to be rolled back are ignored, because they may well be unhealthy. */
+/** Pods that are still newer than the target are ignored, because a downgrade may be what repairs them. */
 export const listUnreadyPodNames = (pods: readonly StaticPod[], to: string): readonly string[] =>
   pods.filter((pod) => pod.isReady !== true && !hasNewerImage(pod, to)).map(({ id }) => id.split('/').at(-1) ?? id);

@@ -23,9 +23,9 @@ const klogFlags = `add-dir-header alsologtostderr log-backtrace-at log-dir log-f
   one-output skip-headers skip-log-headers stderrthreshold`;
 
 /**
- * A test compares 1.30 to 1.34 with the output of the real programs. The other gates come from Kubernetes' "Feature
- * Gates (removed)" and the feature lists in its source. The other flags and all of 1.37 come from its release notes,
- * and the APIs from its "Deprecated API Migration Guide".
+ * A test checks the entries for 1.30 to 1.34 against the real programs. For other minors, the gates come from
+ * Kubernetes' "Feature Gates (removed)" and its source, and the flags from its release notes, as does all of 1.37. The
+ * APIs come from its "Deprecated API Migration Guide".
  */
 export const removedFeaturesByMinor: Readonly<Record<string, RemovedFeatures>> = {
   '1.25': {

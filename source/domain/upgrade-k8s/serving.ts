@@ -16,7 +16,7 @@ export type ReadyzResult =
 /** `unasked` means that `/readyz` gave no information, so only the pod shows the state of the server. */
 export type ApiServerState = { readonly kind: 'serving' } | { readonly kind: 'down' | 'unasked'; readonly why: string };
 
-/** A server that cannot reach etcd exits after about 20 s, so a recent restart proves nothing yet. */
+/** A restart within this time does not count as recovered, as a server that cannot reach etcd exits after about 20 s. */
 const recentRestartWindowMs = 60_000;
 
 /** A server that ran for longer than this was not in a crash loop. */
@@ -50,8 +50,8 @@ export function assessApiServerState({ readyz, hasResponded, pods, now }: ApiSer
 }
 
 /**
- * Decides whether other control planes can rely on this API server. A crash-looping server serves between crashes, so
- * it does not count shortly after a failed start.
+ * Decides whether other control planes can rely on this API server. A server that has just restarted after a crash is
+ * not relied on, because a crash-looping server also serves between crashes.
  */
 export function assessApiServerReliability(
   server: ApiServerState,
@@ -93,11 +93,11 @@ const stableSecondsByPart: Readonly<Record<KubernetesPart | 'configuration', num
   'kube-scheduler': 30,
   // Kubernetes reports a node as Ready until its kubelet has been silent for 50 s.
   kubelet: 60,
-  // There is no new image to show that the pod was replaced.
+  // A configuration change waits longer, because no new image proves that the pod was replaced.
   configuration: 45,
 };
 
-/** Without /readyz, only an exit reveals a bad server. The restart and this wait still fit into a 5-minute trial. */
+/** Without /readyz the wait is longer, as only an exit reveals a bad server. It still fits into a 5-minute trial. */
 const stableSecondsWithoutReadyz = 120;
 
 /** Records since when the same processes have been running healthily. */
@@ -134,7 +134,7 @@ export function describeStabilityWait(
 export const uncheckedApiServerText = (names: readonly string[], reason: string): string =>
   `the API server of ${formatNameList(names)} cannot be checked from here, so each step there waits for ${stableSecondsWithoutReadyz} s without a restart: ${reason}`;
 
-/** Longer lines are mostly dumps of values. */
+/** A log line is cut at this length, because very long lines are mostly dumps of values. */
 const maxLogLineLength = 300;
 
 /** @param line - the last log line; in a container's log it starts with the time, the stream and a flag */

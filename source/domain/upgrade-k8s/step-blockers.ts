@@ -40,7 +40,7 @@ function findVersionBlockers(
     .map(({ reason }) => `${name}: ${reason}`);
 }
 
-/** Unknown servers count as down. The result is empty if the node's own API server is down. */
+/** Names the other control planes whose API server is down or unknown. It is empty if the node's own server is down. */
 export function listOtherDownApiServers(all: readonly ControlPlaneStatus[], node: StepNode): readonly string[] {
   const own = all.find((plane) => isSameNode(plane, node));
   if (node.role === 'worker' || own?.server.kind === 'down') return [];
@@ -49,7 +49,10 @@ export function listOtherDownApiServers(all: readonly ControlPlaneStatus[], node
   return all.filter((plane) => plane !== own && isDown(plane)).map(({ name }) => name);
 }
 
-/** A serving API server is never restarted while another is down. A new scheduler or kubelet also restarts it. */
+/**
+ * Blocks a step that would restart a serving API server while another is down. Scheduler and kubelet steps restart it
+ * too.
+ */
 export function findApiRestartBlocker(
   { part }: KubernetesUpgrade,
   all: readonly ControlPlaneStatus[],
@@ -77,8 +80,8 @@ function listControlPlaneProblems({ to, part }: KubernetesUpgrade, plane: Contro
 }
 
 /**
- * All control planes must be healthy, unless the upgrade repairs them with an older patch, or with a different image
- * for an API server that is down.
+ * All control planes must be healthy, unless the upgrade is a repair: a return to an older patch, or a new image for an
+ * API server that is down.
  * @param node - the node of the step, or null to check the whole upgrade
  */
 export function findKubernetesStepBlockers(

@@ -30,7 +30,7 @@ interface DefaultVersionChange {
   readonly message: string;
 }
 
-/** Every patch of a Talos minor has the same default minor (DefaultKubernetesVersion in pkg/machinery/constants). */
+/** Returns Talos' default Kubernetes minor, the same for all its patches (DefaultKubernetesVersion in the Talos source). */
 const getDefaultKubernetesMinor = ({ releases }: PlanInput, talos: string | null): string | null =>
   getMinorVersion(findRelease(releases, talos ?? '')?.kubernetes ?? '');
 
@@ -78,7 +78,7 @@ function classifyVersionChange(
   return ['next minor', `${change} without a trial or a check for removed flags and APIs`];
 }
 
-/** Finds the nodes whose new Talos changes Kubernetes. Each is assessed as if the earlier ones were done. */
+/** Finds the nodes on which a new Talos changes the Kubernetes version, assuming that earlier nodes are already done. */
 export function findDefaultVersionChanges<T extends TalosVersionChange>(
   input: PlanInput,
   nodes: readonly T[],

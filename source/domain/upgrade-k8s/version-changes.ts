@@ -27,9 +27,9 @@ export const listImageTags = (documents: ConfigDocuments, role: NodeRole) =>
   });
 
 /**
- * Lists the locations at which a node keeps its own Kubernetes image instead of the folder's. Without an image, Talos
- * runs its default version, which may be several minors away. If only the folder names an image, the node gets it only
- * on request, or if it already runs that version.
+ * Lists the Kubernetes image settings that keep the node's value instead of the folder's. An image that only the node
+ * sets is kept, because Talos' default may be several minors away. An image that only the folder sets is applied only
+ * on request, or if the node already runs that version.
  */
 export function listPreservedImagePaths(
   folder: ConfigDocuments,
@@ -77,7 +77,7 @@ function listVersionChanges({ before, after, role, running }: VersionCheckInput)
   });
 }
 
-/** upgrade-k8s cannot go back to the previous minor, so a user who asks for that gets a warning instead of a refusal. */
+/** Going back one minor on request is only a warning, not a refusal, because upgrade-k8s offers no way to do it. */
 function isOneMinorBack({ from, to }: VersionChange): boolean {
   const [old = 0, next = 0] = [from, to].map((version) => Number(getMinorVersion(version ?? '')?.split('.')[1]));
   return next === old - 1;

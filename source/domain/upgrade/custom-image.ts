@@ -83,8 +83,8 @@ function checkImageVersion(context: UserImageContext): ImageRefusal | null {
 }
 
 /**
- * An untagged image is assumed to have the target version. It is never used for an earlier step, because it would skip
- * that step.
+ * An image without a version tag is assumed to have the final target version. It is refused for an earlier step of the
+ * path, because installing it would skip that step.
  */
 function checkUntaggedImage(context: UserImageContext): ImageRefusal | null {
   const { version, targetVersion } = context;
@@ -100,7 +100,7 @@ function checkUntaggedImage(context: UserImageContext): ImageRefusal | null {
   );
 }
 
-/** If `--to` differs from the version the image is for, an image in config.json is ignored as well. */
+/** Using `--to` with another version is a valid remedy, because an image set in config.json is then ignored too. */
 function wrongVersionRemedy({ targetVersion }: UserImageContext, version: string): string {
   return targetVersion === null || compareVersions(targetVersion, version) === 0
     ? `use an image of ${version}, or ${omitImageRemedy}`
@@ -164,7 +164,7 @@ function checkImageContent(context: UserImageContext): ImageRefusal | null {
   );
 }
 
-/** Only a UKI (1.10 and newer) contains its platform, so from then on "installer" means metal. */
+/** Checks that the image keeps the node's platform. For a UKI (1.10 and newer), the plain name "installer" means metal. */
 function checkImagePlatform({ installer, version, running }: UserImageContext): ImageRefusal | null {
   if (installer === null) return null;
   const isFromUki = running.mayBootUki && version !== null && isAtLeastMinor('1.10', version) === true;
@@ -203,7 +203,7 @@ function checkImageSecureBoot({ installer, running }: UserImageContext): ImageRe
       );
 }
 
-/** An image with the node's current schematic has no overlay, because Talos 1.6 did not support overlays. */
+/** Boards need an overlay since Talos 1.7. The node's current schematic cannot have one, as 1.6 had no overlays. */
 function checkImageBoardOverlay({ installer, version, running }: UserImageContext): ImageRefusal | null {
   const { board, schematic } = running;
   if (board === null || version === null || isAtLeastMinor('1.7', version) === false) return null;
@@ -267,7 +267,7 @@ function listVersionNotes({ reference, version }: UserImageContext): readonly st
   return [`unknown from its ${name} whether the image is ${version}`];
 }
 
-/** Returns null for a custom image, because its name does not reveal its content. */
+/** Lists what is unknown about a custom image, whose name does not reveal its content. It is empty for other images. */
 function listCustomImageNotes({ installer, version, running }: UserImageContext): readonly string[] {
   if (installer !== null) return [];
   const { secureBoot, platform, mayBootUki } = running;

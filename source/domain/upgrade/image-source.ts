@@ -21,7 +21,7 @@ const isPublicImage = (reference: ImageReference): boolean =>
 function findImageTemplate({ configured, factoryHost }: RunningImage): ImageReference | null {
   const reference = configured?.reference;
   if (!reference || findSchematicId(reference) === null) return null;
-  // The public factory is not a mirror, so it cannot have served an image that another factory built.
+  // An install image on the public factory is ignored if another factory built the running image.
   const isBuiltElsewhere = factoryHost !== null && factoryHost !== publicFactoryHost;
   return isPublicImage(reference) && isBuiltElsewhere ? null : reference;
 }
@@ -41,7 +41,7 @@ export function resolveSchematicImage(running: RunningImage, schematic: string, 
 const isSignerUnknown = (running: RunningImage): boolean =>
   running.secureBoot === true && running.factoryHost === null && findImageTemplate(running) === null;
 
-/** Returns notes on where the schematic is pulled from if the install image names another source. */
+/** Returns notes on where the image is pulled from, if the configured install image does not show its source. */
 export function imageSourceNotes(running: RunningImage): readonly string[] {
   const { configured, factoryHost } = running;
   if (configured === null || findImageTemplate(running) !== null) return [];
@@ -58,7 +58,7 @@ function findRegistryWarning(running: RunningImage, registry: string | null): st
   if (configured?.reference && !isPublicImage(configured.reference) && configured.reference.registry !== registry) {
     return `the install image in its configuration is ${configured.text}`;
   }
-  // A configuration that names Sidero Labs' own registry suggests no other source, so it only gets a note.
+  // An unknown signer is reported only without an install image. An image on Sidero Labs' registry just gets a note.
   return isSignerUnknown(running) && !configured?.reference
     ? 'it is unknown which factory signed its current image'
     : null;

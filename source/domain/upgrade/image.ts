@@ -34,14 +34,14 @@ interface DerivedImage {
 /** The default installer image is not published after Talos 1.13 (release notes of 1.14). */
 const isDefaultImageRetired = (version: string) => isAtLeastMinor('1.14', version) === true;
 
-/** The default image is for metal. A UKI contains its platform, so it would switch the node to metal. */
+/** The default image is built for the metal platform, so it would switch a UKI node of another platform to metal. */
 function wouldSwitchToMetal({ platform, mayBootUki }: RunningImage, version: string): boolean {
   return isAtLeastMinor('1.10', version) === true && mayBootUki && platform !== 'metal';
 }
 
 /**
- * Returns the install image if it may be a custom build without extensions (with an overlay or kernel modules) and the
- * upgrade would replace it with something other than its next tag. Otherwise returns null.
+ * Returns the configured install image if it may be a custom build (e.g. with an overlay or kernel modules) that the
+ * upgrade would replace with a different image, rather than with a newer tag. Returns null otherwise.
  */
 function findReplacedCustomImage(running: RunningImage, version: string): string | null {
   const { configured, schematic } = running;
@@ -77,7 +77,10 @@ function getDefaultImageRegistry(reference: ImageReference | null): string | nul
   return reference && parseInstallerName(reference)?.isStock ? reference.registry : null;
 }
 
-/** Uses the install image's repository, unless it is a factory image and so cannot be the running one. */
+/**
+ * Uses the configured install image's repository. A factory image is ignored, as a node without a schematic cannot run
+ * it.
+ */
 function resolveDefaultInstaller(
   { configured, isConfigurationRead }: RunningImage,
   version: string,
@@ -281,7 +284,7 @@ export function isAtTarget(input: {
   if (target.image === null) return true;
   const reference = parseImage(target.image);
   if (reference === null) return null;
-  // Earlier steps on the path to the image's version use other images.
+  // In an earlier step of the path, the given image does not apply yet, so the version alone decides.
   const { tag } = reference;
   if (tag !== null && isFullVersion(tag) && compareVersions(tag, stepVersion) !== 0) return true;
   return isRunningInstaller(getRunningImage(node, survey), parseInstallerName(reference));
@@ -294,7 +297,7 @@ function areEditsApplied(
   return extensions === null ? null : !isCustomImage && findSchematicChange(changes, schematic)?.edits.length === 0;
 }
 
-/** Returns null for a custom image, because its name does not reveal its content. */
+/** Whether the node runs this installer's schematic and secure boot variant. Null if unknown, e.g. for a custom image. */
 function isRunningInstaller(running: RunningImage, installer: InstallerImageInfo | null): boolean | null {
   const { schematic, extensions, isCustomImage, secureBoot } = running;
   if (installer === null || extensions === null) return null;

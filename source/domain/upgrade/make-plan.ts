@@ -30,7 +30,7 @@ interface StepTarget {
   readonly version: string | null;
 }
 
-/** Always returns false for a downgrade to an older patch. */
+/** Whether the node runs a newer version than the step installs. In a patch downgrade, no node counts as newer. */
 function isNewerThanStep(running: string, stepVersion: string, step: TalosUpgradeStep | null): boolean {
   return !isDowngrade(step) && compareVersions(running, stepVersion) > 0;
 }

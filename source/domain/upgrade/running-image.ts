@@ -18,7 +18,10 @@ export interface RunningImage {
   readonly secureBoot: boolean | null;
   /** This is false if the node boots with GRUB. A UKI contains its platform (siderolabs/talos, 1.10 and newer). */
   readonly mayBootUki: boolean;
-  /** Talos 1.6 and older name a board, e.g. "rpi_generic". This is `unknownBoard` if unclear and null if there is none. */
+  /**
+   * This is the board name that Talos 1.6 and older report, e.g. "rpi_generic", `unknownBoard` if unclear, or null for
+   * none.
+   */
   readonly board: string | null;
   /** This is the install image in the machine configuration. It is null if there is none or it was not read. */
   readonly configured: { readonly text: string; readonly reference: ImageReference | null } | null;
@@ -106,12 +109,12 @@ function needsSecureBootImage(
   installImage: ImageReference | null,
 ): boolean | null {
   const installer = installImage && schematic !== null ? parseInstallerName(installImage) : null;
-  // An upgrade to another schematic does not change the install image, so it still indicates the disk layout.
+  // The configured install image shows the original disk layout, even after an upgrade to another schematic.
   const installed = installer && (running === false || installer.schematic === schematic) ? installer.secureBoot : null;
   return running === false ? (installed ?? false) : (running ?? installed);
 }
 
-/** Talos 1.6 and older report the board they were built for. Since 1.7 it is an overlay in the schematic. */
+/** Talos 1.6 and older report the board they were built for. Since 1.7, board support is an overlay in the schematic. */
 function detectBoard(
   kernelArguments: readonly string[] | null,
   version: string | null,

@@ -23,7 +23,7 @@ function listIncludedNodes({ nodes, choices }: PlanInput): readonly NodeRecord[]
   return included.length > 0 ? included : nodes;
 }
 
-/** @param all - Kubernetes is upgraded cluster-wide, so nodes that are not upgraded also hold it back */
+/** @param all - every node of the cluster, because the Kubernetes version of excluded nodes also affects the path */
 export function computePathForNodes(
   nodes: readonly NodeRecord[],
   all: readonly NodeRecord[],
@@ -66,7 +66,7 @@ export function getCurrentTalosStep(path: UpgradePath): TalosUpgradeStep | null 
   return first?.kind === 'talos' ? first : null;
 }
 
-/** Nodes are compared with this step, even if a Kubernetes upgrade comes first. */
+/** Returns the path's first Talos step, even if a Kubernetes upgrade comes before it. */
 export function findNextTalosStep(path: UpgradePath): TalosUpgradeStep | null {
   return path.steps.find((step) => step.kind === 'talos') ?? null;
 }
@@ -132,7 +132,7 @@ export function chooseDefaultTarget(
   if (reached) return { version: reached.version, isNewer: true };
   const running = talosVersions.filter((version) => version !== null && isFullVersion(version)) as string[];
   running.sort(compareVersions);
-  // The fallback is the oldest version, because no node changes with that target.
+  // If all running versions were withdrawn, the oldest one is used, because that target changes no node.
   const newest = running.findLast((version) => !isWithdrawn(releases, version)) ?? running[0];
   return newest === undefined ? null : { version: newest, isNewer: false };
 }

@@ -15,7 +15,7 @@ const getIndentDepth = (line: string): number => line.search(/\S/) + (/^\s*-/.te
 
 const isBlankOrComment = (line: string): boolean => /^\s*(?:#|$)/.test(line);
 
-/** Also returns the numbers of the lines that may not apply. Returns null if the template includes other files. */
+/** Strips the template's statements and finds its conditional lines. Returns null if it includes other files. */
 function withoutStatements(
   template: string,
   certain: readonly boolean[],
@@ -72,8 +72,8 @@ function getFieldPathsByLine(lines: readonly string[]): readonly (readonly (stri
 const isExpressionLine = (line: string): boolean => /^\s*\{\{.*\}\}\s*$/.test(line) && !/\}\}["']?\s*:/.test(line);
 
 /**
- * Finds the path of each conditional line from its indentation, because a template is not yet YAML. A branch that no
- * machine takes also counts, because advice to remove its setting would remove that branch.
+ * Removes a template's conditional lines and records their field paths, which are derived from the indentation. Even a
+ * branch that no machine takes is recorded, so that the user is never advised to remove its setting.
  * @param certain - for each segment of the template, whether it applies to all of the template's machines
  */
 export function withoutConditions(template: string, certain: readonly boolean[] = []): StrippedTemplate {

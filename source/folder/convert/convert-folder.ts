@@ -59,8 +59,8 @@ async function planRewrites(
 }
 
 /**
- * Reveals masked names that the conversion rules generate and that appear in no legacy field. Kubernetes cannot read
- * its Secrets if the encryption keys get different names.
+ * Unmasks the names that the conversion generates, which the user could not copy from the old configuration. They must
+ * be exact, because Kubernetes cannot read its Secrets if the encryption keys are renamed.
  */
 function revealGeneratedNames(text: string, { moves }: FileConversionPlan): string {
   const documents = moves.flatMap((move) => move.documents);
@@ -108,7 +108,7 @@ interface ProofContext {
   plan(files: readonly SourceFile[]): Promise<PlannedRewrites>;
 }
 
-/** Returns the machine's proof, or the subsystems to skip so that one is possible. Returns null if nothing changes. */
+/** Checks that the conversion keeps the machine's settings, or returns the subsystems to skip. Null if nothing changes. */
 async function proveMachine(
   machine: MachineToConvert,
   texts: PlannedRewrites,
@@ -189,7 +189,7 @@ function toConvertedFile([file, plan, after]: PlannedRewrites[number], fullPlan:
 }
 
 /**
- * Computes the converted folder, with a proof for each machine. Nothing is written.
+ * Computes the converted folder and verifies it for each machine. Nothing is written.
  * @param only - the subsystems that the user named; null for all
  */
 export async function convertFolder(
@@ -218,7 +218,7 @@ export async function convertFolder(
     : written;
   const proofs = [...written.proofs, ...whole.proofs];
   return {
-    // Generated files are not listed. They are only mentioned when they keep another file in the old form.
+    // Generated files are not listed. They appear only as the reason why another file must keep the old form.
     files: written.texts.flatMap((one, index) =>
       one[0].path !== null || one[0].isByHand ? [toConvertedFile(one, whole.texts[index]?.[1] ?? one[1])] : [],
     ),

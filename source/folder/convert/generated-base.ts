@@ -59,7 +59,7 @@ export async function generateBaseConfigs(
 /** This is the last Talos version for which talosctl generates the old configuration form. */
 export const lastLegacyContract = 'v1.13';
 
-/** Returns the generated bases as source files. They cannot be changed, but they rule out some new documents. */
+/** Returns the generated base configurations as read-only source files. Their old-form fields prevent some conversions. */
 export async function generateBaseSources(
   contract: string,
   secrets: string | null,

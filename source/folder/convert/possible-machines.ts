@@ -43,8 +43,8 @@ export function listPossibleMachines(
 }
 
 /**
- * Of the versions that the cluster may have been created with, returns the one whose generated configuration rules out
- * the most new documents. Up to 1.11, that includes HostnameConfig.
+ * Guesses the Talos version that the cluster was created with, picking the one that allows the fewest new documents.
+ * That is v1.11, unless a patch uses HostnameConfig, which a configuration generated for v1.11 rules out.
  */
 export const guessStrictestContract = (patches: readonly PatchFile[]): string =>
   patches.some(({ documents }) => documents.some(({ kind }) => kind === 'HostnameConfig'))

@@ -87,7 +87,10 @@ const inferNodes = (entries: readonly FolderConfiguration[], version: string): r
     version,
   }));
 
-/** A patch beside complete configurations whose name suggests no target counts for all machines of its role. */
+/**
+ * Whether the patch applies to the node. If its name suggests no target, its machine type decides, or else it is for
+ * all.
+ */
 function isPatchFor(patch: FileReadResult, node: ConvertedNode): boolean {
   const target =
     guessPatchTarget(patch.file) ?? (isParsedFile(patch) ? getConfigurationFacts(patch.documents).role : null) ?? 'all';
@@ -108,7 +111,7 @@ async function readFullConfigFolder(
     ...broken,
   ].filter(({ file }) => !bases.includes(file));
   const matches = matchConfigsToNodes(entries, nodes);
-  /** Some folders set the machine type in the file that is merged last, so the token identifies a complete one. */
+  /** Only the token identifies a complete configuration, because some folders set the machine type in a patch. */
   const isComplete = (file: string): boolean =>
     entries.some(
       (one) => one.file === file && getDocumentValue(one.documents, 'v1alpha1', 'machine', 'token') !== undefined,

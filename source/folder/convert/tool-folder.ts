@@ -156,7 +156,7 @@ export async function readToolFolder(
   const bases = new Map<string, ReturnType<typeof generateBaseSources>>();
 
   async function getBase({ role, wanted }: FolderNodeEntry): Promise<SourceFile> {
-    // If the folder names no version, use the base that rules out the most documents.
+    // If the folder names no Talos version, assume the last one that generates the old configuration form.
     const contract = wanted.talos ?? lastLegacyContract;
     const base = bases.get(contract) ?? generateBaseSources(contract, null, tools);
     bases.set(contract, base);

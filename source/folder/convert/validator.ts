@@ -30,7 +30,7 @@ interface MachineConversion {
   afterOnly(subsystems: readonly string[]): Documents;
 }
 
-/** Holds why talosctl could not check the result (null if it accepted it), or the subsystems to leave unconverted. */
+/** Either `unchecked` says why talosctl could not validate the result (null if valid), or `blamed` lists what to skip. */
 type ValidationVerdict =
   | { readonly unchecked: string | null }
   | {
@@ -60,7 +60,7 @@ function withStandInValues(value: unknown, base: unknown, unread: readonly strin
   return Object.fromEntries(keys.map((key) => [key, withStandInValues(own[key], base[key], unread, childPath(key))]));
 }
 
-/** Bisects the subsystems, given that the configuration is refused with all of them converted but not with none. */
+/** Finds by bisection the first subsystem whose conversion makes talosctl refuse the configuration. */
 async function findFirstRefusedSubsystem(
   moved: readonly string[],
   isRefused: (only: readonly string[]) => Promise<boolean>,
@@ -125,7 +125,7 @@ export function createConversionValidator({
         findMain(baseConfigs?.[machine.role ?? 'controlplane'])?.value,
         unread,
       );
-      // Some folders also give control plane secrets to workers.
+      // Stand-ins for control plane values are added too, because some folders give control plane secrets to workers.
       return { ...own, value: withStandInValues(value, findMain(baseConfigs?.controlplane)?.value, []) as PlainObject };
     });
     const afterOnly = (only: readonly string[]): Documents => convertWholeConfiguration(machine, before, only);
@@ -142,7 +142,7 @@ export function createConversionValidator({
       const reason = `talosctl refuses the new form for ${machine.name}: ${newReason}`;
       return { blamed: await findFirstRefusedSubsystem(moved, isRefused), reason };
     }
-    // A configuration that was already refused proves nothing, because one error can hide all others.
+    // If talosctl already refused the old configuration, the new one cannot be verified, as one error can hide others.
     if (hasUnknownValue(before)) return { unchecked: `it has values that another program fills in: ${reasons[0]}` };
     const reason = `talosctl refuses the configuration of ${machine.name} even before the conversion: ${reasons[0]}`;
     return isWritten ? { blamed: moved, reason, refused: reasons[0] } : { unchecked: reason };

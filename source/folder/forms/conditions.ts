@@ -1,7 +1,7 @@
 /** A template variable holds a string, a number, a flag, or the machine's role (which matches any spelling). */
 export type TemplateValue = string | number | boolean | { readonly role: 'controlplane' | 'worker' };
 
-/** A null value means that only the folder's own tool can know it. */
+/** Null stands for a value that is unknown without running the folder's tool, e.g. talhelper. */
 type ValueOrUnknown = TemplateValue | null;
 type KnownVariables = ReadonlyMap<string, TemplateValue>;
 

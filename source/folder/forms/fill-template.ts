@@ -64,7 +64,7 @@ function applyStatement(
   return opens || (word === 'set' && !rest.includes('=')) ? [...blocks, { applies: holds, isTaken: holds }] : blocks;
 }
 
-/** Anything but a plain string that is certainly assigned makes the variable unknown. */
+/** Records a `set` variable. Its value is known only if it is a plain string and the statement certainly applies. */
 function applySetStatement(names: Map<string, TemplateValue>, rest: string, applies: boolean | null): void {
   if (applies === false) return;
   const [, name = '', value] = /^\s*(\w+)\s*(?:=\s*["']([^"'\\]*)["']\s*$)?/.exec(rest) ?? [];
@@ -93,7 +93,7 @@ function getBlockScalarIndent(before: string, after: string): string | null {
 function markValueUnknown(text: string, applies: boolean | null, before: string, after: string): string {
   const isInLine = /\S/.test(text.slice(text.lastIndexOf('\n') + 1));
   if (isInLine) return applies === null ? text + placeholderMarker : text;
-  // The tool's settings decide whether a statement leaves an empty line in a multi-line string.
+  // A multi-line string with a statement in it is unknown, as the tool's settings decide whether an empty line remains.
   const indentation = getBlockScalarIndent(before, after);
   return indentation === null ? text : text.replace(/ *$/, indentation) + placeholderMarker;
 }

@@ -6,7 +6,7 @@ import type { PatchLayer, ToolSetting } from './layer.ts';
 /** The paths are relative to the folder and use forward slashes. */
 export type FileTextsByPath = ReadonlyMap<string, string>;
 
-/** Records where the tool's own fields set each subject for a machine. */
+/** Maps each setting (disk, host name, …) to where the tool's own fields define it for a machine. */
 export type ToolFieldLocations = Readonly<Partial<Record<ToolSetting, FolderLocation | undefined>>>;
 
 export interface FolderNodeEntry {
@@ -27,16 +27,16 @@ export interface FolderNodeEntry {
   readonly own: ToolFieldLocations;
 }
 
-/** The private output folder replaces this text in a command. */
+/** In a command, this placeholder is replaced with the path of the private output folder. */
 export const outputPlaceholder = '{output}';
-/** The machine replaces this text in a command. A command without it generates all machines' configurations. */
+/** In a command, this placeholder is replaced with the machine's id. Without it, the command generates all machines. */
 export const nodePlaceholder = '{node}';
-/** The machine's file replaces this text in a command. */
+/** In a command, this placeholder is replaced with the path of the machine's file. */
 export const filePlaceholder = '{file}';
 
 /** Describes how the folder's own tool generates complete configurations. */
 export interface GeneratorCommand {
-  /** The command runs in the folder, because some tools look for their secrets there. It is empty if unknown. */
+  /** This command runs in the folder, where some tools look for their secrets. It is empty if no command is known. */
   readonly command: readonly string[];
   /** This explains why the command must not run now, or is null if it may. */
   readonly refusal: FolderNote | null;
@@ -46,7 +46,10 @@ export interface GeneratorCommand {
   readonly reveals?: string;
   /** If true, the tool may ask for a password or fingerprint, so it never runs in the background. */
   readonly asksUser?: boolean;
-  /** If true, the tool adds only the layers' entries to the lists from `talosctl gen config`. */
+  /**
+   * If true, the tool adds no list entries of its own to the output of `talosctl gen config`, only those of the
+   * patches.
+   */
   readonly addsNothing?: boolean;
   /** If true, the tool does not validate its output. */
   readonly isUnchecked?: boolean;

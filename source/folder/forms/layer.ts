@@ -17,7 +17,7 @@ export interface PatchLayer {
   /** The path is relative to the folder. */
   readonly file: string;
   readonly documents: readonly ConfigurationDocument[];
-  /** The patch may set these fields to unknown values: the conditional ones, or all if it cannot be read. */
+  /** These are the names of fields with unknown values: the conditional ones, or all fields if the patch is unreadable. */
   readonly sets: ReadonlySet<string>;
   readonly isEncrypted: boolean;
   /** If set, only the folder's tool can read the patch. */

@@ -49,7 +49,7 @@ const getCertainLayers = ({ layers }: FolderNodeEntry): FolderConfiguration['lay
     withPlaceholderFields(documents, new Set(layers.slice(index + 1).flatMap(({ sets }) => [...sets]))),
   );
 
-/** Returns the fields that patches may set beyond their readable parts, unless a patch is entirely unreadable. */
+/** Returns the fields that patches may set conditionally. The result is empty if any patch is entirely unreadable. */
 const getPossiblySetFields = ({ layers }: FolderNodeEntry): Pick<FolderConfiguration, 'alsoSet'> =>
   layers.some(({ isUnread }) => isUnread) ? {} : { alsoSet: new Set(layers.flatMap(({ sets }) => [...sets])) };
 
@@ -165,7 +165,7 @@ const emptyRenderResult: RenderResult = { outputs: [], mistakes: [] };
 interface RenderBlocker {
   readonly missing: PartialReadReason;
   readonly notes: readonly FolderNote[];
-  /** This is the tool's command, set if it only lacks the user's permission. */
+  /** This is the tool's command. It is set if the only obstacle is that the user has not allowed it yet. */
   readonly asks?: readonly string[];
 }
 
@@ -207,7 +207,7 @@ function explainMissingOutput({ program }: ParsedToolFolder, [mistake]: RenderRe
   };
 }
 
-/** Encrypted values are not compared. */
+/** Lists the encrypted files, to tell the user that their values are not compared. */
 const describeEncryptedFiles = ({ nodes }: ParsedToolFolder): readonly string[] => [
   ...new Set(
     nodes.flatMap(({ layers }) =>

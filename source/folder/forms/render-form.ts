@@ -55,7 +55,7 @@ const failureRules: readonly ((failed: FailedRender) => FolderFileError | undefi
     return file === undefined ? undefined : { file, line: null, ...missingKeyFailure };
   },
   ({ answer, layers }) => {
-    // The tool uses a patch that it cannot decrypt as it is, so `sops` shows up as an unknown key.
+    // A tool that cannot decrypt a patch uses it undecrypted, so the error names `sops` as an unknown key.
     const isMeant = /unknown keys? found[\s\S]*^\s*sops:/m.test(answer.stderr);
     const layer = isMeant ? layers.find(({ isEncrypted }) => isEncrypted) : undefined;
     return layer && { file: layer.file, line: null, ...missingKeyFailure };
@@ -88,7 +88,7 @@ const failureRules: readonly ((failed: FailedRender) => FolderFileError | undefi
   },
 ];
 
-/** With this message the tool exits with code 0, but its result is wrong. */
+/** A tool that prints this exits with code 0, but its output is unusable because it has new secrets. */
 const newSecretsPattern = /^.*new secrets will be generated.*$/im;
 
 /** Explains why the tool's output cannot be used and which file is at fault. Returns null if it is usable. */
@@ -113,7 +113,7 @@ function explainRenderFailure(
 
 /** The timeout is long because the tool may call a password manager or use the network. */
 const renderTimeoutMs = 60_000;
-/** Each render runs in its own process. */
+/** Renders are limited, because each one starts a process. */
 const maxParallelRenders = 2;
 
 export interface RenderOutput {
@@ -168,7 +168,7 @@ function parseOutput(name: string, text: string): RenderResult {
   };
 }
 
-/** Talos refuses whatever talosctl refuses. A failure to run talosctl is not reported as an error in the folder. */
+/** Validates the output with talosctl if the tool does not. A failure to run talosctl is not blamed on the folder. */
 async function validateOutputs(
   rendered: RenderResult,
   job: RenderJob,
@@ -238,7 +238,7 @@ async function applyNodeFilePatch(
   });
 }
 
-/** Runs the tool again with its reveal option only if a value is hidden. Older versions hide nothing and reject it. */
+/** If the output has hidden values, reruns the tool with its reveal option. Older versions would reject that option. */
 async function runToolForNode(
   node: FolderNodeEntry,
   job: RenderJob,

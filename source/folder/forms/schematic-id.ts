@@ -32,7 +32,7 @@ function normalizeFields(fields: PlainObject): unknown {
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** Returns the value as the factory writes it: undefined if it is omitted, and null if that is unknown. */
+/** Returns the value as the factory would write it, undefined if the factory omits it, and null if that is unknown. */
 function normalizeValue(value: unknown): unknown {
   if (isPlainObject(value)) return normalizeFields(value);
   if (Array.isArray(value) && value.length > 0) return value.every(isPlainScalar) ? value : null;

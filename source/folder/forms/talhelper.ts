@@ -22,7 +22,7 @@ const variableFileNames = ['talenv.yaml', 'talenv.sops.yaml', 'talenv.yml', 'tal
 const secretsFilePattern = /^talsecret(?:\.sops)?\.ya?ml$/;
 const defaultOutputFolder = 'clusterconfig/';
 
-/** The last release of talhelper does not support this Talos version. */
+/** No release of talhelper supports this Talos version or any newer one. */
 const firstUnsupportedTalos = 'v1.14.0';
 
 /** A patch is either inline text or "@" followed by a file path. */
@@ -37,7 +37,7 @@ function readPatch(files: FileTextsByPath, main: ToolMainFile, ...path: readonly
   return { ...parseLayer(file, null, ''), mistake };
 }
 
-/** Early talhelper versions had these patch fields. Only the tool knows if it still applies them, and in what order. */
+/** Early talhelper versions had these patch fields. They count as unreadable, as it is unknown if and when they apply. */
 function readDeprecatedPatches(main: ToolMainFile, ...path: readonly (string | number)[]): readonly PatchLayer[] {
   return ['inlinePatch', 'configPatches'].flatMap((name) => {
     const place = main.place(...path, name);

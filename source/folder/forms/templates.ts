@@ -41,7 +41,7 @@ function findMakeCommand(text: string): readonly string[] | null {
   return name && variable ? ['make', '--silent', name, `${variable}=${nodePlaceholder}`] : null;
 }
 
-/** The render recipe may be in a module, so it is called the same way that the recipes call each other. */
+/** Builds the `just` command for the render recipe. Its module prefix is copied from how recipes call each other. */
 function findJustCommand(text: string): readonly string[] | null {
   const name = renderRecipePattern.exec(text)?.[1];
   if (name === undefined) return null;
@@ -82,7 +82,7 @@ function readTemplateLayer({ files, variables }: TemplateSet, file: string, role
   return parseLayer(file, fillTemplate(text, withRoleVariables(text, variables, role)), text);
 }
 
-/** The machine's own template decides its role, or else its folder, its file name or a template for all machines. */
+/** Takes the role from the first that names one: the machine's template, its folder, its file name, a shared template. */
 function findDeclaredRole(all: TemplateSet, file: string): Role | null {
   const readRole = (name: string): Role | null =>
     getConfigurationFacts(readTemplateLayer(all, name, null).documents).role;
@@ -94,7 +94,7 @@ function readNode(all: TemplateSet, file: string, stated = findDeclaredRole(all,
   const { files, forAll, forRoles, unclear } = all;
   const role = stated ?? (forRoles.some((one) => getRoleFromFileName(one) === 'worker') ? null : 'controlplane');
   const names = [...new Set([...forAll, ...forRoles.filter((one) => role && getRoleFromFileName(one) === role), file])];
-  // A complete configuration is not merged onto another one.
+  // Only the last complete configuration is used as the base, because complete ones are not merged with each other.
   const completeFiles = names.filter((name) => isCompleteConfig(files.get(name)));
   const used = [...completeFiles.slice(-1), ...names.filter((name) => !completeFiles.includes(name))];
   const layers = [

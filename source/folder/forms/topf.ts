@@ -15,14 +15,14 @@ import { readMainFile, type ToolMainFile } from './main-file.ts';
 import { computeSchematicId } from './schematic-id.ts';
 
 const mainFilePattern = /^topf\.ya?ml$/;
-/** topf reads every file whose name contains this, not only those that end with it. */
+/** topf treats any file with ".yaml" or ".yml" in its name as a patch, even if the name does not end there. */
 const patchFilePattern = /\.ya?ml/;
 const isTemplate = (file: string): boolean => file.endsWith('.tpl');
 
 /** Normalises a path to match the keys of `files`: no leading "./", and a trailing slash. */
 const toFolderPrefix = (path: string): string => path.replace(/^\.\/?/, '').replace(/([^/])$/, '$1/');
 
-/** Sorts folders by name, each together with everything inside it. */
+/** Sorts paths by name, keeping the contents of each folder together. */
 const comparePaths = (one: string, other: string): number => {
   const [a, b] = [one, other].map((file) => file.replaceAll('/', '\0')) as [string, string];
   return a < b ? -1 : 1;
@@ -106,7 +106,7 @@ function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): Fo
   };
 }
 
-/** topf reads the backup copies that editors leave behind as patches. */
+/** Warns about editor backup files, because topf would apply them as patches. */
 const editorBackupNotes = (nodes: readonly FolderNodeEntry[]): readonly FolderNote[] =>
   nodes
     .flatMap(({ layers }) => layers.map(({ file }) => file))

@@ -81,7 +81,7 @@ interface PatchUse {
   readonly call: PatchCall;
   /** This is null if the command does not name its nodes. */
   readonly nodes: PatchNodes | null;
-  /** `gen config` applies the patches for all nodes (0), then those for a role (1). Other commands patch its output (2). */
+  /** This is the order: 0 for `gen config` patches for all nodes, 1 for role patches, 2 for patches in other commands. */
   readonly stage: number;
 }
 
@@ -182,7 +182,7 @@ function assignPatch(patch: LoosePatch, uses: readonly PatchUse[], evidence: Ass
   if (answer) return createMatch(answer, 'config');
   const explicit = matchSingleNode(patch, nodes) ?? matchByRecipe(uses, nodes) ?? matchByLayout(patch.file);
   if (explicit) return explicit;
-  // Matching by role would be wrong here, because all nodes of that role would get one machine's settings.
+  // A patch for one machine is never matched by role, or all nodes of that role would get that machine's settings.
   if (isForOneMachine(patch))
     return matchBySimilarName(patch, nodes) ?? matchByRunningConfig(patch, evidence) ?? createMatch([], 'nothing');
   return (

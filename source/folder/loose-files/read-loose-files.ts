@@ -20,7 +20,7 @@ import type { RunningCluster } from '../running-cluster.ts';
 import { assignPatches } from './assign.ts';
 import { readPatchCalls } from './recipes.ts';
 
-/** Helm values may also have a `cluster` key, but with other fields than these. */
+/** Matches the Talos fields under `cluster`, to tell a patch from Helm values that also have a `cluster` key. */
 const talosClusterFieldPattern =
   /^(?:id|secret|token|ca|clusterName|controlPlane|network|apiServer|controllerManager|scheduler|proxy|discovery|etcd|coreDNS|\$patch)$|Manifest|CAs?$|Scheduling|Secret$|^(?:serviceAccount|externalCloudProvider|adminKubeconfig)$/;
 
@@ -46,7 +46,10 @@ export function findPatchFiles(files: readonly FileReadResult[]): readonly FileR
 }
 
 export interface LooseFilesOptions extends Pick<RunningCluster, 'nodes' | 'readFromNodes'> {
-  /** If true, a patch whose nodes are only guessed counts for its whole role, unless the nodes show which have it. */
+  /**
+   * If true, a patch whose nodes are only guessed applies to its whole role, unless running nodes show which ones use
+   * it.
+   */
   readonly isCautious?: boolean;
   /** These are the patch assignments for this folder from config.json. */
   readonly answers: NodesByPatch;
@@ -83,7 +86,7 @@ export async function resolveAssignments(
   return assignPatches(patches, { ...evidence, running: await readFromNodes(signal) });
 }
 
-/** Several secrets files belong to several clusters, so in that case only a top-level one is used. */
+/** If the folder has several secrets files, they are for different clusters, so only one at the top level is used. */
 function pickSecretsFile(folder: string, files: readonly FileReadResult[]): PatchFolder['secrets'] {
   const all = files.filter(isSecretsBundle);
   const own =

@@ -13,7 +13,7 @@ export interface PatchArgument {
   readonly role: Role | null;
 }
 
-/** Describes a command that uses patches in a script, Makefile, Taskfile, justfile or README. These are never run. */
+/** Describes a command with patches that was found in a script, Makefile, Taskfile, justfile or README. It is never run. */
 export interface PatchCall {
   readonly file: string;
   readonly line: number;
@@ -125,7 +125,7 @@ async function listFilesOrEmpty(folder: string, names: RegExp, signal: AbortSign
   return list && 'files' in list ? list.files : [];
 }
 
-/** Searches the folder and its parents in the repository. Scripts come first, because a README also has examples. */
+/** Finds patch commands in the folder and its parents. Scripts come before READMEs, which may only show examples. */
 export async function readPatchCalls(folder: string, signal: AbortSignal): Promise<readonly PatchCall[]> {
   const files: ListedFile[] = [...(await listFilesOrEmpty(folder, recipeFilePattern, signal))];
   for (const above of await listFoldersUpToRepoRoot(folder)) {

@@ -67,7 +67,7 @@ export function openPendingConfigurations(
   });
   async function prepareForTask(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
     updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
-    // The findings are read first, because the plan counts as complete once the last configuration exists.
+    // The findings must be stored first, because the plan counts as complete as soon as all configurations exist.
     const findings = task.upgrade ? await findAgainst(task.upgrade, signal) : { upgradeFindings: [], repairs: [] };
     if (signal.aborted) return;
     updateSurvey(surveyStore, (survey) => ({ ...survey, ...findings }));

@@ -108,7 +108,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
     return 'problem' in start ? start : { ...start, platform: (version && getLastValue(version)?.platform) ?? null };
   }
 
-  /** Errors that the node's own configuration also has are ignored, because this talosctl may be older than the node. */
+  /** Ignores errors that the unedited configuration also has, because this talosctl may be older than the node. */
   async function validate(whole: string, { whole: before, platform }: EditBaseline): Promise<ConfigurationErrors> {
     const tools = { talosctl: setup.program, run, signal };
     const errors = await validateConfiguration(whole, platform, tools);

@@ -36,7 +36,7 @@ interface EditHeader {
   readonly notes: readonly string[];
 }
 
-/** Further errors are not listed, because most follow from the first. */
+/** Errors beyond this number are not listed, because most of them follow from the first. */
 const maxListedErrors = 5;
 
 /** Returns the file's text and the line at which to open the editor. */
@@ -81,7 +81,7 @@ export async function readEditFile(file: string): Promise<ConfigurationEdit | { 
   };
 }
 
-/** Renames the file with a timestamp to make way for a new one, and returns its path. File system errors are thrown. */
+/** Makes way for a new edit by adding a timestamp to the file's name. Returns the new path, or throws on failure. */
 async function archiveEditFile(file: string, now: number): Promise<string> {
   const archivePath = file.replace(/\.yaml$/, `.${formatFileTimestamp(now)}.yaml`);
   await rename(file, archivePath);
@@ -143,7 +143,7 @@ function describeInvalidEdit(mistakes: ConfigurationErrors, line: number): strin
   return `canceled: line ${line}: ${located.reason}`;
 }
 
-/** Returns why the user finished without a new configuration, or null if there may be one. */
+/** Returns why the user finished without a new configuration, or null if the text should be validated. */
 function findStopReason(
   text: string,
   problem: string | null,

@@ -2,7 +2,7 @@ import type { Settings, SettingsFlags } from '../../config/settings.ts';
 
 export interface StartupOptions {
   readonly flags: SettingsFlags;
-  /** These flags and config.json apply to this context. */
+  /** This is the context opened at startup, to which the flags and config.json apply. */
   readonly context: string | null;
 }
 
@@ -18,7 +18,7 @@ export function withPinnedContext(flags: SettingsFlags, settings: Settings): Set
   return { ...flags, talosconfig: path, context: context ?? undefined, contextOrigin };
 }
 
-/** Returns the flags for another context of the same talosconfig. Configured addresses apply only to the first one. */
+/** Returns the flags for another context of the talosconfig. Configured addresses apply only to the startup context. */
 export function getFlagsForContext(
   { flags, context: first }: StartupOptions,
   settings: Settings,

@@ -18,7 +18,7 @@ import type { PreparedConversion } from './convert.ts';
 
 /** Verifies the new configuration of each machine whose files were converted here, once it has rebooted with it. */
 function createProofTracker(engine: Engine, stateFolder: string, store: DriftReader['store']) {
-  /** Maps each machine that awaits verification to its last boot that could not serve as proof. */
+  /** Maps each machine that awaits verification to the marker of its last boot that could not verify the conversion. */
   const pendingBoots = new Map<string, string | null>();
   let isBusy = false;
 

@@ -98,7 +98,7 @@ export interface PreparedConversion {
   write(copied: readonly string[]): Promise<readonly string[]>;
 }
 
-/** The baselines are for the comparison after the reboot. `convert --verify` records any that cannot be saved now. */
+/** Saves the nodes' state for comparison after the reboot. If that fails, `convert --verify` saves it later. */
 async function saveBaselines(engine: Engine, { stateFolder }: ClusterSetup, { machines }: Conversion): Promise<void> {
   const nodes = selectNodes(engine.store.getState().nodes);
   const changed = nodes.filter((node) =>

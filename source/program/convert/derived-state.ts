@@ -52,7 +52,7 @@ export interface DerivedStateReading extends Pick<ConversionBaseline, 'configura
 
 type DerivedStateResult = DerivedStateReading | { readonly problem: string };
 
-/** A secret's hash differs from node to node, but stays the same if a node comes back with another address. */
+/** Hashes are salted with the node's identity, so they differ between nodes but survive a change of address. */
 const createSecretHasher =
   ({ address, facts }: NodeRecord) =>
   (secret: string): string =>

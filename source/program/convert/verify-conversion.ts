@@ -16,11 +16,11 @@ import {
 interface VerificationResult {
   readonly lines: readonly string[];
   readonly exitCode: number;
-  /** If true, the node has booted with its new configuration, so the lines say whether it has the same effect. */
+  /** If true, the node has booted with its new configuration, so `lines` says whether it still behaves as before. */
   readonly isProof?: boolean;
 }
 
-/** A boot loads the configuration from disk within this time. A newer configuration was applied after the boot. */
+/** A configuration that became active more than this long after the boot was applied later, not loaded from disk. */
 const maxBootConfigDelayMs = 120_000;
 
 /** Saves the node's current state. Returns the reason for a failure, or undefined on success. */

@@ -62,7 +62,7 @@ async function openMaintenanceAccess({
       readFingerprint(address, signal, async () => dialViaJumpHost(sshTarget, withApiPort(address))),
     close() {
       proxy.close();
-      // If a cluster is already running, the link belongs to it and is closed with it.
+      // An existing cluster owns this link and closes it itself, so it is closed here only if there is no cluster.
       if (transport.link === null) void close();
     },
   };
@@ -185,7 +185,7 @@ export async function openDeployment(
   const factoryUrl = settings.upgrade.imageFactory;
   const factory = new URL(factoryUrl).host;
   const createTools = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runLocalProgram, signal });
-  // This is not awaited, because requests to a cluster that is gone take a while to fail and the screen would be empty.
+  // The lookup is not awaited: if the cluster is gone, it takes a while to fail, and the screen would stay empty.
   let running: DiscoveredCluster | null | undefined;
   const joining = findJoinableCluster(setup, program, folder).catch(() => null);
   void joining.then((cluster) => {
@@ -210,7 +210,7 @@ export async function openDeployment(
           ),
     async prepare(choices, machines, files, signal) {
       joins = choices.cluster.joins;
-      // A practice cluster installs nothing that would have to be downloaded.
+      // This is skipped for a practice cluster, which downloads no images.
       if (!prepared && !isPractice) {
         const download = createDownloader(process.env, factoryTimeoutMs);
         await registerImageSchematics(

@@ -60,7 +60,7 @@ export interface PrepareFolderOptions {
   readonly tools: RenderTools;
 }
 
-/** Encrypted secrets may be committed, so they are removed from .gitignore. Otherwise git keeps ignoring them. */
+/** Encrypts secrets.yaml if SOPS is set up. It is then safe to commit, so it is removed from .gitignore. */
 async function protectSecrets(folder: string, tools: RenderTools): Promise<void> {
   if (!(await encryptIfSetUp(path.join(folder, 'secrets.yaml'), tools))) return;
   const file = path.join(folder, '.gitignore');
@@ -129,7 +129,7 @@ export async function prepareTalosconfig(
 export async function prepareFolder(options: PrepareFolderOptions): Promise<DeployRecord> {
   const { folder, choices, files, tools } = options;
   const { joins, name } = choices.cluster;
-  // Secrets are written before patches. After an interruption, patches alone would look like another cluster's.
+  // Secrets are written first. After an interruption, patches without secrets would seem to be another cluster's.
   await writePlannedFiles(
     folder,
     files.filter(({ file }) => file === '.gitignore'),

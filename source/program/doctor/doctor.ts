@@ -25,7 +25,7 @@ const kubernetesTimeoutMs = 10_000;
 /** A machine that is running responds much sooner than this. */
 const directProbeTimeoutMs = 5000;
 
-/** Sets up the doctor's reads that go beyond the live view. The doctor stops with the engine at the latest. */
+/** Creates the doctor, with its reads of data that the live view lacks. It stops when the engine does, if not before. */
 export function openDoctor(
   engine: Engine,
   setup: ClusterSetup,

@@ -74,7 +74,10 @@ function isSharedWithOthers(
   });
 }
 
-/** Returns the lines to change after an upgrade, or why there are none. A shared line waits for all its machines. */
+/**
+ * Returns the lines to change after an upgrade, or why there are none. A line that several machines share is changed
+ * only once all of them are upgraded.
+ */
 export async function planVersionEdits(
   { folder, nodes }: DriftState,
   locator: FolderSourceLocator | null,

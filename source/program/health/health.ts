@@ -1,7 +1,7 @@
 import { createHealthRunner, type HealthRunner } from '../../state/health/health-runner.ts';
 import type { Engine } from '../engine.ts';
 
-/** Runs `talosctl health` on demand. It stops with the engine at the latest. */
+/** Runs `talosctl health` on demand. A running check is stopped when the engine stops. */
 export function openHealthCheck({
   store: cluster,
   feed,

@@ -4,7 +4,7 @@ import { createFileAtomically, makePrivateFolder, pathExists } from '../../confi
 import type { JumpHostSettings } from '../../config/settings.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-/** These describe side effects that the user should know of. The screen has one line, so the fact comes first. */
+/** These notices describe each mode's side effects. The screen shows only one line, so the key fact comes first. */
 const noticesByMode = {
   remote: (host: string) =>
     `your talosconfig is copied to a private directory in ${host}:/tmp until you disconnect; --jump-mode forward keeps it on this machine`,

@@ -87,7 +87,7 @@ export async function resolveJumpSetup(
   }
   const open = link ?? (await connectToJumpHost(requested, handOver));
   const remoteStatus = requested.mode === 'remote' ? await checkRemoteTalosctl(open, asRequested.talosctlPath) : null;
-  // If both machines lack talosctl, the error is about the jump host.
+  // If neither machine has talosctl, the mode stays `remote`, so that the error names the jump host.
   const shouldForward =
     requested.mayForward === true &&
     (remoteStatus === 'no shell' || (remoteStatus === 'missing' && isInstalled(configured.talosctlPath)));
@@ -104,7 +104,7 @@ export async function resolveJumpSetup(
   if (isSent) send(talosconfig.path);
   const isUp = open.getState().kind === 'up';
   const notes = isSent || shouldForward ? await takeFirstUseNotices(getStateFolder(input), jumpHost, isUp) : [];
-  // This is a warning because not every command prints why its nodes could not be read.
+  // A warning is added because some commands do not print why their nodes could not be read.
   const missing =
     remoteStatus === 'missing' && !shouldForward
       ? [`${remoteTalosctlMissingFailure.message}: ${remoteTalosctlMissingFailure.hint}`]

@@ -29,8 +29,8 @@ import { getStepInputOption, getTalosctlEnvironment, getTalosIdentity, type Tran
 const maxSocketFolderLength = 60;
 
 /**
- * An SSH server allows 10 sessions per connection (MaxSessions): one guards our remote folder, these are pooled, and
- * two serve a step or a file. One more is open while all calls and streams are busy (link-runner.ts).
+ * An SSH server allows 10 sessions per connection (MaxSessions): one keeps our remote folder, seven are pooled, and two
+ * serve a step or a file. The pool opens one extra while all calls and streams are busy (link-runner.ts).
  */
 const maxPooledSessions = 7;
 

@@ -25,7 +25,7 @@ export function openKubeconfigFiles({ store, survey, beforeStop }: Engine): Kube
   return files;
 }
 
-/** kubectl writes new entries to its first existing file, or else the last (client-go, `GetDefaultFilename`). */
+/** Like kubectl, picks the first listed kubeconfig that exists, or the last if none does (`GetDefaultFilename`). */
 export function findUserKubeconfig(places: HostEnvironment): string {
   const all = listKubeconfigPaths(places);
   return all.find((file) => existsSync(file)) ?? all.at(-1) ?? '';

@@ -33,7 +33,7 @@ async function loadMeters(file: string): Promise<ClusterMeters | null> {
     const entries = nodes.map(([address, cpu, memory]) => [address, { ...emptyGauges, cpu, memory }]);
     return { minute, watched, byAddress: Object.fromEntries(entries) };
   } catch {
-    // A missing or damaged file only costs the history of the graphs.
+    // If the file is missing or damaged, the graphs simply start without history.
     return null;
   }
 }

@@ -31,7 +31,7 @@ async function resolvePracticeSettings(
 ): Promise<Settings> {
   const { practice } = world.of(context);
   const { role, notAfter } = practice.certificate();
-  // Flags such as nodes and endpoints are meant for a real cluster, unless a flag also requested this one.
+  // Flags such as --nodes are meant for a real cluster. They apply here only if --demo asked for this cluster.
   const shouldUseFlags = options.demo !== null && context === world.first;
   const applicableFlags = shouldUseFlags ? { ...options.flags, config: undefined, context: undefined } : {};
   // Bare machines have no talosconfig until their cluster is created.
@@ -83,7 +83,7 @@ export async function createPracticeSetup(
       faults: createFaultControls(practice),
       stateFolder,
       practiceFingerprint: practice.fingerprint,
-      // The user's own folder wins. config.json is ignored here, so such a folder must come from a flag.
+      // A folder given by a flag replaces the practice folder. config.json is ignored here, so it cannot set one.
       practiceConfiguration: settings.configDirectory === null ? configuration : null,
       practiceFactory: async (url, _redirects, body) => simulateImageFactory(practice.directory, url, body),
       reopen: () => open(context),

@@ -13,11 +13,11 @@ import type { MirroredCluster, MirroredNode } from '../../simulator/practice.ts'
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-/** This is more than any cluster that a single screen is meant for. */
+/** This limit is above the size of any cluster that talos-tui is meant for. */
 const maxSnapshotNodes = 1000;
 /** A node takes 2 to 3 kB, or more if it has problems. */
 const maxFileMebibytes = 16;
-/** Further errors are only counted. */
+/** Errors beyond this number are counted but not listed. */
 const maxErrorsListed = 10;
 
 const createSnapshotRemedy =

@@ -53,7 +53,7 @@ export async function confirmAndApplyChange(work: RecoveryContext, request: Acti
       actions.close();
       return false;
     }
-    // If the check has gone stale by now, it is repeated.
+    // If the step's check is out of date by now, the confirmation fails and the loop checks again.
     isConfirmed = actions.confirm(pending.ticket, pending.plan.steps[0]?.word ?? '');
     if (!isConfirmed) continue;
     const stopReporting = startProgressReports(work);

@@ -23,7 +23,7 @@ export interface BackupRequest extends BackupOptions {
 type BackupWithSource = CompletedBackup & { readonly node: string };
 type WarningHandler = (message: string) => void;
 
-/** A scheduled job fails once its certificate expires, and has no screen header to show the warning. */
+/** Warns here because a scheduled job never sees the screen's header, and will fail once the certificate expires. */
 function warnIfCertificateExpires({ settings }: ClusterSetup, node: string, warn: WarningHandler): void {
   const { certificateNotAfter, roles, talosconfig } = settings;
   const expiryText = describeCertificateExpiry(certificateNotAfter, Date.now());
@@ -32,13 +32,13 @@ function warnIfCertificateExpires({ settings }: ClusterSetup, node: string, warn
   warn(`→ renew it with an os:admin talosconfig: ${formatConfigNewCommand(roles?.join(',') || 'os:operator', node)}`);
 }
 
-/** This does not wait for a member whose etcd hangs. The cluster name is needed for the file name. */
+/** A backup needs the cluster name for its file name, and one up-to-date etcd member. Hung members are not awaited. */
 export const canTakeBackup = (state: ClusterState): boolean =>
   state.etcdMembers.status === 'ok' &&
   state.clusterName.status !== 'loading' &&
   hasUpToDateMember(selectMembers(state));
 
-/** Tries each control plane in turn, warning of failures. `refused` means this machine cannot save at all. */
+/** Tries each control plane in turn, and warns of each failure. `isRefused` means this machine cannot save at all. */
 export async function takeBackupFromAny(
   sources: readonly string[],
   snapshots: SnapshotService,

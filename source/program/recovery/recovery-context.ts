@@ -9,7 +9,7 @@ import { type Engine, waitForAllNodesRead } from '../engine.ts';
 import { findClusterId } from '../run/unfinished-run.ts';
 import { clusterReadTimeoutMs } from '../whole-cluster.ts';
 
-/** A restore or replacement uses this context both as a command and on the screen. */
+/** Restores and replacements use this context, whether they run as a CLI command or on the screen. */
 export interface RecoveryContext {
   readonly engine: Engine;
   readonly setup: ClusterSetup;

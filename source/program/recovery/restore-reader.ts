@@ -43,7 +43,7 @@ export interface RestoreReader {
   readonly answers: RestoreAnswerStore;
 }
 
-/** A control plane without quorum can be overloaded, and Talos scans every file to report disk usage. */
+/** These are long, as a control plane without quorum may be overloaded, and disk usage needs a scan of every file. */
 const readTimeoutsMs = { part: 45_000, usage: 60_000 } as const;
 
 const etcdSpecSchema = z.object({ image: z.string().min(1) });
@@ -101,7 +101,7 @@ export function openRestoreReader(
 
   async function readBootDetails(node: NodeRecord) {
     const service = getEtcdService(node);
-    // Volumes and etcd's image appear while the machine boots.
+    // The key includes etcd's state, because volumes and etcd's image only become known during the boot.
     const key = JSON.stringify([node.address, getBootMarker(node), service?.state]);
     const cached = detailsByBoot.get(key);
     if (cached) return cached;
@@ -135,7 +135,7 @@ export function openRestoreReader(
     ]);
     const hasImage = service?.state === 'Preparing' ? await readHasImage(node, fixed.etcdImage) : null;
     const log = service && isServiceCrashing(service) ? await read(node, 'etcdLog') : null;
-    // A panic is followed by its stack trace, so the last line is only a fallback.
+    // The panic line is preferred to the last line, because a stack trace follows it.
     const crashLine = log?.findLast((line) => /^panic: |"level":"(fatal|panic)"/.test(line)) ?? log?.at(-1) ?? null;
     return [node.address, { ...fixed, hasImage, crashLine, configuration }];
   }

@@ -30,7 +30,7 @@ import type { RecoveryContext } from './recovery-context.ts';
 import type { RestoreReader } from './restore-reader.ts';
 import { getSafetyBackupArgs, type OpenedSnapshot, openSnapshot, openSnapshotService } from './snapshots.ts';
 
-/* Runs the steps that `nextRestoreStep` chooses. Each returns the updated memory, or null to stop the restore. */
+/* Is passed to each step that `nextRestoreStep` chooses. A step returns the updated `memory`, or null to stop. */
 
 export interface RestoreStepContext {
   readonly observation: RestoreObservation;

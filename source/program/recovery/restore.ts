@@ -124,7 +124,7 @@ export async function restoreFromSnapshot(
     const next = await runRestoreStep({ work, reader, observation, memory, snapshot, signal }, step);
     if (next === null) return createStoppedResult(work.left);
     memory = next;
-    // Consecutive questions are asked without a new reading, because input typed between them is dropped.
+    // The cluster is not read between two questions, because anything typed during that wait would be lost.
     if (!isQuestionStep(step) || !isQuestionStep(nextRestoreStep(observation, memory))) {
       if (step.kind !== 'wait') guide.doing('checking the control planes');
       observation = await observe();

@@ -42,7 +42,7 @@ export interface BackupOptions {
   readonly before?: PreChangeSnapshotReason;
 }
 
-/** Returns the path and options for a snapshot before a change. A restore needs all of its own until it ends. */
+/** Returns the path and options for a snapshot before a change. During a restore, none of them may be deleted. */
 export const getSafetyBackupArgs = (
   before: PreChangeSnapshotReason,
   { stateFolder }: Pick<ClusterSetup, 'stateFolder'>,
@@ -70,7 +70,7 @@ function isDirectory(file: string): boolean | null {
   }
 }
 
-/** Decides between a file and a folder. Returns `refused` if a folder is required but the path is a file. */
+/** Decides between a file and a folder. Returns a failure if a folder is required but the path is a file. */
 function resolveBackupTarget(
   file: string,
   typed: string,
@@ -92,7 +92,7 @@ export function getSnapshotOwner(store: Engine['store']): SnapshotOwner {
   };
 }
 
-/** If the cluster's name is not readable with this role or has not arrived yet, the existing files' name is reused. */
+/** If the cluster's name is unknown (not allowed for this role, or not read yet), it is taken from existing files. */
 async function findOwnerForTarget(target: BackupJob['target'], store: Engine['store']): Promise<SnapshotOwner> {
   const owner = getSnapshotOwner(store);
   if ('file' in target || getLastValue(store.getState().clusterName) !== null) return owner;

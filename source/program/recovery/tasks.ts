@@ -47,7 +47,7 @@ function getFullClusterEngine({ engine, setup }: RecoveryTaskContext): Engine {
   return fullEngine;
 }
 
-/** The recovery page has no key that opens a log. */
+/** The hint points to the node list, because the recovery page has no key that opens a log. */
 const formatLogHint = (_service: string, node: string): string =>
   `for its log, select ${node} in the node list and press ${actionKeyLabel('logs', 'L')}`;
 

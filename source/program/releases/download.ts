@@ -5,7 +5,7 @@ import { openProxyTunnel } from '../../kubernetes/tunnel.ts';
 import type { Downloader } from '../../state/releases/read-lists.ts';
 import { AppError } from '../../text/errors.ts';
 
-/** The longest list has a few hundred entries. */
+/** This is ample, because the longest downloaded list has only a few hundred entries. */
 const maxResponseBytes = 1_000_000;
 const redirectCodes = [301, 302, 303, 307, 308];
 
@@ -14,7 +14,7 @@ class DownloadError extends Error {}
 /** @throws AppError if HTTPS_PROXY is not valid */
 function createHttpAgent(url: URL, environment: NodeJS.ProcessEnv, signal: AbortSignal): http.Agent {
   if (url.protocol === 'http:') return new http.Agent();
-  // Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the check.
+  // Without this, NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would disable the certificate check.
   const agent = new https.Agent({ rejectUnauthorized: true });
   const proxy = getProxyFromEnvironment(url, environment);
   if (proxy === null) return agent;

@@ -15,7 +15,7 @@ interface ReleaseCatalogue extends Pick<ReleaseSource, 'getState' | 'subscribe'>
   readonly list: ReleaseListUpdater | null;
 }
 
-/** Users with their own Image Factory may not want internet requests, so they must set this URL themselves. */
+/** The public URL is the default only with the public Image Factory, as other users may not want internet requests. */
 function getKubernetesReleasesUrl({
   imageFactory,
   kubernetesReleases,
@@ -68,7 +68,7 @@ export function getReleaseCatalogue(setup: ReleasesSetup): ReleaseCatalogue {
 
 const refreshIntervalMs = 15 * 60_000;
 
-/** Refreshes the lists when allowed and due; a failure shows only in their date. Returns a stop function. */
+/** Refreshes the release lists when allowed and due. After a failure they keep their old date. Returns a stop function. */
 export function startReleaseRefresh(setup: ReleasesSetup): () => void {
   const refresh = (): void => void getReleaseCatalogue(setup).list?.refresh();
   const timers = [setTimeout(refresh, 0).unref(), setInterval(refresh, refreshIntervalMs).unref()];

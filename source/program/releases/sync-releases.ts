@@ -3,7 +3,7 @@ import type { ClusterSetup } from '../cluster-setup.ts';
 import { readAllMuted } from '../muted-findings.ts';
 import { getReleaseCatalogue } from './releases.ts';
 
-/** Also loads the muted findings into the store. It makes no request, and returns a stop function. */
+/** Keeps the store's releases current without any request, and loads the muted findings. Returns a stop function. */
 export function syncReleasesToStore(store: ClusterStore, setup: ClusterSetup): () => void {
   const { getState, subscribe } = getReleaseCatalogue(setup);
   updateStore(store, (state) => ({ ...state, muted: readAllMuted(setup, state) }));

@@ -63,8 +63,8 @@ export function createRunOpener(
 }
 
 /**
- * Reports an unfinished run before the wizard opens. Another cluster may have had the same name, so a match triggers a
- * read of the cluster ID, which is otherwise read only for a plan.
+ * Reports an unfinished run before the wizard opens. If a run matches by cluster name, the cluster ID is read to
+ * confirm it, because another cluster may have had the same name.
  */
 export function createUnfinishedRunCheck(
   engine: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>,

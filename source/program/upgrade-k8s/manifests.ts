@@ -128,7 +128,7 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
     : { input: { ...manifests, shown: createFormatter(aim.command) }, command, target: aim.command };
 }
 
-/** The runner refuses if the cluster has changed since `offered` was built, e.g. by a staged configuration. */
+/** The returned function refuses to run if the cluster has changed since the command `offered` was built. */
 function createGuardedRunner(job: ManifestsJob, offered: readonly string[]) {
   const { engine, guide } = job;
   return async (words: readonly string[], timeoutMs: number): Promise<string | null> => {

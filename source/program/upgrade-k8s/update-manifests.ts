@@ -89,7 +89,7 @@ export async function updateManifests(update: ManifestsUpdateOptions): Promise<b
   });
   if (!isConfirmed) return false;
   await guide.doing('updating them, which can take a few minutes');
-  // talosctl accepts no list of objects to delete, and the configuration may have changed since the preview.
+  // The preview is repeated, as talosctl decides by itself what to delete and the configuration may have changed.
   if (isPruning) {
     const secondPreview = await preview();
     if (secondPreview === null) return false;

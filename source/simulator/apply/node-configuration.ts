@@ -34,7 +34,7 @@ import { formatDryRunSummary, formatUnifiedDiff } from './text-diff.ts';
 /** This is measured from when the node accepted a configuration, and is scaled by the scenario's `pace`. */
 const foreignTrialDelayMs = 1000;
 
-/** Simulates another user who tries a setting of their own, once, on top of the active configuration. */
+/** Simulates another user who applies one extra setting in `try` mode, on top of the active configuration. */
 function buildForeignTrialActions(
   { at, node }: ApplyAction,
   inUse: readonly YamlMapping[],
@@ -134,7 +134,7 @@ function validateAndApply(call: TalosctlCall, state: SimulatedNodeState, text: s
   if (isFaultActive(world.faults, 'apply-forbidden', address)) {
     return createRpcError('Unimplemented', 'API is not implemented in agent mode');
   }
-  // As in Talos, this happens before the file is parsed, and also in a dry run.
+  // As in Talos, a running trial is kept from reverting even before the file is parsed, and also in a dry run.
   if (line.apply.mode !== 'try') call.record({ at: call.look().now, node: address, keepsTrial: true });
   const documents = parseTalosDocuments(text, parseMinorVersion(state.node.talosVersion));
   if ('problem' in documents) return createInvalidArgument(documents.problem);
@@ -240,7 +240,7 @@ const getActiveDocuments = ({ world }: TalosctlCall, state: SimulatedNodeState):
 export const listActiveDocumentKinds = (call: TalosctlCall, state: SimulatedNodeState): readonly string[] =>
   getActiveDocuments(call, state).map(getDocumentKind);
 
-/** talosctl sends the node its active configuration plus any patch, which makes a running trial permanent. */
+/** talosctl sends the node its active configuration plus any patch, so a `try`-mode change becomes permanent. */
 export function patchNodeConfiguration(call: TalosctlCall, state: SimulatedNodeState, patch: YamlMapping | null): void {
   const { address: node } = state.node;
   call.record({ at: call.look().now, node, keepsTrial: true });

@@ -1,7 +1,7 @@
 import { structuredPatch } from 'diff';
 import { stringifyTalosDocuments, type YamlMapping } from '../generate/documents.ts';
 
-/** Formats the range of a hunk. Talos omits a count of 1, and gives an empty range the line before it. */
+/** Formats a hunk's range as Talos does: a count of 1 is omitted, and an empty range starts one line earlier. */
 const formatRange = (start: number, count: number): string =>
   `${count === 0 ? start - 1 : start}${count === 1 ? '' : `,${count}`}`;
 

@@ -15,8 +15,8 @@ interface ConfiguredMachine {
 const isBootstrapAction = (action: RecordedAction): action is BootstrapAction => 'bootstrapped' in action;
 
 /**
- * Adds the cluster that the bare machines form at `now`. Its members share the scenario's certificate authority, or
- * else that of the newest cluster. A scenario without bare machines is returned unchanged.
+ * Adds the cluster that the bare machines have formed by `now`. Its members are those with the scenario's CA or, if it
+ * has none, the newest cluster's CA. A scenario without bare machines is returned unchanged.
  */
 export function withFormedCluster(scenario: Scenario, actions: readonly RecordedAction[], now: number): Scenario {
   const { bare } = scenario;

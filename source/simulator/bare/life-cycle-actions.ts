@@ -40,7 +40,7 @@ export interface ConfigureAction {
   readonly configured: SimulatedConfiguration;
   /** This is a name such as "nvme0n1". If it is null, installation fails and the machine waits again. */
   readonly disk: string | null;
-  /** This is the install disk that has disappeared in the meantime. */
+  /** Names the selected install disk if it disappeared before the installation. */
   readonly lostDisk?: string;
   /** This is when the machine reboots, or null if it never gets that far. */
   readonly away: number | null;

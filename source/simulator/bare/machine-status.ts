@@ -26,7 +26,7 @@ export function getBareMachineStatus(
   return disk === null ? { stage: 'waiting', lostDisk } : { stage: 'configured', action: last, bootedAt: at + booting };
 }
 
-/** Returns how a machine appears to a talosconfig that is not its own, or `no-route` if there is no machine. */
+/** Returns how a machine responds to a client of another cluster, or `no-route` if no machine has this address. */
 export function getNonMemberReachability(
   { scenario, actions, faults, now }: World,
   name: string,

@@ -1,2 +1,2 @@
-/** This is a separate file because most calls need no YAML, and a bundle cannot load the package by name. */
+/** This file lets the YAML package load lazily: most calls do not need it, and a bundle cannot import it by name. */
 export { parse, stringify } from 'yaml';

@@ -34,7 +34,7 @@ export function toSimulatedConfiguration(documents: readonly YamlMapping[], text
   };
 }
 
-/** Omits the control plane label, which Talos adds by itself in the old format but the new format must list. */
+/** Omits the control plane label, because only the new configuration format lists it. In the old one it is implicit. */
 function getNodeLabels(main: YamlMapping): SimulatedConfiguration['nodeLabels'] {
   const { 'node-role.kubernetes.io/control-plane': _, ...others } = toStringRecord(
     getNestedValue(main, 'machine', 'nodeLabels'),

@@ -28,8 +28,8 @@ function readSnapshotFile({ files, line }: TalosctlCall, path: string): Recovery
 }
 
 /**
- * Simulates `bootstrap`, which starts a new etcd cluster on this control plane for the others to join. It prints
- * nothing except the snapshot's details, with `--recover-from`.
+ * Simulates `bootstrap`, which starts a new etcd cluster on this control plane for the others to join. With
+ * `--recover-from` it prints the snapshot's details; without it, it prints nothing.
  */
 export async function simulateBootstrap(call: TalosctlCall): Promise<number> {
   const path = call.line.recoverFrom;
@@ -66,7 +66,7 @@ function sendBootstrapRequest(
 /** etcd tries for this long before it gives up on a snapshot. */
 const restoreFailureDelayMs = 2000;
 
-/** The node has accepted the request. talosctl does not wait for the outcome. */
+/** Records the outcome of a restore that the node has accepted. talosctl does not wait for that outcome. */
 function recordRestore(
   call: TalosctlCall,
   state: SimulatedNodeState,
@@ -95,7 +95,7 @@ function recordRestore(
   if (isFaultActive(faults, 'etcd-lost', node)) call.record({ at, clear: 'etcd-lost', node });
   call.record({ at, clear: 'cordoned', node: null });
   for (const address of data.cordoned) call.record({ at, fault: 'cordoned', node: address });
-  // A kubelet started after the snapshot has recreated its Node object.
+  // Nodes that the snapshot lacks are gone again, unless they booted after it and so registered anew.
   const gone = nodes.filter((one) => data.deleted.includes(one.node.address) && one.bootedAt < data.at);
   for (const one of gone) call.record({ at: at + 1, node: one.node.address, nodeDeleted: true });
 }
@@ -115,7 +115,7 @@ function findUploadError(
   return isStarting ? etcdNotReadyMessage : null;
 }
 
-/** The checks are in the same order as in Talos, which knows nothing about the other control planes. */
+/** Checks in the same order as Talos. Like Talos, it does not look at the other control planes. */
 function findBootstrapRefusal(world: World, { node, booting, etcdWaits, clockOff }: SimulatedNodeState): string | null {
   if (getClientRole(world) !== 'os:admin') return formatRpcError('PermissionDenied', 'not authorized');
   if (booting) return formatRpcError('FailedPrecondition', 'bootstrap is not available yet');
@@ -126,7 +126,7 @@ function findBootstrapRefusal(world: World, { node, booting, etcdWaits, clockOff
   return etcdWaits ? null : alreadyBootstrappedMessage;
 }
 
-/** With the fault, someone else bootstrapped first, and this node has already joined that cluster. */
+/** With the `bootstrapped-before` fault, someone else bootstrapped first, and this node has joined that cluster. */
 function simulateBootstrapRace(call: TalosctlCall): string | null {
   const { faults, nodes, scenario } = call.world;
   const chosen = nodes.find(

@@ -38,7 +38,7 @@ function kubernetesContainerRows(world: World, state: SimulatedNodeState): reado
   );
 }
 
-/** Real machines list no etcd, no kubelet and no images, although the machines in the recordings did. */
+/** With `life` on, etcd and the kubelet are omitted, as on real machines. The recorded machines did list them. */
 const listSystemContainers = ({ node: { role }, life }: SimulatedNodeState): readonly string[] =>
   (role === 'controlplane' ? controlPlaneContainers : workerContainers).filter(
     (name) => !life || !['etcd', 'kubelet'].includes(name),
@@ -57,7 +57,7 @@ function systemContainerRows(_: World, state: SimulatedNodeState): readonly (rea
 const baseMemoryBytes = 2 ** 25;
 const baseCpuSeconds = 900;
 
-/** With `life` on, each container keeps using a few thousandths of a CPU, and its memory fluctuates. */
+/** With `life` on (the scenario's realistic mode), CPU time grows slowly and memory use fluctuates. */
 function buildStatsRow(
   id: string,
   at: number,

@@ -72,7 +72,7 @@ function listBaseMounts({ installed }: SimulatedNodeState): readonly Mount[] {
   ];
 }
 
-/** A running machine also mounts tmpfs, and /var again for each container's files. */
+/** Lists a running machine's extra mounts: tmpfs, and mounts backed by /var, including one for each container. */
 function listRuntimeMounts(world: World, state: SimulatedNodeState): readonly Mount[] {
   const ephemeral = listBaseMounts(state).find(({ path }) => path === '/var');
   if (!ephemeral) return [];

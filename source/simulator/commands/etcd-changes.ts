@@ -59,7 +59,7 @@ export async function simulateForfeitLeadership(call: TalosctlCall): Promise<num
   return 0;
 }
 
-/** This takes exactly one node and prints nothing. */
+/** Simulates `etcd defrag`, which accepts exactly one node and prints nothing. */
 export async function simulateEtcdDefrag(call: TalosctlCall): Promise<number> {
   if (getTargetNodes(call).length > 1) {
     return failCall(call, 'command "etcd defrag" is not supported with multiple nodes');
@@ -84,8 +84,8 @@ export async function simulateEtcdDefrag(call: TalosctlCall): Promise<number> {
 const alarmReturnDelayMs = 10_000;
 
 /**
- * Disarms and prints the alarms of all members, whichever one gets the request. An alarm returns unless the member's
- * database was defragmented first.
+ * Disarms and prints the alarms of all members, no matter which member gets the request. An alarm is raised again
+ * later, unless that member's database was defragmented first.
  */
 export async function simulateAlarmDisarm(call: TalosctlCall): Promise<number> {
   const { world } = call;
@@ -97,7 +97,7 @@ export async function simulateAlarmDisarm(call: TalosctlCall): Promise<number> {
   if (!responses) return 1;
   printEtcdAlarms(
     call,
-    // Only the first node prints alarms, because none are left for the next.
+    // Only the first node prints alarms, because its request has already cleared them for the others.
     responses.slice(0, 1).map(({ target }) => target),
   );
   const { now: at } = call.look();
@@ -126,7 +126,7 @@ export async function simulateRemoveMember(call: TalosctlCall, text: string): Pr
   return responses ? 0 : 1;
 }
 
-/** This takes exactly one node, whose etcd then stays stopped. It prints nothing. */
+/** Simulates `etcd leave` on exactly one node, whose etcd then stays stopped. It prints nothing. */
 export async function simulateEtcdLeave(call: TalosctlCall): Promise<number> {
   if (getTargetNodes(call).length > 1) {
     return failCall(call, 'command "etcd leave" is not supported with multiple nodes');

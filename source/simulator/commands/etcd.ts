@@ -80,9 +80,9 @@ function formatInUsePercent(world: World, state: SimulatedNodeState): string {
   return (36.162 - 0.005 * world.nodes.indexOf(state)).toFixed(2);
 }
 
-/** IDs are hexadecimal in tables but decimal in the ERRORS column. An alarm ends with a space. */
+/** Member IDs are decimal in the ERRORS column, but hexadecimal elsewhere. Each alarm's text ends with a space. */
 function listStatusErrors({ nodes }: World, state: SimulatedNodeState, leader: string | null): readonly string[] {
-  // Real members repeat every member's alarms. The machines in the recordings reported only their own.
+  // With `life` on, a member reports all members' alarms, as real ones do. Recorded machines reported only their own.
   const raised = (state.life ? nodes : [state])
     .filter(({ alarm, node }) => alarm && node.etcdMemberId !== null)
     .map(({ node }) => `memberID:${BigInt(`0x${node.etcdMemberId}`)} alarm:NOSPACE `);

@@ -82,7 +82,7 @@ export function simulateList(call: TalosctlCall): Promise<number> {
 }
 
 /**
- * If another folder follows, Talos skips a folder that is empty or whose name is a prefix of the next one's
+ * Except for the last folder, Talos skips any folder that is empty or whose name is a prefix of the next one's
  * (`flushFolders` of DiskUsage, internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go).
  */
 function isFolderReported({ name, entries = [] }: SimulatedFile, next: SimulatedFile | undefined): boolean {

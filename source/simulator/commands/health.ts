@@ -64,7 +64,7 @@ function listAllAddresses({ controlPlanes, workers }: Omit<HealthScope, 'world'>
   return [...controlPlanes, ...workers];
 }
 
-/** As in the recordings, talosctl up to 1.13 prints "2 error" and ends with a blank line. */
+/** Up to 1.13, talosctl prints "2 error" without a plural and ends with a blank line, as the recordings show. */
 function collectNodeProblems(
   world: World,
   addresses: readonly string[],

@@ -14,7 +14,7 @@ import { findImagePullError } from '../images.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import type { SimulatedNodeState, World } from '../world-state.ts';
 
-/** The image is checked before the response. The node drains and installs afterwards. */
+/** The node checks the image before it responds to the request, and drains and installs afterwards. */
 const stepDurationsMs = { check: 2000, drain: 1500, install: 11_000 } as const;
 
 /** With the old API, the node pulls, checks etcd, drains, installs, reboots and uncordons all by itself. */
@@ -50,7 +50,7 @@ export async function simulateLegacyUpgrade(
   return (await waitForReboot(call, target, action, { upgrades: true })) === 'back' ? 0 : 1;
 }
 
-/** Records everything that the node now does by itself. It lifts only a cordon that it set. */
+/** Records the steps that the node now takes by itself. It uncordons only if it was the one that cordoned. */
 function recordLegacyUpgrade(call: TalosctlCall, state: SimulatedNodeState, image: string) {
   const { world } = withCurrentWorld(call);
   const { address: node } = state.node;

@@ -56,7 +56,7 @@ async function performReboot(call: TalosctlCall, target: string, state: Simulate
   const { at, node, away: takes } = action;
   call.record({ at, node, descent: 'reboot', off: null });
   if (!isWaiting) return 'not waited for';
-  // With this fault, the node never finishes shutting down.
+  // With the `reboot-fails` fault, the node never finishes shutting down.
   const lines = rebootSequenceLines(call.world.scenario, { upgrades: false, powerCycle });
   await waitForNodeDown(call, target, { at, takes, lines, ending: 'hangs', returnPollIntervalMs: null });
   return 'ended';

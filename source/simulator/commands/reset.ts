@@ -25,7 +25,7 @@ export async function simulateReset(originalCall: TalosctlCall): Promise<number>
     failCall(call, line.wait === false ? `error executing reset: ${reason}` : `"${target}": ${reason}`);
   call.stderr(formatOlderServerWarning(call, [target]));
   if ('error' in state) {
-    // talosctl tries to follow a node in maintenance mode, whose certificate it does not know, and gives up.
+    // A node in maintenance mode has an unknown certificate, so talosctl prints a retry notice and then gives up.
     const isInMaintenance = call.world.byName.get(target)?.reachability === 'maintenance' && line.wait !== false;
     return failed(`${state.error}${isInMaintenance ? `\n"${target}": unavailable, retrying...` : ''}`);
   }

@@ -22,7 +22,7 @@ const pastTenseByVerb: Readonly<Record<ServiceVerb, string>> = {
 /** Simulates `service ID start|stop|restart` on all given nodes at once, without waiting for health. */
 async function simulateServiceAction(call: TalosctlCall, id: string, verb: string): Promise<number> {
   if (!isServiceVerb(verb)) return failCall(call, `unsupported service action: ${JSON.stringify(verb)}`);
-  // Talos uses this prefix whichever action was requested.
+  // The error prefix says "starting" even for a stop or restart, as in Talos.
   const responses = await requestAllNodes(call, 'error starting service', (state) =>
     planServiceAction(call.world, state, id, verb),
   );

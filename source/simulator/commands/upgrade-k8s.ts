@@ -19,8 +19,8 @@ resourceManager returned "unchanged" for unexpected object ClusterRoleBinding/ar
 const dryRunFaults: readonly FaultName[] = ['manifests-immutable', 'manifests-dns-address'];
 
 /**
- * Supports only the running version, as used to update the manifests: it sets the kube-proxy image and applies them. As
- * in Talos, even a dry run sends each control plane its active configuration again.
+ * Simulates `upgrade-k8s` only for the version already running, which sets the kube-proxy image and applies the
+ * manifests. As in Talos, even a dry run sends each control plane its active configuration again.
  */
 export async function simulateUpgradeK8s(call: TalosctlCall): Promise<number> {
   const { line, world } = call;
@@ -93,7 +93,7 @@ const formatDeletedObject = (action: string): string =>
     '-kind: ConfigMap',
   ]);
 
-/** kube-proxy is absent, because its manifest comes from the configuration, which a dry run leaves unchanged. */
+/** The output omits kube-proxy, because its manifest comes from the configuration, which a dry run leaves unchanged. */
 const formatDryRunOutput = (prunes: boolean): string =>
   [
     'updating manifests (dry run)\n',

@@ -24,8 +24,8 @@ import { simulateLegacyUpgrade } from './legacy-upgrade.ts';
 const stepDurationsMs = { pull: 4000, line: 800 } as const;
 
 /**
- * Upgrades one node. talosctl 1.13 itself drives the pull, install, drain, reboot and uncordon. With an older talosctl,
- * an older node or `--legacy`, the node does all of that.
+ * Upgrades one node. From 1.13 on, talosctl drives the pull, install, drain, reboot and uncordon. If talosctl or the
+ * node is older than 1.13, or with `--legacy`, the node does all of that itself.
  */
 export async function simulateUpgrade(originalCall: TalosctlCall): Promise<number> {
   const call = withTruncatedOutput(originalCall);

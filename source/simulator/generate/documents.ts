@@ -24,7 +24,7 @@ export const getDocumentKind = (document: YamlMapping): string => getNestedStrin
 
 /**
  * Parses a machine configuration or patch, and rejects fields and kinds that Talos does not know.
- * @param minor - the minor version of the Talos that reads it; omitted for talosctl, which serves all versions here
+ * @param minor - the minor version of the Talos that reads it; if omitted, the kinds of all versions are accepted
  */
 export function parseTalosDocuments(text: string, minor?: number): readonly YamlMapping[] | DocumentError {
   const documents = parseAllDocuments(text);
@@ -226,7 +226,7 @@ export function validateTalosDocuments(documents: readonly YamlMapping[], mode: 
   ];
 }
 
-/** Each kind conflicts with a section of the old format, given by its name in Talos's error and its path. */
+/** Maps each kind to the old-format section that it conflicts with, as [name in Talos's error, path]. */
 const legacySectionByKind: Readonly<Record<string, readonly [words: string, place: string]>> = {
   KubeletConfig: ['kubelet config', 'machine.kubelet'],
   KubeAPIServerConfig: ['kube-apiserver config', 'cluster.apiServer'],

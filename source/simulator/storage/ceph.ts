@@ -104,7 +104,7 @@ function getCephHealthChecks(
   };
 }
 
-/** Returns the objects by resource type. The arguments describe the time of Rook's last check of Ceph. */
+/** Returns the objects by resource type. The arguments hold the state at Rook's last health check of Ceph. */
 export function buildCephResources(
   recovery: CephRecovery,
   pods: PlacementsByPod,

@@ -73,7 +73,7 @@ export function reconcileReplicas(
     if (claim === photos && lastReplicaFault)
       return conditions.hosts.map((node) => (node === lastReplicaFault.node ? 'good' : 'failed'));
     const hasSource = replicas.some((replica, index) => replica === 'good' && serves[index]);
-    // Longhorn salvages the last good replicas when they return.
+    // A volume that is detached or has no working replica is left unchanged, so its last good replicas can return.
     if (findAttachedNode(claim, pods, conditions) === null || !hasSource) return replicas;
     return replicas.map((replica, index) =>
       serves[index]

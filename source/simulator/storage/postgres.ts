@@ -11,7 +11,7 @@ import {
 
 /* Simulates CloudNativePG with local volumes. The switchover follows its `setPrimaryOnSchedulableNode`. */
 
-/** The host indexes of the data/shop database's primary. They differ during a switchover or failover. */
+/** The host indexes of the data/shop database's current and next primary. They differ in a switchover or failover. */
 export interface PostgresPrimary {
   readonly current: number;
   readonly target: number;

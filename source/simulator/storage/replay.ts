@@ -21,7 +21,7 @@ export interface StorageOperatorState {
   readonly primary: PostgresPrimary;
 }
 
-/** A storage fault installs the storage systems in any practice cluster, so that it has something to break. */
+/** Any storage fault also adds the storage systems to the practice cluster, so that there is something to break. */
 export function hasStorage({ scenario, history }: World): boolean {
   const isRequired = scenario.storage || history.some(({ faults }) => faults.some(({ name }) => isStorageFault(name)));
   return isRequired && scenario.nodes.length > 0;
@@ -45,7 +45,7 @@ function getConditionsAt({ scenario: { nodes }, history }: World, at: number): C
       .filter(({ address }) => names.some((name) => isFaultActive(faults, name, address)) === isRequired)
       .map(({ hostname }) => hostname);
   return {
-    // The last three nodes store the data, because a fault that names no node applies to the last one.
+    // The data is on the last three nodes, so that it includes the last node, which is the default target of a fault.
     hosts: nodes.slice(-3).map(({ hostname }) => hostname),
     up: filterHosts(podStoppingFaults, false),
     cordoned: filterHosts(['cordoned'], true),
@@ -80,8 +80,8 @@ function reconcileOperators(
 export const getOperatorTickMs = ({ scenario }: World): number => Math.max(1, Math.round(1000 * scenario.pace));
 
 /**
- * Replays the operators from the start of the practice cluster, so the recorded actions are their only state. Idle
- * periods are skipped.
+ * Computes the operators' state by simulating them from the start of the practice cluster, so nothing but the
+ * recorded actions has to be stored. Idle periods are skipped.
  */
 export function replayOperators(world: World, until: number): StorageOperatorState {
   const { startedAt } = world.scenario;

@@ -70,7 +70,7 @@ export function createActionRunner(options: ActionDependencies): ActionRunner {
   /** The time at which the user was last asked to confirm. */
   let askedAt = 0;
 
-  /** A node that a run has taken down must not be treated as dead or as available. */
+  /** A node that a run has taken down is neither dead nor available, so steps that involve it are blocked. */
   function findBusyReason({ address, about }: ActionStep): string | null {
     const nodes = [address, about].filter((node) => node !== null);
     return nodes.map(getBusyReason).find((reason) => reason !== null) ?? null;

@@ -74,7 +74,7 @@ function saveKubernetesReadError({ surveyStore, now }: ActionDependencies, messa
   updateSurvey(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { problem: error }, now()));
 }
 
-/** Lets the plan list the replicas on a removed machine. A failure does not block, as the machine is gone anyway. */
+/** Reads storage so the plan can list the removed machine's replicas. A failed read does not block the removal. */
 async function readStorageReplicas(options: ActionDependencies, signal: AbortSignal): Promise<void> {
   const result = await readNodeObjects(options, signal, createSurveyingNodeLister(options));
   if ('problem' in result && !signal.aborted) saveKubernetesReadError(options, result.problem);
@@ -154,7 +154,7 @@ async function runLiveChecks(
   notify('reading all nodes again');
   const unread = await refreshLiveData(options, signal);
   if (unread !== null) return withoutWarnings([unread]);
-  // Without quorum, no member lists the others.
+  // The etcd checks are skipped for these actions, which must work without quorum, when members cannot be listed.
   if (['service', 'wipe etcd', 'restore etcd'].includes(request.kind)) return withoutWarnings([]);
   // The etcd checks are skipped for actions that only change a Node object.
   if (!isNodeObjectAction(request)) {
@@ -197,7 +197,7 @@ async function verifyTargetMachine(
 ): Promise<ActionStep> {
   const { command, machine } = planned;
   if (command === null || machine === null) return planned;
-  // The earlier identity is preferred, because the live view may now show another machine at this address.
+  // The identity from the earlier plan is preferred, because another machine may now have this address.
   const isSameAddress = before.address === command.node && planned.address === command.node;
   const isSameNode = isSameAddress || before.command?.node === command.node;
   const intended = isSameNode && before.machine?.identity ? before.machine : machine;

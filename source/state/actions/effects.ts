@@ -54,8 +54,8 @@ export interface ActionEffectsOptions {
 type EffectOfType<Type extends ActionEffect['type']> = Extract<ActionEffect, { readonly type: Type }>;
 
 /**
- * These actions are for a dead node or a lost etcd and would harm a live one, so they are checked again after the
- * confirmation.
+ * These actions are meant for a dead node or a lost etcd and would harm a working one, so their checks are
+ * repeated after the user confirms.
  */
 const recheckedActionKinds: readonly ActionRequest['kind'][] = [
   'remove member',

@@ -136,7 +136,7 @@ export async function cordonAndDrainNode(
 interface DrainTarget extends NodeObjectRef {
   /** If set, pods without a controller are not evicted. */
   readonly keepsUnmanaged?: boolean;
-  /** The eviction of these pods is expected to be refused at first. */
+  /** An operator holds these pods at first, so their eviction is expected to be refused until it releases them. */
   readonly released?: readonly OperatorHeldPod[];
 }
 
@@ -164,7 +164,7 @@ export async function evictUntilEmpty(
       const round = { signal, timeoutMs: limits.kubernetes };
       const remaining = await options.evictPods(kubeconfig, node.name, round, auditEviction, node.keepsUnmanaged);
       if (remaining.length === 0) return { kind: 'taken' };
-      // After the deadline, the API server's refusal is shown even for pods whose operator was being awaited.
+      // After the deadline, the text gives the API server's refusal instead of "waiting for" an operator.
       text = describeRemainingPods(remaining, now() < until ? node.released : []);
     } catch (error) {
       const { kind, message } = expectAppError(error);

@@ -35,7 +35,7 @@ async function observeService(
   };
 }
 
-/** Updates the nodes from this check. Those with a status count as responding, and the rest lose their status. */
+/** Nodes that returned an etcd status are marked as responding. All other nodes lose their previous status. */
 function applyEtcdStatuses(state: ClusterState, statuses: readonly Reading<EtcdStatus>[]) {
   const values = new Map(statuses.flatMap((reading) => [...reading.values]));
   const silent = selectNodes(state.nodes).filter(({ address }) => !values.has(address));

@@ -15,13 +15,13 @@ interface ActionTimings {
   readonly command: Readonly<Record<ActionRequest['kind'], number>>;
   /** The timeout for the result to appear after the command. */
   readonly watch: Readonly<Record<ActionRequest['kind'], number>>;
-  /** The interval between two checks. */
+  /** The interval between two polls while waiting for a step's result. */
   readonly look: number;
   /** The timeout for the calls of one check. */
   readonly call: number;
   /** The timeout for one batch of Kubernetes API requests. */
   readonly kubernetes: number;
-  /** If a confirmation prompt's check is older than this, the prompt is withdrawn and the check is repeated. */
+  /** If the user confirms later than this after a check, the confirmation is discarded and the check is repeated. */
   readonly question: number;
   /** The interval between two rounds of evictions. */
   readonly evict: number;
@@ -44,7 +44,7 @@ const defaultTimeoutMsByKind = {
 
 export const defaultActionTimings: ActionTimings = {
   command: { ...defaultTimeoutMsByKind, drain: 5 * minuteMs },
-  // The restore request is held only in the machine's memory. If etcd has not started by then, a restart lost it.
+  // A restart loses the restore request, which is only in memory. That is assumed if etcd has not started in time.
   watch: { ...defaultTimeoutMsByKind, 'restore etcd': 5 * minuteMs },
   look: secondMs,
   call: 10 * secondMs,

@@ -28,7 +28,7 @@ export async function readCurrentConfigs(
   return new Map(entries);
 }
 
-/** `replacement` holds the digests as a journal recorded them. */
+/** Computes the digests of the active and saved configurations. `replacement` holds digests from a run's journal. */
 export function getConfigDigests(
   { active, disk }: NodeConfigurations,
   replacement?: ConfigReplacement,
@@ -38,7 +38,7 @@ export function getConfigDigests(
   return { active: used ?? null, disk: kept ?? null };
 }
 
-/** Detects a trial or staged configuration. Unlike the differences page, this compares every value. */
+/** Detects a configuration that is on trial or staged. Every value is compared, unlike on the differences page. */
 export function findPendingConfig(configs: NodeConfigurations): PendingConfigKind | null {
   const { active, disk } = getConfigDigests(configs);
   if (disk === null || active === null || active === disk) return null;

@@ -29,13 +29,13 @@ import { compareNodeWithFolder, toMatchedNode } from '../drift/compare-nodes.ts'
 
 export type UnreadyChangeStatus = Exclude<ConfigChangeStatus, { readonly kind: 'ready' }>;
 
-/** A node's new configuration text, with notes on what it does not apply. */
+/** A node's new configuration text, with notes on the differences that are left unapplied. */
 export interface ProposedConfig {
   readonly text: string;
   readonly notes: readonly string[];
   /** The node's configuration converted to the layout of `text`, if needed, so that only values count as changes. */
   readonly inForm?: readonly ConfigurationDocument[] | undefined;
-  /** The paths of values that only the node has, which are kept. */
+  /** The paths of values that exist on the node but not in the folder. These values are kept. */
   readonly stays?: readonly string[] | undefined;
   /** The target of an upgrade, for differences that applying cannot resolve. */
   readonly upgrade?: UpgradeTarget | undefined;
@@ -85,7 +85,7 @@ export type MatchedFolder =
 /** This is slow with hundreds of nodes, so call it once for all of them. */
 export function matchFolderToNodes(reading: FolderReading, nodes: readonly NodeRecord[]): MatchedFolder {
   if (reading.kind !== 'read') return reading;
-  // The user must confirm assignments even if they come from a script, because scripts are parsed, not run.
+  // Patch assignments taken from a script also need confirmation, because the script is only parsed, not run.
   if (reading.assignments?.isConfirmed === false) return { kind: 'unconfirmed' };
   return { kind: 'matched', ...matchConfigsToNodes(reading.entries, nodes.map(toMatchedNode)) };
 }
@@ -129,7 +129,7 @@ function describeNodeOnlyValue(difference: ConfigDifference): string {
 /** Returns the differing fields whose value in the folder is only a default that talosctl generated. */
 const findDefaultedFields = ({ hasDefaults, locate }: FolderConfiguration, differences: readonly ConfigDifference[]) =>
   differences
-    // Values that only the node has are already kept, unless a patch deletes them or the default list is shorter.
+    // Skips values that only the node has, which are already kept or deleted by a patch. List entries are not skipped.
     .filter(({ folder, path }) => folder !== undefined || path.some((step) => typeof step !== 'string'))
     .filter((one) => hasDefaults && !one.isSecret && !locate?.(one))
     .map(({ kind, name, path }) => {
@@ -144,7 +144,7 @@ function withNodeImages(
   { node, task }: FolderApplyInput,
 ): readonly ConfigurationDocument[] {
   const paths = listPreservedImagePaths(folder, kept, getLastValue(node.facts.kubernetesVersion), task.kubernetes);
-  // An image may need a document that the folder lacks.
+  // If an image belongs in a document that the folder lacks, that document's header is copied from the node too.
   const headers = paths
     .filter(({ kind }) => !folder.some((one) => one.kind === kind))
     .flatMap((place) => ['apiVersion', 'kind'].map((field) => ({ ...place, path: [field] })));

@@ -26,8 +26,8 @@ import {
 const formatRemovedUse = (use: RemovedFeatureUse): string => sanitizeLine(describeRemovedFeatureUse(use));
 
 /**
- * Finds settings and manifests that the new Kubernetes minor has removed. Such a setting stops its component from
- * starting, and Talos cannot apply such a manifest.
+ * Finds settings and manifests that use features which the new Kubernetes minor has removed. Such a setting
+ * stops its component from starting, and Talos cannot apply such a manifest.
  */
 function findRemovedFeatureUses(
   documents: readonly ConfigurationDocument[],

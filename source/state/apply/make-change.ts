@@ -31,7 +31,7 @@ import type { ProposedConfig } from './from-folder.ts';
 /** The number is limited because each validation runs in its own process. */
 const maxConcurrentValidations = 4;
 
-/** `refused` explains why a configuration is invalid and `unchecked` why that is unknown. Null means valid. */
+/** `problem` says why a configuration is invalid, and `unchecked` why it could not be validated. Null means valid. */
 type ValidationResult = { readonly problem: string } | { readonly unchecked: string } | null;
 
 interface ValidatorOptions {
@@ -77,7 +77,7 @@ export function createConfigValidator({ run, programFor }: ValidatorOptions): Co
     const validate = (one: string) => validateConfiguration(one, platform, { talosctl, run, signal });
     const errors = await validate(text);
     if ('problem' in errors) return { unchecked: errors.problem };
-    // talosctl stops reading at the first thing that it does not recognise.
+    // talosctl stops at the first thing that it does not recognise, so one older than the node cannot judge the rest.
     const unknown = errors.find(({ isUnknown }) => isUnknown);
     if (unknown && isTalosctlOlder(version, talosVersion)) return { unchecked: unknown.reason };
     if (errors.length === 0) return null;
@@ -161,7 +161,7 @@ interface ChangeInput extends ProposedConfig {
 
 /** Returns the reason why the node must not receive these documents, or null if it may. */
 function findConfigBlocker(documents: ConfigDocuments, kept: ConfigDocuments, talosVersion: string | null) {
-  // Every machine has this token. If it is hidden, writing the configuration back would overwrite the secrets.
+  // Every machine has this token. If it is hidden, writing the configuration back would replace the real secrets.
   if (isValuePlaceholder(getDocumentValue(kept, 'v1alpha1', 'machine', 'token'))) {
     return {
       reason: 'its secrets are hidden from this talosconfig, and would be lost',
@@ -186,7 +186,7 @@ function findConfigBlocker(documents: ConfigDocuments, kept: ConfigDocuments, ta
     : { reason: `Talos ${talosVersion} does not know ${unknown}`, remedy: 'upgrade the node first' };
 }
 
-/** Returns a line that counts the new documents which only take over existing settings, if there are any. */
+/** Returns a line such as "settings move to 2 new documents", or no line if no setting moves. */
 function describeMovedSettings(inForm: ConfigDocuments, kept: ConfigDocuments): readonly string[] {
   const { length } = inForm.filter((one) => !kept.some(({ kind, name }) => kind === one.kind && name === one.name));
   return length === 0 ? [] : [`settings move to ${pluralize(length, 'new document')}, with the same values`];

@@ -24,7 +24,7 @@ import {
 import type { CurrentNodeConfig, MatchedFolder, ProposedConfig, UnreadyChangeStatus } from './from-folder.ts';
 import { type ConfigValidator, type PreparedChange, prepareConfigChange } from './make-change.ts';
 
-/** talosctl reads nodes one by one, two 10 kB configurations each, so larger calls take too long on a slow link. */
+/** talosctl reads the nodes one by one, at about 20 kB each, so a call for more nodes is too slow on a poor link. */
 const maxNodesPerConfigRead = 10;
 
 export interface ConfigPreparerOptions extends ConfigReadOptions {
@@ -177,7 +177,7 @@ async function buildChangePerNode(
   const state = options.cluster.getState();
   const folder = reading && (await import('./from-folder.ts')).matchFolderToNodes(reading, selectNodes(state.nodes));
   const known = addresses.filter((address) => state.nodes.byId[address]);
-  // An unresponsive node would delay the others in its call. A single node is still tried, as it may be back.
+  // Unresponsive nodes are skipped, as they would delay the others. If only one node was requested, it is tried.
   const silent = known.length === 1 ? [] : known.filter((address) => explainUnresponsive(state, address) !== null);
   for (const address of silent) {
     const reason = `its configuration cannot be read: ${explainUnresponsive(state, address)}`;

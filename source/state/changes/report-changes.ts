@@ -32,7 +32,7 @@ const getCachedHealthByKey = memoize((nodes: ClusterState['nodes']) =>
 export const selectHealthByKey = (state: ClusterState): HealthByKey =>
   getCachedHealthByKey(state.nodes)(selectEtcd(state));
 
-/** `wait` means that the decision is repeated soon, and `drop` that the user already knows of the change. */
+/** `wait` means to decide again shortly. `drop` means not to report a change that the user already knows of. */
 export type ReportDecision = 'tell' | 'wait' | 'drop';
 
 export interface ChangeReporterOptions {
@@ -43,7 +43,7 @@ export interface ChangeReporterOptions {
   readonly gatherMs: number;
   /** The minimum time between two reports. */
   readonly pauseMs: number;
-  /** Whether a node that appears later counts as a change. If not, its first known state is not reported. */
+  /** Whether to report the first known state of a node that appears after the start. */
   readonly shouldReportNew: boolean;
   /** This is called for each change that has lasted long enough. The key is a node's address or "etcd". */
   readonly decideReport: (key: string, change: NoticedChange) => ReportDecision;

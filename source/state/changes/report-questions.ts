@@ -24,7 +24,7 @@ export function reportUnansweredQuestions({ run, awayMs, timeoutMs, notify }: Qu
 
   const checkRun = (): void => {
     const view = run.getState();
-    // A run that another talos-tui owns prompts that process's user instead.
+    // A run that belongs to another talos-tui process is ignored, because that process asks its own user.
     const awaited = view.kind === 'ours' ? getPendingQuestion(view.run.state) : null;
     const key = awaited?.key ?? null;
     if (key === currentKey) return;

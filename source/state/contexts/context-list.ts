@@ -52,7 +52,7 @@ const checkIntervalMs = 60_000;
 
 export interface ResolvedContext {
   readonly entry: ContextEntry;
-  /** This is null if nothing can be learnt beyond the check that the entry already has. */
+  /** Runs a live check of the cluster. It is null if such a check would add nothing to what the entry already shows. */
   readonly ask: ((signal: AbortSignal) => Promise<ContextCheck>) | null;
 }
 
@@ -69,7 +69,7 @@ export interface ContextListState {
   readonly failure: string | null;
 }
 
-/** Holds all contexts of the talosconfig. It only reads between `start` and `stop`. */
+/** Holds all contexts of the talosconfig. Reads happen only between `start` and `stop`. */
 interface ContextListStore {
   getState(): ContextListState;
   subscribe(listener: () => void): () => void;

@@ -12,7 +12,7 @@ import type { Failure } from '../../domain/failure.ts';
 import type { UnmetCondition } from '../../domain/node.ts';
 import type { DeployRecord } from './record.ts';
 
-/** How a machine responds to the talosconfig, and how far it has booted. */
+/** How a machine responds to requests made with the talosconfig, and how far it has booted. */
 export interface MemberObservation {
   readonly response: TalosconfigProbeResult;
   /** The machine's stage, such as "installing" or "booting", or null if it is unknown. */
@@ -80,7 +80,7 @@ export function withoutMachine(
 export const listDeployedMachines = ({ record, seen, busy }: DeployState): readonly DeployedMachine[] =>
   (record?.machines ?? []).map(({ address, hostname, role, isLeftOut, configuredAt }) => {
     const { situation: last = 'installing', member = null } = seen[address] ?? {};
-    // The last observation may predate the configuration, and `configuredAt` is set before the sending finishes.
+    // A stale "waiting" becomes "installing" once sending is over. `configuredAt` is already set during the sending.
     const isSent = configuredAt !== null && busy === null;
     const situation = last === 'waiting' && isSent ? 'installing' : last;
     return {
@@ -97,7 +97,7 @@ export const listDeployedMachines = ({ record, seen, busy }: DeployState): reado
 /** `now` is in ms since the epoch. */
 export function getNextDeployStep(state: DeployState, now: number): DeployStep {
   const { record, seen, machines, fingerprints } = state;
-  // A machine's fingerprint is shown before its configuration is offered, but some have no readable one.
+  // Waits for each fingerprint, which is shown before sending, or for the hardware if the fingerprint is unreadable.
   const isRead = ({ address }: { readonly address: string }): boolean =>
     seen[address] !== undefined &&
     (seen[address].situation !== 'waiting' || (fingerprints[address] ?? machines[address]) !== undefined);

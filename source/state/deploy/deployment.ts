@@ -40,7 +40,7 @@ async function bootstrapEtcd(
     const end = await members.bootstrap(address, signal, [...names, ...others]);
     if (end.kind === 'taken' || end.failure.kind === 'bootstrapped') return null;
     if (end.kind === 'lost') return end.failure;
-    // A rejection says nothing about the nodes that were sent the request earlier, so their record is restored.
+    // This node rejected the request, so the previous record of bootstrap attempts on other nodes is restored.
     note(before);
     if (end.failure.kind !== 'too-early' || now() > until) return end.failure;
     await setTimeout(bootstrapRetryDelayMs, undefined, { signal }).catch(() => {});
@@ -82,7 +82,7 @@ export interface DeploymentController {
   step(): DeployStep;
   configure(address: string): Promise<boolean>;
   bootstrap(address: string): Promise<boolean>;
-  /** Includes a machine again. If it came back without a configuration, it can be sent one again. */
+  /** Includes a machine in the deployment again. If it rebooted without a configuration, one can be sent again. */
   again(address: string): void;
   leaveOut(address: string): void;
   /** Ends the deployment, so that it is not resumed. */
@@ -178,7 +178,7 @@ export function createDeployment(tools: DeployDependencies, unfinished: DeployRe
       const fingerprint = store.getState().fingerprints[address] ?? null;
       const end = await maintenance.configure(address, file, fingerprint, signal);
       tools.note(address, command, end.kind === 'taken' ? 'exit code 0' : end.failure.message);
-      // Only a refusal clears the mark. After a lost connection, the machine may have the configuration.
+      // Only a refusal clears `configuredAt`. After a lost connection, the machine may have the configuration.
       if (end.kind === 'refused') changeMachine(address, { configuredAt: null });
       return end.kind === 'taken' ? null : end.failure;
     };
@@ -213,7 +213,7 @@ export function createDeployment(tools: DeployDependencies, unfinished: DeployRe
           store.setState({ record, addresses: record.machines.map(({ address }) => address) });
           return null;
         } catch (error) {
-          // Some files may be written by now, so replanning stops the next attempt from treating them as foreign.
+          // The files are planned again, or the next attempt would mistake those already written for someone else's.
           store.setState({ files: await tools.planFiles(choices, machines) });
           throw error;
         }

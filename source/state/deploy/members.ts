@@ -17,7 +17,7 @@ import type { MaintenanceClient } from '../../talosctl/maintenance.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';
 import type { DeployState, MemberObservation } from './deploy-state.ts';
 
-/** No service starts without time and network. The other conditions are met eventually. */
+/** Only time and network count, because no service starts without them. Other conditions clear by themselves. */
 const findBlockingCondition = ({ unmetConditions }: MachineStatus): UnmetCondition | null =>
   unmetConditions.find(({ name }) => name === 'time' || name === 'network') ?? null;
 
@@ -27,7 +27,7 @@ const findKubeletCrash = (services: readonly TalosService[] | undefined): UnmetC
     ? { name: 'kubelet', reason: 'kubelet has crashed' }
     : null;
 
-/** Talks to machines that have their configuration. Each is its own endpoint, because no other may be running yet. */
+/** Talks to configured machines. Each one is its own endpoint, because no other machine may be running yet. */
 export interface MemberClient {
   look(address: string, signal: AbortSignal): Promise<MemberObservation>;
   /**
@@ -101,7 +101,7 @@ export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'act'>
     async bootstrap(address, signal, others) {
       const { values } = await client.readFact('hostname', [address], via(address, readTimeoutMs, signal));
       const name = values.get(address);
-      // Only other machines' names are rejected, since a generated configuration may set a name that differs from ours.
+      // Only another machine's name is rejected. An unknown name is fine, because the configuration may have set it.
       if (name && others.some((one) => isSameHostName(name, one))) {
         const message = `${address} now points to ${name}`;
         const hint = 'Nothing was changed. Give each machine a fixed address.';

@@ -11,7 +11,7 @@ const machineRecordSchema = z.object({
   disk: z.string(),
   /** The serial number, WWID or path by which Talos finds that disk, or null if it is unknown. */
   diskMark: z.string().nullable().default(null),
-  /** The time of the configuration, in ms since the epoch. It is saved before the configuration is sent. */
+  /** When the configuration was sent, in ms since the epoch. It is saved just before the sending starts. */
   configuredAt: z.number().nullable(),
   /** Whether the user chose to continue without this machine. */
   isLeftOut: z.boolean(),

@@ -15,8 +15,8 @@ export interface FactoryImage {
 const extensionListSchema = z.array(z.object({ name: z.string() }));
 
 /**
- * Returns the extensions that the factory lacks for a Talos version such as "v1.13.13", or none if it has no list. The
- * factory accepts misspelt or unbuilt ones in a schematic, but the installer then cannot be downloaded.
+ * Returns the requested extensions that the factory lacks for this Talos version, or [] if it has no list.
+ * The factory accepts such extensions in a schematic, but the installer then cannot be downloaded.
  */
 export async function findUnavailableExtensions(
   factory: ImageFactoryClient,

@@ -37,7 +37,7 @@ export interface DoctorController {
   readonly store: DoctorStore;
   /** Reads now and then periodically, until it is stopped. */
   start(): void;
-  /** Call this when the page closes. Reading continues, less often, until the doctor-only problems are gone. */
+  /** Call this when the page closes. Reading continues less often while problems remain that only the doctor detects. */
   close(): void;
   stop(): void;
   read(signal: AbortSignal): Promise<void>;
@@ -62,7 +62,7 @@ export interface DoctorOptions {
   readonly now: () => number;
 }
 
-/** These apply while the page is open or closed. The live view's own data is always current. */
+/** The refresh intervals while the doctor's page is open and while it is closed. The live view refreshes itself. */
 const refreshIntervalsMs = { open: 60_000, closed: 120_000 };
 
 /** After this timeout, the doctor reads only the nodes that respond. */
@@ -71,7 +71,7 @@ const firstResponseTimeoutMs = 10_000;
 /** The number is limited because each read needs at least one process. */
 const maxConcurrentPartReads = 4;
 
-/** Probing an unresponsive machine takes seconds, and a whole rack that is down has a single cause. */
+/** Probing an unresponsive machine takes seconds, and when many are down they usually share one cause. */
 const maxInsecureProbes = 8;
 
 export const initialDoctorState: DoctorState = {
@@ -136,7 +136,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     await Promise.all(parts.map((one) => limit(() => readPart(one, signal))));
   }
 
-  /** The changes that preceded a problem are only read from the nodes that have one. */
+  /** The second pass reads what changed before a problem began, and only from the nodes that have a problem. */
   async function readSecondPass(signal: AbortSignal): Promise<void> {
     const { groups, checks } = selectDiagnosis(cluster.getState(), store.getState());
     const unhealthy = new Set(
@@ -182,7 +182,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
       probeUnresponsiveNodes(options, store, signal),
       loadPodWarnings(signal),
     ]);
-    // Reading the stops needs the boot times, which the live view may still be loading.
+    // Finding unexpected stops needs the boot times, which the live view may still be loading.
     const booted = isClusterFullyRead(cluster.getState()) ? Promise.resolve() : known;
     await Promise.all([
       known.then(() => Promise.all([readSecondPass(signal), readLogs(signal)])),

@@ -13,7 +13,7 @@ import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
 const isControlPlane = (node: NodeRecord): boolean => getNodeRole(node) === 'controlplane';
 const isNotReadyInKubernetes = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
 
-/** Every machine lists all the others, so in a larger cluster it is enough to read the control planes. */
+/** Above this many nodes, some data is read only from the control planes, since every machine lists all the others. */
 export const maxSmallClusterSize = 30;
 
 interface NodeFilterContext {
@@ -90,7 +90,7 @@ const firstPassRequests: readonly DoctorPartRequest[] = [
   ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
 ];
 
-/** The log shows whether an endpoint that differs from the others works. */
+/** Requests the log of each node whose cluster endpoint differs from the others', to see if that endpoint works. */
 function listComparisonRequests(patients: readonly DiagnosedNode[]): DoctorPartRequest {
   const odd = findEndpointOutliers(patients);
   return ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'];
@@ -110,7 +110,7 @@ const listBootDefaultRequests = (
 /** The second pass sends these requests only to nodes that have a problem. */
 const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
   ['configurationAt'],
-  // This log has the levels and each controller's first errors, which the kernel log lacks.
+  // Unlike the kernel log, this log has severity levels and each controller's first errors.
   ['serviceLog', (node, context) => !isContainerNode(node) && shouldReadKernelLog(node, context), 'controller-runtime'],
   ['disks', hasDiskErrors],
   ['systemDisk', hasDiskErrors],

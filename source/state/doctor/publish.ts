@@ -6,8 +6,8 @@ import { type ClusterStore, updateStore } from '../store.ts';
 import { type DoctorStore, selectDiagnosis } from './select-diagnosis.ts';
 
 /**
- * Copies the problems that only the doctor detects into the cluster state, so that the header matches its page. The
- * returned function stops this and removes them, because they would go stale.
+ * Copies the problems that only the doctor detects into the cluster state, so that the header agrees with the
+ * doctor's page. The returned function stops copying and removes the problems, which would otherwise go stale.
  */
 export function publishDoctorProblems(cluster: ClusterStore, doctor: DoctorStore): () => void {
   function publish(): void {

@@ -29,7 +29,7 @@ export interface DoctorState {
   readonly insecureResponses: Readonly<Record<string, InsecureProbeResult>>;
   /** The changes that were made with this program, oldest first. */
   readonly changes: readonly PastChange[];
-  /** This is only read if there is a problem that a Kubernetes upgrade could have caused. */
+  /** How to revert a Kubernetes upgrade. It is read only if there is a problem that such an upgrade could have caused. */
   readonly wayBack: KubernetesRollback | null;
   /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
@@ -83,7 +83,7 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
     addresses.flatMap((one) => findingByKeyAndNode.get(`${finding.key} ${one}`) ?? []),
   );
   const patients = selectDiagnosedNodes(cluster, read);
-  // In an outage every service logs errors, so the time is better spent on the logs of the failing ones.
+  // Logs of running services are read only if nothing serious is wrong, because in an outage they all have errors.
   const seemsHealthy = !shown.some(({ gravity }) => gravity === 'bad');
   const running = seemsHealthy && round === 0 ? listStormLogsToRead(patients, shown) : [];
   return [...planLogReads(shown, patients, round), ...running];

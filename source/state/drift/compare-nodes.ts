@@ -29,7 +29,7 @@ import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
-/** Each node returns two configurations of about 10 kB, and a larger response would delay key presses. */
+/** Each node returns about 20 kB, and processing a response for more nodes than this would delay key presses. */
 const maxNodesPerConfigRead = 25;
 
 export interface DriftCompareOptions {
@@ -137,7 +137,7 @@ async function loadLayoutConverter({ entries }: LoadedConfigFolder): Promise<Lay
 
 const getEntryDocuments = ({ documents, layers }: FolderConfiguration) => layers?.flat() ?? documents;
 
-/** Converts the node's configuration to the folder's layout, or every setting in a new document would differ. */
+/** Converts the node's configuration to the folder's layout, so that a setting which merely moved is no difference. */
 function convertToEntryLayout(
   node: NodeRecord,
   entry: FolderConfiguration,
@@ -176,9 +176,9 @@ export async function compareNodesWithFolder(
     return {
       kind: 'compared',
       file,
-      // The unconverted configuration is used, because a staged or trial change of layout has the same values.
+      // Uses the unconverted configuration, because converting would hide a staged or trial change of layout alone.
       drift: there === own ? drift : { ...drift, pending: detectPendingConfig(own, publicKeyOf) },
-      // A partly read folder may hold only additions to a document, so it does not show which layout is intended.
+      // The old layout is not flagged if the folder was only partly read, because the intended layout is then unknown.
       ...(oldForm && drift.isThisCluster && !missing && { oldForm }),
       ...(missing && { isPart: true, missing }),
       ...(locate && { places: drift.differences.map(locate) }),

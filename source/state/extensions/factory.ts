@@ -60,7 +60,7 @@ export async function fetchOfficialExtensions(
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The text comes from the node, from its extension list if that gives the same ID, or else from the factory. */
+/** Uses the node's own text, or text rebuilt from its extension list if the ID matches. Otherwise asks the factory. */
 async function resolveSchematicText(
   factory: ImageFactoryClient,
   { schematic, list, contents }: NodeExtensions,

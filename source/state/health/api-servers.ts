@@ -19,7 +19,7 @@ type PendingPodReadings = Promise<ReadonlyMap<string, TabsState>>;
 
 /** Records any API server problem on each control plane's node record. */
 export interface ApiServerWatch {
-  /** Pass `pods` if the caller reads them anyway. */
+  /** Pass `pods` if the caller is already reading the pods, to avoid a second read. */
   read(pods?: PendingPodReadings): Promise<void>;
   /**
    * Reads after the first complete refresh, then occasionally, and whenever something suggests a change.
@@ -100,7 +100,7 @@ export function watchApiServers({
   let unsubscribe = (): void => {};
   let currentRead = Promise.resolve();
 
-  /** The Node list usually shows that Kubernetes is serving, so each API server is only probed without it. */
+  /** A successful Node list shows that Kubernetes is serving, so probes run only without one or on a sign of trouble. */
   async function probeServers(nodes: readonly NodeRecord[], isShown: boolean): Promise<readonly ReadyzResult[]> {
     if (isShown && !fixedNodes) await waitUntilFullyRead(cluster, nodeListTimeoutMs, isNodeListSettled);
     const state = cluster.getState();

@@ -20,7 +20,7 @@ export interface ApiServerProberOptions {
 
 /**
  * Returns each API server's `/readyz` response, or an empty list if there is no kubeconfig.
- * @param isRoutine - nothing suggests a problem, so a firewall that drops packets must not keep the user waiting.
+ * @param isRoutine - true if no problem is suspected. Connecting then times out early, in case of a firewall.
  */
 export type ApiServerProber = (
   addresses: readonly string[],

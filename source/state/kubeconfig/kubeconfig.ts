@@ -59,7 +59,7 @@ export interface KubeconfigExporter {
   open(): Promise<void>;
   /** Checks what a request would do. */
   look(request: KubeconfigRequest): Promise<void>;
-  /** Writes the last checked request. Concurrent calls share the same write. */
+  /** Writes the kubeconfig as the last `look` previewed it. Concurrent calls share the same write. */
   write(): Promise<KubeconfigWriteResult>;
   /** Returns the whole kubeconfig, for standard output only, or null if it has not been read. */
   print(contextName: string | null): string | null;

@@ -5,7 +5,7 @@ function getCommandKey({ kind, name }: LogSource): string {
   return `${kind} ${name}`;
 }
 
-/** talosctl would take a name that starts with a dash for a flag. */
+/** talosctl would mistake a name that starts with a dash for a flag. */
 function hasUsableName({ name }: LogSource): boolean {
   return !name.startsWith('-');
 }
@@ -43,7 +43,7 @@ interface LogProcessPlan {
   readonly refused: readonly { readonly source: LogSource; readonly error: string }[];
 }
 
-/** The order is preserved. A container runs on one node and a file is read from one, so those are never grouped. */
+/** Keeps the order. Container logs and earlier boots are specific to one node, so they are never grouped. */
 function groupShareableSources(
   sources: readonly LogSource[],
   isAlone: (source: LogSource) => boolean,

@@ -18,7 +18,7 @@ export interface LogFollowerOptions {
   readonly isAnswering: (address: string) => boolean;
   readonly gate: ProbeRateLimiter;
   readonly listContainers: ContainerLister;
-  /** This is called for a log that stalls its reader, and so must not share a process with others. */
+  /** This is called for a log that makes talosctl hang, and so must not share a process with other logs. */
   readonly onStalling: (source: LogSource) => void;
 }
 
@@ -102,7 +102,7 @@ async function recoverStalledLogs(
   await Promise.all(Array.from({ length: maxConcurrentRecoveries }, worker));
 }
 
-/** Kernel messages and events do not stall. */
+/** Only service and container logs can make talosctl hang. Kernel messages and events cannot. */
 function canStall([first]: readonly LogTrack[]): boolean {
   return first?.source.kind === 'service' || first?.source.kind === 'container';
 }
@@ -117,7 +117,7 @@ export async function followLogs(options: LogFollowerOptions): Promise<void> {
   let renewal = new AbortController();
   /** The time of the last output or of the process's start, in ms on the monotonic clock and since the epoch. */
   let last = { monotonic: 0, epoch: 0 };
-  /** If true, newer lines must be read step by step, because the log has stalled or would stall. */
+  /** If true, `recoverStalledLogs` runs before the next process, because the log made talosctl hang or is about to. */
   let shouldRecover = false;
 
   /** The extra start-up time for the next process. See `startupGracePeriodsMs`. */

@@ -43,7 +43,7 @@ function toLogInterruption(
   return { error: `no response from ${failure.dialled ?? address}; trying again`, slow: false };
 }
 
-/** With several nodes, an error names its node only in the dial text (see the node-down recording). */
+/** With several nodes, an error identifies its node only by the dialled address (see the node-down recording). */
 function isFailureOfSource({ address }: LogSource, failure: ClassifiedFailure): boolean {
   return failure.dialled !== null && failure.dialled === toCanonicalHost(address);
 }

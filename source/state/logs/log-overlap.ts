@@ -19,7 +19,7 @@ export interface OverlapFinder {
   push(line: LogLineKey): OverlapResult;
   /**
    * Call this when nothing has arrived for a while, which suggests that all existing lines have been read.
-   * @param mayStall - more may still arrive, so lines that are older than the known ones decide nothing.
+   * @param mayStall - true if more lines may still arrive. A read that is still before the known end stays undecided.
    */
   silent(mayStall?: boolean): OverlapResult;
 }
@@ -33,16 +33,16 @@ export interface OverlapFinderOptions {
   readonly tolerance: number | null;
 }
 
-/** If a read may start before the known lines, it is searched for this many of the last known ones. */
+/** A read that may start before the known lines is searched for this many of the newest known lines. */
 const searchPatternLength = 50;
-/** A shorter overlap of lines without timestamps could match by accident. */
+/** An overlap of lines without timestamps needs at least this many lines, or it could be a coincidence. */
 const minUntimedOverlapLines = 4;
 /** Lines whose times differ by no more than this are an exact match. */
 const exactMatchToleranceMs = 5;
 
 /**
- * A line written `ms` after the last known one cannot precede it. It takes `lines` such lines to be sure, because a
- * single line may have a wrong time.
+ * A read is past the known lines once `lines` of its lines are more than `ms` newer than the last known one.
+ * One such line is not enough, because its time may be wrong.
  */
 const pastEndThreshold = { ms: 10_000, lines: 4 };
 
@@ -196,7 +196,7 @@ export function toLogLineKey(kind: LogKind, text: string, near: number): LogLine
   return Number.isNaN(at) ? { key: text, at: null } : { key: `${before}${after}`, at };
 }
 
-/** Returns the lines after the last mark of missing lines, up to `maxComparedLines`, and that mark's position. */
+/** Returns the lines after the last gap marker, up to `maxComparedLines`, and that marker's position. */
 export function listLinesSinceGap(ring: LogRing): {
   readonly lines: readonly number[];
   readonly breakAt: number | null;

@@ -9,8 +9,8 @@ import type { LogTrack } from './track.ts';
 /** Lines that have not arrived after this long are assumed not to be coming. */
 const silenceTimeoutMs = 1000;
 /**
- * A busy log is never silent, so its backlog counts as read after `all` plus `each` per log of the process. Reading 1
- * MiB takes a while over a slow link.
+ * A busy log never falls silent, so its backlog counts as read after `all` ms, plus `each` ms for every log that
+ * the process follows. The times are generous, because reading 1 MiB over a slow link takes a while.
  */
 const backlogTimeoutsMs = { all: 30_000, each: 1000 };
 
@@ -37,7 +37,7 @@ export function waitForStreamEnd(end: Promise<StreamResult>, signal: AbortSignal
   return Promise.race([end, promise]).finally(() => signal.removeEventListener('abort', stop));
 }
 
-/** Notifies the logs that are still joining their backlog after a silence, or after a timeout if output never stops. */
+/** Tells logs that are still matching their backlog to the known lines when output pauses, or after a timeout. */
 function createSilenceDetector(tracks: readonly LogTrack[], onSilence: () => void) {
   let silence: NodeJS.Timeout | null = null;
   let backlogTimer: NodeJS.Timeout | null = null;

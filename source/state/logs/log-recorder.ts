@@ -6,7 +6,7 @@ import { type LogLineKey, listLinesSinceGap, maxComparedLines, toLogLineKey } fr
 
 /** Stores the lines of one log, and the marks between them. */
 export interface LogRecorder {
-  /** Appends a line. `bytes[from, to)` holds the same content as `text`. `key` identifies it if its text does not. */
+  /** Appends a line. `bytes[from, to)` has the same content as `text`. `key` identifies lines whose text is not unique. */
   append(bytes: Uint8Array, from: number, to: number, text: string, key: LogLineKey | null): void;
   /** Appends a line that is only available as text. */
   appendText(text: string, key: LogLineKey | null): void;
@@ -32,7 +32,7 @@ export interface LogRecorder {
 /** A reboot may be detected up to this long after the new boot's log was read. */
 const maxBootDetectionDelayMs = 120_000;
 
-/** Stores the keys of lines that their text does not identify, namely the IDs of events. */
+/** Stores the keys of events, which are identified by their ID rather than their text. */
 function createKeyBuffer() {
   let keys: LogLineKey[] = [];
   return {
@@ -71,7 +71,7 @@ export function createLogRecorder(
   const ring = archive.open(source);
   const writeMark = createMarkWriter(archive, ring);
   const keys = createKeyBuffer();
-  /** The boot that the lines which are known are of. */
+  /** The boot that the known lines belong to. */
   let boot = bootMarker();
   /** A gap that may turn out to be a reboot. */
   let unexplainedGap: { readonly line: number; readonly mark: LogMark } | null = null;

@@ -51,7 +51,7 @@ function createPendingLineBuffer(): PendingLineBuffer {
 /** Talos keeps about 1 MiB of a log. */
 export const longTailLineCount = 20_000;
 
-/** The logs of one process share the limit, because their pending lines are held in memory. */
+/** The logs of one process split `longTailLineCount` between them, because their pending lines are held in memory. */
 export function getLongTailPerLog(logs: number): number {
   return Math.max(1000, Math.floor(longTailLineCount / logs));
 }
@@ -132,7 +132,7 @@ export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
     /** `mayStall` is true if more lines may still arrive. */
     silent(mayStall: boolean): void {
       if (!join || isWaiting()) return;
-      // A short read is cheap and is followed by a long one, so it is not worth waiting for.
+      // A short read is not waited for, because if it finds no overlap, a long read follows anyway.
       applyVerdict(join.silent(mayStall && (hasRequestedLong || kind === 'kernel')));
     },
     interrupt(isTold: boolean): void {

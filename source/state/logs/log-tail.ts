@@ -25,7 +25,7 @@ export function createLogStore(): LogStore {
 
 /** Fills the archive with the lines of the logs on the screen, and keeps the store up to date. */
 export interface LogTailer {
-  /** Follows exactly these logs from now on. Those already followed continue, and the others' lines are dropped. */
+  /** Follows exactly these logs from now on. Logs already followed continue, and unlisted logs lose their lines. */
   show(sources: readonly LogSource[]): void;
   stop(): void;
 }
@@ -45,7 +45,7 @@ export interface LogTailerOptions {
   readonly tailLines: number;
 }
 
-/** A log is only opened after this delay, because a moving cursor passes over many. */
+/** A log is opened only after this delay, so that moving the cursor through a list does not open every log. */
 const openDebounceMs = 250;
 const storeUpdateIntervalMs = 100;
 const maxLogProcesses = 16;

@@ -23,7 +23,7 @@ type LineHandler = (node: number, bytes: Uint8Array, from: number, to: number, t
 
 /** Splits a process's output, for one or several nodes, into sanitised lines. */
 interface LogOutputParser {
-  /** A line that is unfinished when the output ends is dropped, because the next read gets all of it. */
+  /** A line that is unfinished when the output ends is dropped, because the next talosctl process prints it in full. */
   push(chunk: Buffer): void;
   /** The number of lines that were truncated at 64 KiB. */
   readonly cut: number;
@@ -110,7 +110,7 @@ function createMidLinePrefixRemover(nodes: readonly string[]) {
 }
 
 /**
- * @param nodes - the nodes as passed to `-n`. talosctl prefixes each line with one, even for a single node.
+ * @param nodes - the nodes as passed to `-n`. talosctl prefixes each line with its node, even if there is only one.
  * @param isKernel - whether the output comes from `dmesg`.
  */
 export function createLogOutputParser(

@@ -15,7 +15,7 @@ interface TailReading {
   readonly outcome: 'whole' | 'hung' | 'failed';
 }
 
-/** This is larger than any log. */
+/** This limit exceeds the size of any real log. */
 const maxTailBytes = 16 * 1024 * 1024;
 
 /** Reads the last lines of one log on one or more nodes, once. It does not wait for a hanging process to exit. */
@@ -73,9 +73,9 @@ async function measureResponseTime(
   return end?.exitCode === 0 ? performance.now() - startedAt : null;
 }
 
-/** These numbers of lines are requested in turn, for as long as each response arrives. */
+/** Recovery requests these tail sizes in turn, until the lines overlap the known ones or a read hangs. */
 const recoveryTailSizes = [1, 2, 8, 32, 128, 512, 2048, 8192, longTailLineCount];
-/** A 64 KiB line stalls the response, which is detected after this much silence. */
+/** A 64 KiB line makes talosctl hang. A read counts as hanging after this much silence. */
 const stallTimeoutMs = 2000;
 /** A node that takes longer than this for an unrelated request is slow in general. */
 const slowNodeThresholdMs = 500;
@@ -111,15 +111,15 @@ async function resumeAfterLostLines(track: LogTrack, read: TailReader, count: nu
   return true;
 }
 
-/** The next process detects that the log restarted, unless it requests no backlog, so then the lines are added here. */
+/** The next process normally shows the restarted log. If it requests no past lines, they are added here instead. */
 function handleRestartedLog(track: LogTrack, texts: readonly string[]): false {
   if (track.requestedTail() === 0) track.fill(texts);
   return false;
 }
 
 /**
- * Fetches the lines written since a stall. If they overlap the known ones, nothing was missed. If a read stalls too, a
- * 64 KiB line precedes the last successful read, so a gap is marked before that read's lines.
+ * Fetches the lines written since talosctl hung, with ever longer tails, until they overlap the known lines. If a
+ * read hangs too, it has reached a 64 KiB line, so a gap is marked and only the lines after that one are added.
  * @param since - the time of the last line, in ms since the epoch.
  * @returns whether the log contains such a line, which must not be requested again.
  */

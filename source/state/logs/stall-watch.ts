@@ -19,8 +19,8 @@ export function createProbeRateLimiter(): ProbeRateLimiter {
 }
 
 /**
- * A follower is checked after a silence of `first`. Each false alarm adds `more`, up to `longest`, so that a log with a
- * line every few seconds is not checked constantly.
+ * A follower is checked after `first` ms of silence. Each false alarm adds `more` ms, up to `longest`, so that a
+ * log with a line every few seconds is not checked constantly.
  */
 const silenceThresholdsMs = { first: 3000, more: 1000, longest: 5000 };
 /** The longer a silence lasts, the less often it is rechecked. Times are in ms. */
@@ -30,7 +30,7 @@ const recheckSchedule = [
   { until: Number.POSITIVE_INFINITY, every: 60_000 },
 ] as const;
 const probeTimeoutMs = 4000;
-/** The follower may be about to receive the same lines, so it gets this much time. */
+/** If the probe sees a newer line, the follower gets this long to receive it too before it counts as stalled. */
 const inFlightGraceMs = 1000;
 
 export interface StallWatchOptions {
@@ -57,7 +57,7 @@ async function probeLogTail(options: StallWatchOptions): Promise<StallProbeResul
     return last !== undefined && last !== track.lastText;
   });
   if (isBehind) return 'behind';
-  // If a log has no known line, its last line is the one that stalled it before, so a hang proves nothing.
+  // A log without a known line ends with the 64 KiB line that hung talosctl before, so another hang proves nothing.
   const mayHang = tracks.every(({ lastText, source }) => lastText !== null && isAnswering(source.address));
   return outcome === 'hung' && mayHang ? 'hung' : 'well';
 }

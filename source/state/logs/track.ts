@@ -7,8 +7,8 @@ import { createLogResumer, longTailLineCount } from './log-resumer.ts';
 export interface FollowedLog {
   readonly source: LogSource;
   /**
-   * `starting`: nothing has arrived yet. `waiting`: the follower has ended or is missing, and will be started. `ended`:
-   * the log belongs to an earlier boot and has been read.
+   * `starting`: nothing has arrived yet. `waiting`: no process is following the log now, but one will be started.
+   * `ended`: the log belongs to an earlier boot and has been read.
    */
   readonly status: 'starting' | 'following' | 'waiting' | 'ended';
   /** One sentence that says what failed and what happens next, or null if nothing failed. */
@@ -31,21 +31,21 @@ export interface LogTrack {
   readonly isJoining: boolean;
   /** This is true if the lines do not overlap the known ones, so the process must restart with a long tail. */
   readonly needsLongTail: boolean;
-  /** This is true if a long tail is needed but would stall talosctl, so `recoverStalledLog` must read in steps. */
+  /** This is true if a long tail is needed but would hang talosctl, so `recoverStalledLog` must fetch the lines. */
   readonly needsRecovery: boolean;
   /** Returns how many past lines the process should request. A negative number means all. */
   requestedTail(): number;
-  /** The number of recent lines to show while none are known. After a 64 KiB line, it is unlimited. */
+  /** How many past lines to show while none are known. After a line that hung talosctl, there is no limit. */
   readonly initialBacklog: number;
   /** Returns the last lines that have no gap between them, or just the last line if no backlog is shown. */
   known(): readonly LogLineKey[];
-  /** Call this when a process starts with a backlog of `tail` lines (all if negative). `isLong` marks the maximum. */
+  /** Call this when a process starts with `tail` past lines (all if negative). `isLong` means the largest tail. */
   begin(tail: number, isLong?: boolean): void;
   /** Adds a line. `bytes[from, to)` holds the same content as `text`. `key` identifies an event by its ID. */
   line(bytes: Uint8Array, from: number, to: number, text: string, key?: LogLineKey): void;
   /** Appends lines that are known to follow the existing ones. Lines before index `from` are not shown. */
   fill(texts: readonly string[], from?: number): void;
-  /** Reports a second of silence (`mayStall`, as more may arrive), or that the time for the backlog has run out. */
+  /** Reports a second of silence (`mayStall` is true) or that the time for reading past lines is up (it is false). */
   silent(mayStall: boolean): void;
   /** Reports that the process has ended or lost this log. `error` is for the user, and null if this is harmless. */
   interrupt(error: string | null): void;
@@ -76,7 +76,7 @@ export interface LogTrackOptions {
   readonly onChange: () => void;
 }
 
-/** At least this many lines are requested, even if too few are known for a reliable match. */
+/** A new process requests at least this many past lines, even if fewer are known. */
 const minTailLines = 50;
 
 function createStatusHolder(source: LogSource, onChange: () => void) {

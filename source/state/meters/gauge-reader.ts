@@ -31,7 +31,7 @@ const gaugeNames = Object.keys(intervalMsByGauge) as readonly GaugeName[];
 /** Gauges that need one call per node are read for all nodes only up to this cluster size. */
 export const maxNodesReadIndividually = 6;
 const maxConcurrentCalls = 3;
-/** The wait for the selection to rest. In ms. */
+/** Reads start once the selection has not moved for this long. */
 const readDebounceMs = 700;
 /** This is the time between the first two samples of a counter. */
 const secondSampleDelayMs = 1500;
@@ -152,7 +152,7 @@ export class GaugeReader {
     isRequested: (entry: NodeGaugeState) => boolean,
   ): readonly NodeGaugeState[] {
     const now = Date.now();
-    // A due time too far in the future means that the clock was set back.
+    // Values last longer while nobody is watching. A due time too far ahead means that the clock was set back.
     const graceMs = this.#options.isWatched?.() === false ? unwatchedIntervalMs - intervalMsByGauge[gauge] : 0;
     const isDue = (at = 0): boolean => at + graceMs <= now || at > now + intervalMsByGauge[gauge];
     const due = entries.filter(({ dueAt }) => isDue(dueAt[gauge]));
@@ -244,7 +244,7 @@ export class GaugeReader {
     if (sensor !== 'none') this.#show(entry, { temperature: await readCpuTemperature(read, sensor) });
   }
 
-  /** A node that has just booted may not have mounted /var yet. */
+  /** Retries early, because a node that has just booted may not have mounted /var yet. */
   #retry({ dueAt }: NodeGaugeState, gauge: GaugeName): void {
     dueAt[gauge] = Date.now() + intervalMsByGauge[gauge] / 5;
   }

@@ -13,11 +13,11 @@ import { type ClusterStore, updateStore } from '../store.ts';
 import { isReadyForGauges, maxNodesReadIndividually } from './gauge-reader.ts';
 import { selectMeters } from './select-meters.ts';
 
-/** `talosctl read` takes one node, so the nodes on the screen take turns. */
+/** `talosctl read` accepts only one node, so each interval samples one of the nodes on the screen, in turn. */
 const sampleIntervalMs = 3000;
 /** A node that has just appeared is read this often until it has a value. */
 const firstSampleIntervalMs = 1000;
-/** Older counters would give an average, not the current load. */
+/** Counters older than this are not used, because they would give a long-term average instead of the current load. */
 const maxCounterAgeMs = 15_000;
 
 interface LoadSamplerOptions {
@@ -38,7 +38,7 @@ export interface LoadSampler {
 const getCpuSampleVersion = (node: NodeRecord | undefined): number | undefined =>
   node && getLastValue(node.facts.cpu)?.version;
 
-/** The first CPU figure spans the time from Talos' last sample, which is up to 30 s old, to the kernel's counters. */
+/** Computes a node's first CPU percentage from Talos's last sample (up to 30 s old) and the kernel's counters. */
 function withFirstCpuPercent(state: ClusterState, address: string, now: CpuSample): ClusterState {
   const node = state.nodes.byId[address];
   const percent = node?.cpuPercent === null ? getCpuPercent(getLastValue(node.facts.cpu), now) : null;
@@ -60,8 +60,8 @@ function applyLoadSample(state: ClusterState, address: string, cpu: number): Clu
 }
 
 /**
- * Feeds the graphs of the last minutes, and the first CPU figure of the table. Talos refreshes its own CPU counters only every 30 s, so this reads the kernel's
- * while somebody is looking. At other times it reads nothing, and continues the graphs with the values of the feed.
+ * Supplies the recent-load graphs and the table's first CPU percentage. Talos refreshes its CPU counters only every
+ * 30 s, so the kernel's are read while the user is watching. At other times the graphs use the feed's values.
  */
 export function startLoadSampler({ store, client, channel, isWatched }: LoadSamplerOptions): LoadSampler {
   const abort = new AbortController();

@@ -78,7 +78,7 @@ interface ClusterSurveyReader {
 
 const servicesLoadingFailure: Failure = { kind: 'unavailable', message: 'still reading the services', hint: null };
 
-/** Returns true while a responding control plane has not reported its services, as etcd may await a bootstrap. */
+/** Returns true while a responding control plane's services are unread. They show whether etcd awaits a bootstrap. */
 function areServicesLoading(state: ClusterState): boolean {
   return selectNodes(state.nodes).some(
     (node) =>

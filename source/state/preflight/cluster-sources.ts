@@ -25,7 +25,7 @@ function isInRunningStage({ facts }: NodeRecord): boolean {
 }
 
 /**
- * Returns the control planes to try, running ones first, or null while one may still respond.
+ * Returns the control planes to try, running ones first. Returns null if none has responded yet but one still may.
  * @param tried - the control planes that have already failed.
  */
 export function selectControlPlanesToTry(
@@ -68,7 +68,7 @@ export type KubernetesReportReader = (
 
 export type TalosctlVersionReader = (path: string, signal: AbortSignal) => Promise<ReadResult<string>>;
 
-/** From this version on, talosctl accepts `-` as the kubeconfig path. The recordings of 1.6.4 and 1.9.5 do not. */
+/** From this version on, talosctl accepts `-` as the kubeconfig path. In the recordings, 1.6.4 and 1.9.5 do not. */
 const minVersionForStdoutConfig = '1.13';
 const kubernetesTimeoutMs = 20_000;
 
@@ -93,7 +93,7 @@ interface ClusterFactSources {
   clusterId(controlPlanes: readonly string[]): Promise<ReadResult<string>>;
   /** Returns the admin kubeconfig, which contains secrets. The configured talosctl's version must be known. */
   kubeconfig(controlPlanes: readonly string[]): Promise<ReadResult<string>>;
-  /** This also requires the version of talosctl to be known. */
+  /** Reads the Kubernetes report. The configured talosctl's version must be known. */
   kubernetes(controlPlanes: readonly string[]): Promise<ReadResult<KubernetesReport>>;
 }
 
@@ -127,7 +127,7 @@ export function createClusterFactSources(options: ClusterFactSourcesOptions): Cl
     return { problem: failure ?? noControlPlaneFailure };
   }
 
-  /** Returns null if talosctl's version is unknown, because it might then write the kubeconfig to a file. */
+  /** Returns null if talosctl's version is unknown, because an old version would write the kubeconfig to a file. */
   function getKubeconfigOutput(): KubeconfigOutput | null {
     const [program] = survey.getState().cluster.programs;
     const minor = getMinorVersion((program && getLastValue(program.version)) ?? '');

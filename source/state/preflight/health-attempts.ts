@@ -14,7 +14,7 @@ export interface HealthAttemptOptions {
   readonly onProgress: (report: HealthReport) => void;
 }
 
-/** Runs `talosctl health` on the first control plane that can check anything. Returns null if it is aborted. */
+/** Runs `talosctl health` on each control plane in turn, until one produces a report. Returns null if aborted. */
 export async function runHealthWithFallback(options: HealthAttemptOptions): Promise<ReadResult<HealthReport> | null> {
   const { follow, controlPlanes, command, signal, onAttempt, onProgress } = options;
   let last: ReadResult<HealthReport> | null = null;

@@ -19,7 +19,7 @@ interface HealthTarget {
   readonly address: string | undefined;
 }
 
-/** Uses the discovery members, which talosctl compares etcd and Kubernetes with, or else the known nodes. */
+/** Prefers the discovery members, because talosctl checks etcd and Kubernetes against them. Else uses known nodes. */
 function listHealthTargets(state: ClusterState): readonly HealthTarget[] {
   const members = getLastValue(state.members) ?? [];
   if (members.length > 0) {
@@ -36,7 +36,7 @@ function listHealthTargets(state: ClusterState): readonly HealthTarget[] {
   }));
 }
 
-/** If any machine is unknown, none are passed. talosctl then uses discovery, and it rejects non-addresses anyway. */
+/** Passes no nodes if any role or IP address is unknown, as talosctl accepts only IPs. It then uses discovery. */
 function buildNodeFlags(state: ClusterState): readonly string[] {
   const machines = listHealthTargets(state);
   const isKnown = machines.every(({ role, address }) => role !== null && address && isIpAddress(address));

@@ -13,7 +13,7 @@ import type { ReadResult } from './survey-store.ts';
 
 /** Adds the nodes that Kubernetes knows but Talos discovery does not list. */
 export interface KubernetesNodePoller {
-  /** Reads the Node objects once and stores any error. `canWait` gives a snapshot the normal, longer timeout. */
+  /** Reads the Node objects once and stores any error. With `canWait`, the shorter snapshot timeout does not apply. */
   read(canWait?: boolean): Promise<void>;
   /** Reads the Node objects after the first complete refresh, then occasionally, and when the members change. */
   keepUpdated(): void;
@@ -111,7 +111,7 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
   function scheduleRefresh(): void {
     clearTimeout(timer);
     isLost = hasRecentlyLostNode(cluster.getState());
-    // The header shows these problems, so it must also learn quickly that they have cleared.
+    // Polling is also faster while a Node object has problems, so that the header notices soon when they clear.
     const hasProblem = getLastValue(cluster.getState().kubernetesNodes)?.some(
       ({ problems = [] }) => problems.length > 0,
     );

@@ -13,7 +13,7 @@ import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ReadResult, retainSurveyNodes, type SurveyStore, updateSurvey, withNodeFact } from './survey-store.ts';
 
-/** During a read, its nodes are checked this often to see whether one has been given up on. */
+/** During a read, its nodes are checked this often to see whether any has stopped responding. */
 const lostNodeCheckIntervalMs = 500;
 /** The number is limited because each call needs a process. */
 const maxConcurrentCalls = 8;
@@ -89,7 +89,7 @@ function toResultsByAddress<T>(
 
 const isMissingOrGivenUp = (node: NodeRecord | undefined): boolean => !node || hasContactTimedOut(node, Date.now());
 
-/** One hanging machine delays the whole call, so it is aborted as soon as a node is given up on, even briefly. */
+/** One hanging machine delays the whole call, so the call is aborted as soon as any node counts as unresponsive. */
 async function readUnlessNodeLost<K extends NodeSurveyKey>(
   { client, channel, signal }: NodeReaderOptions,
   fact: K,
@@ -176,7 +176,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     else onIdle();
   }
 
-  /** Returns false if the node has been read since it booted. Otherwise a ready node is marked as started. */
+  /** Returns true if the node is ready and has not been read since it booted, and marks it as being read. */
   function isDue(node: NodeRecord): boolean {
     if (node.contact.state === 'failing') bootByAddress.delete(node.address);
     if (!isReadyForSurvey(node)) return false;

@@ -28,7 +28,7 @@ export async function refreshLiveData(
   return `reading all nodes again timed out (${liveReadTimeoutMs / 1000} s)${waiting}`;
 }
 
-/** The live view tolerates a stale member list, but a change cannot, as a new member's vote would go uncounted. */
+/** A change needs a fresh etcd member list, because a stale one could omit a new member and miscount the quorum. */
 export function findStaleEtcdListBlocker({ cluster }: { readonly cluster: ClusterStore }): string | null {
   const { etcdMembers } = cluster.getState();
   return etcdMembers.status === 'stale' ? `the etcd member list cannot be read: ${etcdMembers.error.message}` : null;

@@ -98,7 +98,7 @@ function createImagePuller(options: ImagePullerOptions): ImagePuller {
 /** Nodes that appear within this time are read together. */
 const scanDebounceMs = 100;
 
-/** Reads the data that an upgrade plan needs in addition to the live view's, for as long as it is needed. */
+/** Reads the extra data that an upgrade plan needs beyond the live view's, between `start` and `stop`. */
 export interface SurveyReader {
   /** Reads everything, then any node that appears, returns or reboots. It does nothing if it is already running. */
   start(): void;

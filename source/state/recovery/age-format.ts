@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 
-/* An age file is binary or armored (https://c2sp.org/age). Detection needs no library, so every restore can do it. */
+/* An age file is binary or armored (https://c2sp.org/age). Every restore checks for this, so no library is used. */
 
 const binaryHeaderLine = 'age-encryption.org/v1\n';
 const armorMarkers = { begin: '-----BEGIN AGE ENCRYPTED FILE-----', end: '-----END AGE ENCRYPTED FILE-----' };

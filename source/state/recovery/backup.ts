@@ -36,7 +36,7 @@ export interface BackupJob extends Omit<SnapshotJob, 'path'> {
   readonly cluster: SnapshotOwner;
   /** The number of this cluster's snapshots to retain in the folder, or null to retain all. */
   readonly keep: number | null;
-  /** The change that the snapshot is taken before. `keep` counts only snapshots of the same occasion. */
+  /** The kind of change that this snapshot precedes. `keep` counts only snapshots taken before the same kind. */
   readonly before?: PreChangeSnapshotReason | undefined;
   /** Writes an encrypted copy, or is null for no encryption. @throws a file system error. */
   readonly encrypt: ((from: string, to: string, signal: AbortSignal) => Promise<RunSnapshot>) | null;
@@ -53,7 +53,7 @@ export interface CompletedBackup extends VerifiedSnapshot {
   readonly deleted: readonly string[];
   /** The snapshots from before etcd was restored or recreated, which are never deleted. */
   readonly earlier: readonly string[];
-  /** The snapshots that `keep` ignores, because only their cluster name matches. */
+  /** The snapshots that `keep` ignores because they may be another cluster's: only the cluster name matches. */
   readonly unproven: readonly string[];
   /** Each entry names a file that could not be deleted, and the reason. */
   readonly notDeleted: readonly string[];
@@ -124,7 +124,7 @@ async function describeMissingSpace({ expectedBytes, encrypt, privateFolder }: B
   const needed = expectedBytes * (isTwice ? 2 : 1);
   const { bavail, bsize } = await statfs(folder);
   const free = bavail * bsize;
-  // With a quota, the disk can have free space that cannot be used, so it is only mentioned if it is too small.
+  // Free space is mentioned only if it is too small. With a quota, a write can fail although the disk has room.
   const left = free < needed ? `, and ${formatBytes(free)} are free` : '';
   return `: the snapshot needs about ${formatBytes(needed)}${left}`;
 }
@@ -180,7 +180,7 @@ const getNotePath = (
   name = getClusterFingerprint(cluster) ?? cluster.name,
 ): string => path.join(privateFolder, `newest-${name}.json`);
 
-/** The live view reads this note, as it does not know where jobs save snapshots. @throws a file system error. */
+/** Records the newest snapshot for the live view, which does not know the job's folder. @throws a file system error. */
 export function saveNewestBackupNote(job: BackupNoteLocation, newest: NewestBackup): void {
   makePrivateFolderSync(job.privateFolder);
   writeTextAtomically(getNotePath(job), JSON.stringify(newest));
@@ -193,8 +193,8 @@ function readNewestBackupNote(job: BackupNoteLocation): NewestBackup | null {
 }
 
 /**
- * Returns the newest snapshot that still exists, or null. Runs save theirs in the private folder, and a job on another
- * machine may write to the noted snapshot's folder, so both are searched.
+ * Returns the newest snapshot that still exists, or null. Searches the private folder, where runs save snapshots,
+ * and the folder of the last recorded backup, to which a job on another machine may also write.
  */
 export async function findNewestBackup(job: BackupNoteLocation, now: number): Promise<NewestBackup | null> {
   const noted = readNewestBackupNote(job);
@@ -206,7 +206,7 @@ export async function findNewestBackup(job: BackupNoteLocation, now: number): Pr
       ...listClusterBackups(files, job.cluster).map(({ file, at }) => ({ path: path.join(folder, file), at })),
     );
   }
-  // A date in the future would hide a job that has stopped.
+  // Snapshots dated in the future are ignored, because they would hide that a backup job has stopped.
   return (
     candidates
       .filter((one) => !isDatedInFuture(one, now))

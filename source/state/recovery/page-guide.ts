@@ -23,7 +23,7 @@ export interface PageGuide extends RecoveryUi {
 const sanitizeGuideLine = (line: MessageLine): MessageLine =>
   typeof line === 'string' ? sanitizeLine(line) : { command: sanitizeLine(line.command) };
 
-/** Creates a guide that shows its messages and questions by updating the session on the page. */
+/** Creates a recovery UI that shows its messages and questions by updating the session on the page. */
 export function createPageGuide({ change, nextTicket, signal }: PageGuideOptions): PageGuide {
   let open: { readonly question: RecoveryQuestion; readonly resolve: (typed: string) => void } | null = null;
 

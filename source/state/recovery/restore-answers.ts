@@ -24,8 +24,8 @@ const answersFileSchema = z.object({
 /** Stores the answers of an unfinished restore. If reading or writing fails, the user is asked again. */
 export interface RestoreAnswerStore {
   /**
-   * Saved answers count only if a wipe or a restore order followed them, because a user who stopped before that may
-   * have changed their mind.
+   * Saved answers count only if a wipe or restore command followed them, because a user who stopped before that
+   * may have changed their mind.
    */
   read(orders: RestoreCommandHistory, now: number): RestoreAnswers;
   write(answers: RestoreAnswers, now: number): void;

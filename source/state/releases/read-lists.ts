@@ -76,8 +76,8 @@ export async function fetchTalosReleases(
 const unexpectedVersionFailure = { problem: 'the response is not the expected Kubernetes version' };
 
 /**
- * Returns the latest patch of each supported minor version. It fails as a whole, because a partial list would look
- * complete. `address` is the base URL of the release files, such as "https://dl.k8s.io/release".
+ * Returns the latest patch of each supported minor version. Any failed request fails the whole call, as a partial
+ * list would look complete. `address` is the base URL of the release files, such as "https://dl.k8s.io/release".
  */
 export async function fetchKubernetesReleases(
   download: Downloader,

@@ -38,7 +38,7 @@ export interface ReleaseSourceOptions {
   readonly factory: string;
   /** This is the URL of the Kubernetes release files, or null if they should not be fetched. */
   readonly kubernetes: string | null;
-  /** This is true if config.json allows background refreshes. It is not cached, so turning it off works. */
+  /** Whether config.json allows background refreshes. This is not saved in the cache, so that it can be turned off. */
   readonly isAllowed: boolean;
   /** The lists are cached in this file. */
   readonly file: string;
@@ -121,7 +121,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   }
 
   async function fetchAll(): Promise<string> {
-    // The time is saved first, so that a request that hangs or is interrupted also counts.
+    // The request time is saved first, so that a request that hangs or is interrupted also delays the next refresh.
     saveCache({ askedAt: now() });
     const hosts = [factory, ...(address === null ? [] : [address])].map(getUrlHost);
     const problems = await Promise.all([fetchTalos(), ...(address === null ? [] : [fetchKubernetes(address)])]);

@@ -7,10 +7,10 @@ import { abortableDelay } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
 
 export const storagePollIntervalMs = 5000;
-/** Longhorn starts to rebuild a lost replica after 10 minutes, and Ceph after 30 at most. */
+/** Longhorn starts to rebuild a lost replica after 10 minutes, and Ceph after at most 30, so the wait allows for that. */
 const stallTimeoutMinutes = 30;
 
-/** Reads the storage status. Each read also ends the overrides whose blocker has gone. */
+/** Reads the storage status. If a blocker that the user overrode has gone, its override is ended too. */
 export async function readRunStorage(
   { tools, state, answer }: EffectContext,
   signal: AbortSignal,
@@ -24,7 +24,7 @@ export async function readRunStorage(
   return read;
 }
 
-/** Progress is left out, because it changes only the messages and is not worth a line in the journal. */
+/** Rebuild progress is left out, so that a change in progress alone does not add a line to the journal. */
 const serializeBlockers = (blockers: readonly StorageBlocker[]): string =>
   JSON.stringify(blockers.map(({ key, extent }) => [key, extent]).toSorted());
 

@@ -13,7 +13,7 @@ export interface Dispatcher {
   readonly answer: (event: RunEvent) => void;
   /** Records a choice by the user, or drops it if it cannot be recorded at once. Returns true if accepted. */
   readonly say: (event: RunEvent) => boolean;
-  /** Returns true while events wait to be recorded. New observations would be outdated by their turn. */
+  /** Returns true while events are queued for recording. An observation queued now would be stale when its turn came. */
   readonly isStuck: () => boolean;
   /** Returns the reason that events cannot be recorded, or null if they can. */
   readonly trouble: () => string | null;

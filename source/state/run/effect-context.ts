@@ -6,7 +6,7 @@ import type { StepHandler } from './step-handler.ts';
 
 /** Manages the background tasks of a run. Each task has a unique name and an abort signal. */
 export interface BackgroundTasks {
-  /** Starts a task and aborts an older one of that name. It must not reject, and must settle soon if aborted. */
+  /** Starts a task and aborts any older task of that name. `work` must not reject, and must settle soon if aborted. */
   readonly begin: (
     name: string,
     isWanted: (state: RunState) => boolean,
@@ -80,7 +80,7 @@ export interface EffectContext {
 export const isStepActive = ({ phase, step }: RunState, ticket: number): boolean =>
   (phase === 'working' || phase === 'failed') && step?.ticket === ticket;
 
-/** An effect always applies to the current node. @throws RangeError if `address` is another node's */
+/** Returns the current node, to which every effect applies. @throws RangeError if `address` is another node's */
 export function getCurrentRunNode({ plan, at }: RunState, address: string): RunPlanNode {
   const node = plan.nodes[at];
   if (node?.address !== address) throw new RangeError(`it is not the turn of ${address}`);

@@ -98,15 +98,15 @@ export interface EffectHandlers {
   ): Promise<string | null>;
   /** Returns one sentence for each thing that has broken on nodes that the run has already verified. */
   findRegressions(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
-  /** Rereads the cluster and returns a sentence per problem that is new since the run started, storage aside. */
+  /** Rereads the cluster and returns a sentence for each problem, except in storage, that is new since the run began. */
   findNewProblems(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
-  /** Returns true if somebody else has ended the node's trial, or null if that cannot be read. */
+  /** Returns whether somebody else has replaced or ended the node's trial configuration, or null if it is unreadable. */
   isTrialChanged(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<boolean | null>;
   /** Returns the node's new configuration right after a check has built it, or null. It contains secrets. */
   configurationFor(node: RunPlanNode): string | null;
   /** Returns the paths that the new configuration changes, such as "machine.sysctls", or none if unknown. */
   changedPaths(node: RunPlanNode): readonly string[];
-  /** Observes the node once. The node itself is the endpoint only if there is no other. */
+  /** Observes the node once. It is contacted directly only if no other endpoint is available. */
   observe(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<RunNodeObservation>;
   /**
    * Cordons the node, evicts its pods and waits for its volumes, if the step requires it. It never removes the cordon.
@@ -133,8 +133,8 @@ export interface EffectHandlers {
   /** Returns one sentence per remaining task if Talos has newer manifests than Kubernetes is running. */
   manifestsLeft(signal: AbortSignal): Promise<readonly string[]>;
   /**
-   * Calls back with the reasons if quorum or health is lost apart from the current node, or if somebody else starts an
-   * upgrade. Returns a function that ends the watch.
+   * Calls back with the reasons if quorum or health is lost for a reason other than the current node, or if somebody
+   * else starts an upgrade. Returns a function that ends the watch.
    */
   watchCluster(current: () => RunState, onDisturbed: (reasons: readonly string[]) => void): () => void;
 }

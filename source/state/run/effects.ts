@@ -23,7 +23,7 @@ function watchTrialConfig(
   const node = getCurrentRunNode(state(), address);
   const isOpen = ({ phase, ticket: currentTicket }: RunState): boolean =>
     (phase === 'confirming' || phase === 'paused') && currentTicket === ticket;
-  // A trial without a timeout stays active until the next reboot, whatever is on the disk.
+  // Only a trial with a timeout is watched. One without stays active until the next reboot, whatever is on the disk.
   if (getCurrentStep(state())?.own.condition !== 'on trial') return;
   tasks.begin('trial watch', isOpen, async (signal) => {
     // One failed read may be chance. Two in a row mean that the new configuration has cut the node off.
@@ -175,12 +175,12 @@ function runStep(
       null;
     const reason =
       (await findRegression()) ?? (await findTargetMismatch()) ?? (await guard.mayStart(target, false, signal));
-    // After an abort here, a resumed run finds a step that was never started.
+    // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
     if (reason === null && shouldDrainBeforeStep(state())) return drain.start(target, findTargetMismatch, signal);
     await (reason === null ? stepHandler.start(target, signal) : stepHandler.refuse(target, reason));
   };
-  // A step continues whatever else happens, so it is followed until the program ends.
+  // A started step cannot be abandoned, so it is followed until the program ends, whatever state the run is in.
   tasks.begin(
     `step ${ticket}`,
     () => true,
@@ -241,7 +241,7 @@ function startGracePeriod(context: EffectContext, { address, ticket }: EffectOfT
   const { tools, tasks, state, answer, isStuck } = context;
   const initial = state();
   const getCondition = (run: RunState) => getCurrentStep(run)?.own.condition;
-  // The drain takes minutes and may still be running, whereas the final uncordon takes only seconds.
+  // No timer starts while a lost talosctl may still be draining, which takes minutes. The uncordon takes only seconds.
   if (isLostOnJumpHost(context, initial) && getCondition(initial) !== 'left cordoned') return;
   const isNeeded = (now: RunState): boolean =>
     now.phase === 'working' &&

@@ -64,8 +64,8 @@ function readRun(file: string): ReadRunResult {
 }
 
 /**
- * Finds this cluster's run to resume. An unreadable journal blocks only if the cluster has no newer journal and nothing
- * shows that its run has ended.
+ * Finds this cluster's run to resume. An unreadable journal counts as `broken` only if it is the cluster's newest
+ * and has no report to show that its run has ended.
  */
 export function findRun(stateFolder: string, clusterId: string): FindRunResult {
   let isNewest = true;

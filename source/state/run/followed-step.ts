@@ -66,7 +66,7 @@ export function getStepFolder(journal: string, ticket: number): string {
   return `${journal.replace(/\.jsonl$/, '')}.steps/${ticket}`;
 }
 
-/** If output is read later than this, the time of reading does not show when it was printed. */
+/** If following starts later than this after the step began, the time of reading is not the time of printing. */
 const maxLiveOutputAgeMs = 2000;
 
 /** Removes the timestamps that were taken while catching up on old output, because they are meaningless. */

@@ -14,7 +14,7 @@ import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { StatusReporter } from './effect-handlers.ts';
 import type { StepTarget } from './step-handler.ts';
 
-/** Tracks the age of the checks behind a question, because old checks must not confirm anything. */
+/** Expires a question after a while, so that the user cannot confirm a step on the basis of old checks. */
 interface QuestionExpiry {
   readonly begin: (ticket: number) => void;
   /** Withdraws the open question if it is too old. Returns true if it did. */
@@ -63,7 +63,7 @@ const storageSettleTimeoutMs = 120_000;
 
 interface OutageBlocker {
   readonly reason: string;
-  /** `certain` means stop at once, `likely` may pass in a moment, and `blind` may be a local network fault. */
+  /** `certain` stops the step at once. `likely` may clear in a moment. `blind` means that the check itself failed. */
   readonly certainty: 'certain' | 'likely' | 'blind';
 }
 
@@ -81,7 +81,7 @@ export interface OutageGuard {
   readonly cancel: () => boolean;
   /** Resolves with a reason if the drain would evict the last good copy of data, or with null on abort. */
   readonly watchDrain: (signal: AbortSignal) => Promise<string | null>;
-  /** Repeats the check until the reboot, and stops talosctl before it if something would be lost. */
+  /** Repeats the check until the node reboots, and stops talosctl before the reboot if quorum, API or data is at risk. */
   readonly watch: (target: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<void>;
 }
 

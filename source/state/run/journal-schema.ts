@@ -4,9 +4,9 @@ import { checkIds } from '../../domain/preflight/plan.ts';
 import { type RunEvent, type RunPlan, workloadKinds } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 
-/** Increase this if an older talos-tui would resume a run wrongly. It leaves unknown versions untouched. */
+/** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
 export const journalVersion = 5;
-/** Each version only adds to the previous: 3 adds steps, 4 storage, and 5 workloads and the final check. */
+/** Each version only adds to the one before: 3 added steps, 4 added storage, 5 added workloads and the final check. */
 export const supportedJournalVersions = [2, 3, 4, journalVersion];
 
 const textsSchema = z.array(z.string());

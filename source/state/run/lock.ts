@@ -24,9 +24,9 @@ export type ClusterLock =
   | { readonly kind: 'taken'; readonly by: ProcessIdentity | null; readonly words: string };
 
 /**
- * A lock is a series of numbered files. The highest holds the lock until its process is gone or it says `released`. A
- * new owner creates the next number, which only one process can do, and removes the lower ones. The highest file is
- * never removed, so a process with an outdated view cannot take a lock that another has acquired since.
+ * A lock is a series of numbered files. The highest-numbered file holds the lock until its process is gone or it
+ * says `released`. A new owner creates the next number, which only one process can do, and removes the lower ones.
+ * The highest file is never removed, so a process with an outdated view cannot take a lock that is now another's.
  */
 interface LockFiles {
   readonly folder: string;
@@ -114,7 +114,7 @@ function acquireLock(files: LockFiles, now: number): ClusterLock {
   if (held !== null) return held;
   const number = last + 1;
   const content = { ...getProcessIdentity(process.pid), since: new Date(now).toISOString() };
-  // Another process won the race, and the next attempt finds out which.
+  // If another process won the race, the next attempt finds out which one.
   if (!tryClaimNumber(files, number, content)) return acquireLock(files, now);
   for (const lower of files.numbers().filter((other) => other < number)) rmSync(files.file(lower), { force: true });
   return { kind: 'ours', release: () => writeJsonAtomically(files.file(number), { released: true }) };

@@ -32,7 +32,7 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     const [at, { since }] = [now(), waited];
     const silentSince = Math.max(since, context.answeredAt() ?? since);
     if (at - since >= limits.longest || at - silentSince >= limits.silence) return true;
-    // The `quiet` limit applies only to a responding node, because silence has its own limit.
+    // The `quiet` limit applies only to a responding node, because an unresponsive one has the `silence` limit.
     const hasEnded = (state().step?.end ?? null) !== null;
     return hasEnded && answers && at - changedAt >= limits.quiet;
   }

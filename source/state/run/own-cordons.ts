@@ -21,7 +21,7 @@ export function listOwnCordons(stateFolder: string, clusterId: string): readonly
   return readCordonsFile(stateFolder).flatMap((one) => (one.clusterId === clusterId ? [one.address] : []));
 }
 
-/** Adds the cordons that our runs have left to a survey that is read only once. */
+/** Adds the cordons that our runs have left behind to a one-off survey. */
 export function withOwnCordons(survey: PlanSurvey, stateFolder: string): PlanSurvey {
   const id = getLastValue(survey.cluster.clusterId);
   return id === null ? survey : { ...survey, ownCordons: listOwnCordons(stateFolder, id) };

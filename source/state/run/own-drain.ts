@@ -19,13 +19,13 @@ export interface DrainController {
   readonly withUndo: (target: StepTarget, signal: AbortSignal) => StepTarget;
   /** Cancels the drain because the user stopped the step. Returns false if no drain is running. */
   readonly cancel: () => boolean;
-  /** Resolves once no drain is running, and a node whose step was not started is uncordoned. */
+  /** Resolves once no drain is running and, if the step did not start, its node has been uncordoned. */
   readonly settled: () => Promise<void>;
 }
 
 interface StepRefusal {
   readonly reason: string;
-  /** If the drain failed, the user may leave it to Talos instead. */
+  /** Whether our drain failed, in which case the user may choose to let Talos drain the node instead. */
   readonly isDrainFailed?: boolean;
 }
 
@@ -100,7 +100,7 @@ export function createDrainController(
       (await findBlocker()) ??
       (await handOver(target, warn, signal)) ??
       (await guard.mayStart(target, true, signal));
-    // After an abort here, a resumed run finds a step that was never started.
+    // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
     if (reason !== null) return stepHandler.refuse(withUndo(target, signal), reason, refused?.isDrainFailed);
     if (warnings.length > 0) say(warnings.join('; '));

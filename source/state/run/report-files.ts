@@ -37,7 +37,7 @@ function writeReport(journal: string, report: RunReport, markdown: string): void
   writeTextAtomically(files.json, `${JSON.stringify(report, null, 2)}\n`);
 }
 
-/** The cluster does not show who set a cordon, so the next run would take ours for an administrator's. */
+/** Saves the cordons that the run leaves. Otherwise the next run would mistake them for an administrator's. */
 function saveLeftoverCordons({ journal, track: { state } }: LiveRun, cordoned?: readonly CordonedNode[]): void {
   const left = [...getLeftoverCordons(state)].map(([address, isLeft]) => [
     address,
@@ -63,7 +63,7 @@ export async function finishRunReport(live: LiveRun, handlers: EffectHandlers, s
   const isPathDone = isUpgrade && isRunComplete(track.state) && describeNextUpgradeStep(track.state) === null;
   const manifests = isPathDone ? await handlers.manifestsLeft(signal) : [];
   if (signal.aborted) return;
-  // The drain's cordon was removed after the node was last observed.
+  // Saves the cordons again, because the drain's cordon may have been removed since the node was last observed.
   if (isRunDrainingNode(track.state)) saveLeftoverCordons(live, cordoned);
   const ours = listOwnCordons(getJournalStateFolder(journal), plan.clusterId);
   live.alsoLeft = [...describeOtherCordons(track.state, cordoned, ours), ...manifests];

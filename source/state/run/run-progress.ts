@@ -17,7 +17,7 @@ export interface RunTracker {
   readonly milestones: StepMilestones | null;
   /** This is when the last step started, or null before the first step. */
   readonly stepAt: number | null;
-  /** This is when talosctl last applied a configuration, or null. A trial counts from then, despite later steps. */
+  /** When talosctl last applied a configuration, or null. A trial's timeout runs from then, even if other steps follow. */
   readonly appliedAt: number | null;
   readonly endedAt: number | null;
 }
@@ -142,7 +142,7 @@ export interface LiveRun {
   entries: readonly JournalEntry[];
   activity: RunActivity | null;
   checks: readonly RunCheck[];
-  /** This is the state before the run was resumed. It is null for a new run, and once `meanwhile` is filled. */
+  /** The state before the run was resumed. It is null for a new run, and is reset to null once `meanwhile` is filled. */
   before: RunState | null;
   meanwhile: readonly string[];
   /** This is true if the run had already ended when `meanwhile` was filled. */

@@ -20,7 +20,7 @@ export interface RunTimings {
   readonly quiet: number;
   /** This limits the total wait for a node. */
   readonly longest: number;
-  /** A run waits this long if all that is missing may never come: talosctl's exit, or the end of a cordon. */
+  /** A run waits this long when only talosctl's exit or an uncordon is still missing, since either may never happen. */
   readonly grace: number;
   /** A question is withdrawn, and the node checked again, once its check is older than this. */
   readonly question: number;

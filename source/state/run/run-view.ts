@@ -12,7 +12,7 @@ export interface NodeTurnTimes {
   readonly endedAt: number | null;
 }
 
-/** Describes in one line the current work that no node's row shows, such as "pulling the image on intel". */
+/** A one-line description of current work that is not shown in any node's row, such as "pulling the image on intel". */
 export interface RunActivity {
   readonly words: string;
   readonly since: number;

@@ -24,7 +24,7 @@ import type { RunDependencies } from './run-tools.ts';
 import type { RunProgress } from './run-view.ts';
 import { createStepHandler, type StepHandler } from './step-handler.ts';
 
-/** The node may have started its trial timer slightly later than we know. */
+/** This margin is added because the node may have started its trial timer slightly later than we recorded. */
 const trialEndMarginMs = 5000;
 
 /** Emits 'trial over' when a trial's time is up. The returned function must be called after every event. */
@@ -89,7 +89,7 @@ export function resumeRunSession(options: RunSessionOptions, entries: readonly J
   const { state, stepAt } = live.track;
   live.before = state;
   const node = getCurrentStep(state)?.node;
-  // Only an ended step is shown here. An effect attaches to a step that may still be running.
+  // Only a step that has ended is shown here. A step that may still be running is handled by the `attach` effect.
   if (state.step && state.step.end !== null && node) {
     stepHandler.show({ step: state.step, node, startedAt: stepAt });
   }
@@ -229,7 +229,7 @@ function createSessionFinalizer({ journal, release }: RunSessionOptions, live: L
       try {
         release();
       } catch (error) {
-        // The lock then lasts only until this process exits.
+        // A lock that could not be released still expires when this process exits.
         live.trouble = `the cluster's lock could not be released: ${explainError(error)}`;
       }
     },

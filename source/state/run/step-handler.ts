@@ -81,7 +81,7 @@ export interface StepHandlerOptions {
 /** If a step ended longer ago than this, its exit was not noticed as it happened. */
 const lateExitThresholdMs = 2000;
 
-/** Reports 'sequence done' once per step, because talosctl may wait on for a node that will never return. */
+/** Reports 'sequence done' once per step, because talosctl may keep waiting for a node that will never return. */
 function createSequenceReporter(answer: StepHandlerOptions['answer']) {
   let told: number | null = null;
   return ({ step: { ticket }, node: { address } }: StepTarget, { isSequenceDone }: ReportedProgress): void => {
@@ -129,7 +129,7 @@ function explainStartFailure(error: unknown, journal: string): string {
   return isFileError ? `${path.dirname(journal)} cannot be written: ${explainError(error)}` : explainError(error);
 }
 
-/** A trial counts from talosctl's exit, which may have happened while no talos-tui was running. */
+/** A trial's timeout runs from talosctl's exit, which may have happened while no talos-tui was running. */
 function getTimeSinceExit({ steps, now }: RunDependencies, folder: string): { readonly ago?: number } {
   const endedAt = steps.endOfStep(folder);
   const ago = endedAt === null ? 0 : Math.round(now() - endedAt);
@@ -180,7 +180,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     auditLog.after(target, describeStepEnd(end));
     const { ticket, action, command } = target.step;
     const isLost = isInterruptedInDrain(told, end) && !tools.stepCommandOf(command).isElsewhere;
-    // Errors of other commands may quote a machine configuration.
+    // Only an upgrade's errors are recorded, because those of other commands may quote a machine configuration.
     const errors = action === 'upgrade' ? told.problems.map(({ message }) => message) : [];
     answer({
       type: 'step ended',

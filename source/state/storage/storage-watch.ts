@@ -23,7 +23,7 @@ type StorageSystemsReader = (
 ) => Promise<readonly StorageReading[]>;
 
 const pollIntervalMs = 120_000;
-/** The cluster is unhealthy while data is unavailable, so its recovery must show soon. */
+/** Polling is faster while data is unavailable, so that the cluster stops showing as unhealthy soon after recovery. */
 const unavailablePollIntervalMs = 30_000;
 
 export function watchStorage(cluster: ClusterStore, readSystems: StorageSystemsReader): StorageWatch {

@@ -42,7 +42,7 @@ const collectTimeoutMs = 10 * 60_000;
 /** Since this version, talosctl encrypts bundles for Sidero Labs by default. */
 const firstEncryptingVersion = '1.14';
 
-/** Such a talosctl also encrypts by default. `version` is null if it is unknown. */
+/** A talosctl that can encrypt bundles does so by default. `version` is null if it is unknown. */
 export function canEncryptBundles(version: string | null): boolean {
   return isAtLeastMinor(firstEncryptingVersion, version) === true;
 }
@@ -128,7 +128,7 @@ async function isLikelyNonEmpty(file: string, hasFailed: boolean): Promise<boole
   return encrypted === null ? !hasFailed : encrypted > emptyZipBytes;
 }
 
-/** For a silent node, talosctl 1.14 repeats one reason with ever more text, so only the shortest is used. */
+/** For an unresponsive node, talosctl 1.14 repeats one reason with ever more text around it. The shortest is kept. */
 function listDistinctReasons(problems: readonly SupportProblem[]): readonly string[] {
   const all = [...new Set(problems.map(({ message }) => stripErrorPrefixes(message)))];
   return all.filter((one) => !all.some((other) => other !== one && one.includes(other)));

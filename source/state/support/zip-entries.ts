@@ -46,7 +46,7 @@ async function readCentralDirectory(file: FileHandle): Promise<readonly ZipEntry
   const tail = await readBytesAt(file, size - tailLength, tailLength);
   for (let at = tail.length - endRecordBytes; at >= 0; at -= 1) {
     if (tail.readUInt32LE(at) !== endRecordSignature) continue;
-    // A comment may contain the signature, but only the real record's comment reaches the end of the file.
+    // The signature may also occur inside the archive's comment. In the real record, the comment ends with the file.
     if (at + endRecordBytes + tail.readUInt16LE(at + 20) !== tail.length) continue;
     const count = tail.readUInt16LE(at + 10);
     const length = tail.readUInt32LE(at + 12);

@@ -38,7 +38,7 @@ const timeoutFailure: Failure = { kind: 'timeout', message: 'timed out', hint: n
 /** YAML output is read as a single text, so each call can cover only one node. */
 const hasYamlOutput = (command: readonly string[]): boolean => command.join(' ').endsWith('-o yaml');
 
-/** A `get` reads no node if its first node lacks the resource, so each Talos minor gets its own call. */
+/** A `get` returns nothing at all if its first node lacks the resource, so each Talos minor gets its own call. */
 function groupByTalosMinor(nodes: readonly NodeRecord[], size: number): readonly (readonly string[])[] {
   const minors = Map.groupBy(nodes, ({ facts }) =>
     getMinorVersion(getLastValue(facts.version)?.talosVersion ?? ''),

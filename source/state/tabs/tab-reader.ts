@@ -45,7 +45,7 @@ function getLastPartValue(name: string, { readings }: TabsState): unknown {
   return loaded ? getLastValue(loaded) : null;
 }
 
-/** Reads the missing details of another part's items, a few at a time. */
+/** For each item that another part lists, reads its details if they are missing, a few items at a time. */
 async function readMissingItems(
   name: string,
   part: PerItemPart<unknown>,
@@ -184,7 +184,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     return !('problem' in result) || result.problem.answered;
   }
 
-  /** Reads the details of another part's items, after that part. */
+  /** Reads the details of the items that another part lists. That part must have been read first. */
   async function readItems(address: string, requested: PartRequest, signal: AbortSignal): Promise<void> {
     const part = getPart(requested.part);
     if (part.kind !== 'each') return;

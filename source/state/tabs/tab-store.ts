@@ -82,7 +82,7 @@ export function withoutParts(state: TabsState, keys: readonly string[]): TabsSta
   return { ...state, readings: Object.fromEntries(left) };
 }
 
-/** Returns an error if the node's Talos lacks the part. If its version is unknown, Talos itself will refuse. */
+/** Returns an error if the node's Talos version lacks the part. If the version is unknown, the read is just tried. */
 export function findUnsupportedError(
   node: NodeRecord | undefined,
   { since, before }: TalosVersionRange,

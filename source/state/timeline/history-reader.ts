@@ -47,7 +47,7 @@ export interface HistoryReader {
   missing(nodes: readonly NodeRecord[]): readonly string[];
 }
 
-/** In a larger cluster, logs are read only from machines that have rebooted or changed. */
+/** Above this many nodes, logs are read only from machines that have rebooted or changed. */
 const maxSmallClusterNodes = 30;
 /** Talos buffers its log for 15 s, so a boot more recent than this is not in the file yet. */
 const logFlushDelayMs = 20_000;
@@ -164,7 +164,7 @@ function describeReadProblems(problems: ReadRoundContext['problems'], nodes: rea
   return nodes.length > maxSmallClusterNodes ? [...lines, large] : lines;
 }
 
-/** `since` is when a live view last watched. Service failures before that are already recorded. */
+/** `since` is when a live view last watched the cluster. Earlier service failures are already recorded. */
 export function createHistoryReader(
   book: TimelineNoteStore,
   options: HistoryReaderOptions,
@@ -239,7 +239,7 @@ export function createHistoryReader(
     async readRecent(nodes, only, allowed, signal) {
       const targets = listReadable(nodes).filter(({ node }) => only?.has(node.address) ?? true);
       const isFew = targets.length <= maxSmallClusterNodes;
-      // A container has the kernel log of its host.
+      // Nodes that run in a container are skipped, because their kernel log is that of the host.
       const logged = targets.filter(
         (one) => !isContainerNode(one.node) && (isFew || (hasRebooted(one) && one.boot.at > since)),
       );

@@ -15,7 +15,7 @@ export interface TimelineNoteStore {
   save(): string | null;
 }
 
-/** A note that is still valid is copied out of a file this old, so that it does not expire with the file. */
+/** If a note is added again and its file is older than this, it is saved anew so as not to expire with that file. */
 const noteRenewalAgeMs = 24 * 60 * 60_000;
 
 /** These notes describe a state, so they are retained even when older than the timeline. */

@@ -42,7 +42,7 @@ export interface TimelineRecorder {
   again(): void;
   /** Reads the timeline once, for a CLI command. */
   read(signal: AbortSignal): Promise<Timeline>;
-  /** Returns `findUnexpectedBoots` for the doctor, after reading the due logs of machines booted after `since`. */
+  /** Reads any pending logs of machines booted after `since`, then returns their unexpected boots for the doctor. */
   readUnexpectedBoots(since: number, signal: AbortSignal): Promise<ReadonlyMap<string, readonly KnownBoot[]>>;
   stop(): void;
 }
@@ -63,8 +63,8 @@ const toClusterMoment = (state: ClusterState, at: number): TimelineObservation =
 });
 
 /**
- * Returns the addresses of nodes that may have had a memory kill or a new configuration. Polling for those would cost
- * processes, so a change of health, a boot and a drop in used memory serve as hints.
+ * Returns the addresses of nodes that may have had an out-of-memory kill or a new configuration. Polling would start
+ * many processes, so a change of health, a boot or a drop in used memory is taken as a hint.
  */
 function findNodesWorthReading(state: ClusterState, before: ClusterState): readonly string[] {
   if (state.nodes === before.nodes) return [];
@@ -104,7 +104,7 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
     const hasChanged =
       ended.length > 0 || next.open.size !== watching?.open.size || next.watch.at !== watching.watch.at;
     watching = next;
-    // A CLI command records no period, because one moment says nothing about the time around it.
+    // A CLI command sees only one moment, which says nothing about duration, so it records no periods.
     if (isLive) book.add([{ ...next.watch, ...(only && { only }) }, ...next.open.values(), ...ended]);
     return book.add(buildBaselineNotes(moment, book.all())) || hasChanged;
   }

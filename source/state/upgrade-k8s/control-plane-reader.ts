@@ -18,7 +18,7 @@ import type { ClusterStore } from '../store.ts';
 const readTimeoutMs = 20_000;
 /** An API server that has lost etcd takes some seconds to report it. */
 const readyzTimeoutMs = 8000;
-/** A firewall that drops packets must not delay every check. This applies until the server has responded once. */
+/** This short timeout applies until a server first responds, so that a firewall cannot delay every check. */
 const firstConnectTimeoutMs = 3000;
 
 export interface ControlPlaneReaderOptions {
@@ -37,13 +37,13 @@ export interface ControlPlaneReaderOptions {
 
 type MaybeStaticPods = readonly StaticPod[] | undefined;
 
-/** Reads static pods and checks whether API servers serve. It remembers which ones this computer can reach. */
+/** Reads static pods and checks the health of API servers. It remembers which servers this computer can reach. */
 export interface ControlPlaneReader {
   /** Returns undefined if the pods cannot be read. */
   readonly readPods: (address: string, signal: AbortSignal) => Promise<MaybeStaticPods>;
   /** `pods` are the same node's static pods, which decide the state if the server cannot be reached. */
   readonly readServer: (address: string, pods: MaybeStaticPods, signal: AbortSignal) => Promise<ApiServerState>;
-  /** Reads every control plane. Even with a fixed node list, etcd's member list reveals the others. */
+  /** Reads every control plane, including those outside a fixed node list, which it finds in etcd's member list. */
   readonly readAll: (signal: AbortSignal) => Promise<readonly ControlPlaneStatus[]>;
   /** Works like `readAll`, but returns only whether each API server is serving. */
   readonly readServers: (signal: AbortSignal) => Promise<readonly ApiServerStatus[]>;

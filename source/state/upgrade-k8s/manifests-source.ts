@@ -14,7 +14,7 @@ export interface ManifestsUpdateSource {
   answer(isAgreed: boolean): void;
 }
 
-/** Stores the messages and questions of a manifests update for a page. It continues while the page is closed. */
+/** Stores the messages and questions of a manifests update, which keeps running while its page is closed. */
 export function createManifestsUpdateSource(
   offer: (guide: ManifestsPrompter) => Promise<ManifestsOutcome>,
   now: () => number,

@@ -17,7 +17,7 @@ export function parseProcStatCpu(text: string): CpuSample {
   return { totalSeconds, busySeconds: totalSeconds - idle - iowait };
 }
 
-/** Both parts need os:admin, as every file read does. */
+/** Both entries read a file on the node, which needs the os:admin role. */
 export const meterParts = {
   kernelCpu: createPolledPart(proxiedReader(['read', '/proc/stat'], createWholeTextParser(parseProcStatCpu))),
   /** The argument is the path of a file with a single line. */

@@ -90,7 +90,7 @@ export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resou
     ];
   });
 
-/** Longer text is truncated. The limit is in characters, and far exceeds any machine configuration. */
+/** Text with more characters than this is truncated. The limit far exceeds any machine configuration. */
 const maxResourceTextLength = 4_000_000;
 
 function toRecord(value: unknown): Readonly<Record<string, unknown>> {
@@ -202,7 +202,7 @@ function parseWatchEvent(object: unknown): WatchEvent | null {
   return { event, at: Number.isNaN(at) ? null : at, resource: { ...resource, fields } };
 }
 
-/** Parses `get TYPE --watch -o json` for one node: one object per event, first one per existing resource. */
+/** Parses one node's `get TYPE --watch -o json`, which starts with an event for each existing resource. */
 export function parseWatchChunk({ watch, rest, hasGaps }: WatchParserState, chunk: string): WatchParserState {
   const all = rest + chunk;
   // talosctl indents its objects, so an object ends at a closing brace at the start of a line.

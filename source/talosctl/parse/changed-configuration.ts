@@ -45,7 +45,7 @@ const isTargetDocument = (
   return own === kind && (kind === 'v1alpha1' || documentName === name);
 };
 
-/** Talos treats an empty section as set, so emptied sections are removed unless the folder has them too. */
+/** Talos treats an empty section as set, so emptied parents are removed too, except the first `kept` path segments. */
 function removeField(document: YAML.Document, path: readonly string[], kept: number): void {
   if (!document.hasIn(path)) return;
   document.deleteIn(path);

@@ -21,15 +21,15 @@ function withoutEmptyCollections(value: unknown): unknown {
 }
 
 /**
- * Identifies a machine configuration by its values. Its long random keys make it impossible to guess a value from the
- * digest, so the digest may go in a journal. Older versions also hashed empty lists and maps, and such a digest is
- * returned if it is among the `known` digests of a journal.
+ * Hashes a machine configuration by its values. The digest may go in a journal, because the long random keys prevent
+ * guessing a value from it. Older talos-tui versions also hashed empty lists and maps, and that older digest is
+ * returned if it is among a journal's `known` digests.
  */
 export function computeConfigDigest(
   documents: readonly ConfigurationDocument[],
   known: readonly string[] = [],
 ): string {
-  // In the newer documents, an empty list may have a meaning.
+  // Empty collections are dropped only from v1alpha1, because in other documents an empty list may have a meaning.
   const current = hashValues(
     documents.map(({ kind, value }) => (kind === 'v1alpha1' ? withoutEmptyCollections(value) : value)),
   );

@@ -149,7 +149,7 @@ export function createLineFinder(text: string): LineFinder {
   };
 }
 
-/** Parses the text only when the first line is requested, and again if the result was garbage collected. */
+/** Parses the text on the first lookup, and again if the parsed result has been garbage collected. */
 export function createLazyLineFinder(text: string): LineFinder {
   let known: WeakRef<LineFinder> | null = null;
   return (...field) => {

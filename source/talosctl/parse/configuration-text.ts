@@ -21,7 +21,7 @@ export function unquoteConfigSpec(spec: unknown): unknown {
   return text;
 }
 
-/** Longer text is not parsed. Even configurations with long manifests are only a few hundred kB. */
+/** Text longer than this is not parsed. Even configurations with long manifests are only a few hundred kB. */
 const maxConfigLength = 2_000_000;
 
 /** Errors and warnings are never printed, because they quote the text, which contains secrets. */
@@ -41,7 +41,7 @@ export function withoutConfigurationSecrets(text: string): string | null {
     const documents = YAML.parseAllDocuments(text, yamlParseOptions);
     if (documents.some(({ errors, warnings }) => errors.length + warnings.length > 0)) return null;
     const values: readonly unknown[] = documents.map((one) => one.toJS({ maxAliasCount: 100 }));
-    // Secrets cannot be located in a plain string, so all of it would be shown.
+    // A document that is only a string is rejected, because secrets cannot be located in it.
     if (values.some((one) => typeof one === 'string')) return null;
     return values
       .map((one) =>

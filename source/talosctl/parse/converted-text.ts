@@ -132,7 +132,7 @@ function mergeDocuments(documents: readonly NewDocument[]): readonly NewDocument
   return [...found.values()];
 }
 
-/** These sections may lose only some of their fields. */
+/** These sections contain the fields that a conversion moves, and may keep their other fields. */
 const partlyMovedSections: readonly FieldPath[] = [
   ...new Set(convertibleSubsystems.flatMap(({ takes }) => takes.map((place) => place.replace(/\.?[^.]*$/, '')))),
 ]
@@ -171,7 +171,7 @@ interface ConversionEdits {
   readonly added: readonly string[];
 }
 
-/** Returns the removed comments that no new document contains, by the document that they belong to. */
+/** Returns the comments that were removed but appear in no new document, keyed by the document they belong to. */
 function collectOrphanedComments(
   text: string,
   main: YAML.Document,
@@ -259,7 +259,7 @@ export function formatNewDocuments(text: string, { moves }: FileConversionPlan):
 const hasOnlyComments = (text: string): boolean =>
   text.split('\n').every((line) => /^\s*(?:#.*|---.*|\.\.\.)?\s*$/.test(line));
 
-/** Rewrites the planned subsystems of a file in the new form. Everything else is preserved byte for byte. */
+/** Moves the fields that the plan names into separate documents. Everything else is preserved byte for byte. */
 export function rewriteToNewForm(original: string, plan: FileConversionPlan): string {
   if (plan.moves.length === 0) return original;
   const hasReturns = original.includes('\r\n');

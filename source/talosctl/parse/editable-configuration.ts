@@ -20,7 +20,7 @@ export interface EditableConfiguration {
 
 const maxPathSegmentLength = 60;
 
-/** Converts line endings to those that YAML reads, and removes a byte order mark. */
+/** Converts all line endings to line feeds, and removes a byte order mark. */
 export const normalizeLineEndings = (text: string): string => text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
 
 const getVisibleName = (value: unknown): string | null =>

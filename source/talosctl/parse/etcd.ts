@@ -69,7 +69,7 @@ export function parseEtcdStatusRow(row: TalosctlRow): EtcdStatus | null {
   ) {
     return null;
   }
-  // Without these columns, the member would look like a voter without alarms.
+  // A row without these columns is rejected, because it would wrongly look like a voter without alarms.
   if (!isBooleanCell(row.LEARNER) || row.ERRORS === undefined) return null;
   return {
     memberId: normalizeMemberId(memberId),

@@ -62,7 +62,7 @@ export function createEventLineParser(): EventLineParser {
 export interface EventsParserState {
   readonly events: readonly MachineEvent[];
   readonly rest: string;
-  /** This quotes the first unknown line, for as long as the output has contained no event. */
+  /** This quotes the first line that was not understood. It is dropped once any event has been parsed. */
   readonly notUnderstood?: string;
 }
 

@@ -25,7 +25,7 @@ const getFileKind = (mode: string): FileKind =>
 
 const monthNames = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-/** talosctl prints local time, as "Dec 18 01:33:30" within the last half year, or else "Dec 18 2025 01:33". */
+/** talosctl prints local time: "Dec 18 01:33:30" for the last half year, and "Dec 18 2025 01:33" for other dates. */
 function parseModifiedTime(text: string, now: number): number | null {
   const [, name = '', day, , year, time = ''] = /^(\w{3}) +(\d+) ((\d{4}) )?([\d:]+)$/.exec(text) ?? [];
   const month = monthNames.indexOf(name);
@@ -34,7 +34,7 @@ function parseModifiedTime(text: string, now: number): number | null {
   const inYear = (one: number): number => new Date(one, month, Number(day), hours, minutes, seconds).getTime();
   if (year !== undefined) return inYear(Number(year));
   const today = new Date(now);
-  // The date is within half a year of now, so in January, December means last year.
+  // A date without a year is within half a year of now, so a December date read in January is from last year.
   const months = today.getMonth() - month;
   return inYear(today.getFullYear() + (months > 6 ? 1 : months < -6 ? -1 : 0));
 }

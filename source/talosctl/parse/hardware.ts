@@ -115,7 +115,7 @@ export const readPciDevices: ResourceReader<readonly PciCard[]> = (resources) =>
 /** Go prints a time as "2026-11-23 05:02:59.291100497 +0000 UTC", without trailing zeros in the fraction. */
 const goTimePattern = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)(?:\.(\d{1,9}))? ([+-]\d\d)(\d\d)\b/;
 
-/** The time is in ms since the epoch, split in two because the sum would lose fractions of a ms. */
+/** Returns whole seconds since the epoch and their fraction, both in ms. Adding them up would lose precision. */
 function parseGoTime(cell: string | undefined): { readonly seconds: number; readonly fraction: number } | null {
   const [, date, time, digits = '', hours, minutes] = goTimePattern.exec(cell ?? '') ?? [];
   const seconds = Date.parse(`${date}T${time}${hours}:${minutes}`);
@@ -131,7 +131,7 @@ export function parseTimeCheckRow(row: TalosctlRow): TimeCheck | null {
 
 const mebibyte = 1024 * 1024;
 
-/** `talosctl memory` prints MiB. Its "USED" includes the page cache, so used is total minus available here. */
+/** `talosctl memory` prints MiB. Its USED column includes the page cache, so TOTAL minus AVAILABLE is taken instead. */
 export function parseMemoryRow(row: TalosctlRow): MemoryUsage | null {
   const total = Number(row.TOTAL);
   const available = Number(row.AVAILABLE);

@@ -17,7 +17,7 @@ export interface HealthProgressParser {
 }
 
 const stepLinePattern = /^waiting for (.+?): (.*)$/;
-/** Such a line ends the list, and is not part of the last step's message. */
+/** An error line like this ends the list of steps, and is not part of the last step's message. */
 const endLinePattern = /^(healthcheck error: |rpc error: |error )/;
 const errorCountPattern = /^\d+ errors? occurred:$/;
 
@@ -25,7 +25,7 @@ function joinMessageLines(messageLines: readonly string[]): string | null {
   return messageLines.length === 0 ? null : messageLines.join('; ').slice(0, maxMessageLength);
 }
 
-/** A step is `waiting for NAME: ...`, then OK, SKIP (nothing to check) or lines on what it is waiting for. */
+/** A step prints `waiting for NAME: ...`, then OK, SKIP (nothing to check), or lines that say what it still needs. */
 export function createHealthProgressParser(): HealthProgressParser {
   const steps = new Map<string, HealthStep>();
   let partial = '';

@@ -7,7 +7,7 @@ import { sanitizeLine, sanitizeMessage, sanitizeText } from '../../text/sanitize
 import { computeConfigDigest } from './configuration-digest.ts';
 import { unquoteConfigSpec } from './configuration-text.ts';
 
-/** Longer text is not parsed. Even configurations with long manifests are only a few hundred kB. */
+/** Text longer than this is not parsed. Even configurations with long manifests are only a few hundred kB. */
 const maxConfigLength = 1_000_000;
 
 /** Errors and warnings are never printed, because they quote the text, which contains secrets. */
@@ -18,7 +18,7 @@ const scalarTextSchema = z.union([z.string(), z.number(), z.boolean()]).transfor
 const optionalTextSchema = scalarTextSchema.nullish();
 const addressSchema = z.object({ ip: optionalTextSchema, vip: z.object({ ip: optionalTextSchema }).nullish() });
 
-/** Only the fields that are used are described, so that the others are free to change. */
+/** The schema lists only the fields that we use, so that changes to other fields cannot break parsing. */
 const v1alpha1Schema = z.object({
   machine: z
     .object({
@@ -130,7 +130,7 @@ const toConfigDocuments = (fields: readonly z.infer<typeof documentSchema>[]) =>
 const sanitizeOrNull = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
 
 function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSummary {
-  // No machine runs without a configuration, and an empty one would wrongly suggest that nothing is set.
+  // Every running machine has a configuration, so finding no document is an error rather than "nothing is set".
   if (documents.length === 0) throw new Error('no document');
   const others = documents.map((one) => documentSchema.parse(one));
   const main = v1alpha1Schema.parse(documents.find((_, index) => !others[index]?.kind) ?? {});
@@ -170,7 +170,7 @@ export interface PrintedConfiguration {
   readonly isOnDisk: boolean;
   /** This is null if parsing failed. No reason is given, because it would quote the configuration. */
   readonly value: MachineConfigSummary | null;
-  /** This identifies the values and says when they were written. It is absent if parsing failed. */
+  /** This holds a hash of the configuration and the time it was written. It is absent if parsing failed. */
   readonly revision?: { readonly digest: string; readonly updatedAt: number | null };
 }
 

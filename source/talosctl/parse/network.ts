@@ -107,7 +107,7 @@ export const readLinks: ResourceReader<readonly NetworkLink[]> = (resources) =>
       hasCarrier: linkState,
       mac: hardwareAddr,
       speedMegabits: speed,
-      // Without a speed, the duplex field just holds its initial value, "Half".
+      // If the speed is unknown, duplex is ignored, because it then only holds its initial value, "Half".
       duplex: speed === null || duplex === 'Unknown' ? null : duplex,
       masterIndex: masterIndex === 0 ? null : masterIndex,
       ...(otherNames.length === 0 ? {} : { otherNames }),

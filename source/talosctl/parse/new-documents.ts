@@ -40,7 +40,7 @@ export function findYamlPair(root: unknown, path: FieldPath): YAML.Pair | undefi
   return YAML.isMap(parent) ? parent.items.find(({ key }) => String(key) === String(path.at(-1))) : undefined;
 }
 
-/** For a moved value, this also returns the comment that was above its old key. */
+/** Builds the YAML node for some content. For a moved value, `above` is the comment above its old key. */
 function buildYamlNode(
   content: DocumentContent,
   old: unknown,

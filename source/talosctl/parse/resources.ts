@@ -20,7 +20,7 @@ export function parseImageVersion(image: string): string | null {
   return parsed && `v${parsed.version}`;
 }
 
-/** Only the fields of `get TYPE -o json` that are used are described, so that the others are free to change. */
+/** This lists only the fields of `get TYPE -o json` that we use, so that changes to others cannot break parsing. */
 const resourceSchema = z.object({
   node: z.string().optional(),
   metadata: z.object({
@@ -48,7 +48,7 @@ export const textSchema = z.string().transform(sanitizeLine);
 /** External messages are also stripped of secrets. */
 export const messageSchema = z.string().transform(sanitizeMessage);
 
-/** Returns the resource of a type that a node has only one of. @throws Error if there is none */
+/** Returns the first resource, for types of which a node has exactly one. @throws Error if there is none */
 export function requireFirstResource(resources: readonly TalosResource[]): TalosResource {
   const [resource] = resources;
   if (!resource) throw new Error('no resource');
@@ -134,7 +134,7 @@ const pseudoExtensionNames = new Set(['schematic', 'modules.dep']);
 export const isMatchingSchematic = (id: string | null, contents: string): boolean =>
   createHash('sha256').update(contents).digest('hex') === id && !/[^\n\P{C}]/u.test(contents);
 
-/** An Image Factory adds a row with the schematic's ID, its own address and, since Talos 1.7, the text. */
+/** An Image Factory adds a row with the schematic's ID, the factory's address and, since Talos 1.7, the schematic text. */
 export const readExtensions: ResourceReader<NodeExtensions> = (resources) => {
   const rows = resources.map((resource) => extensionSchema.parse(resource.spec).metadata);
   const { version: schematic = null, author, extraInfo } = rows.find((row) => row.name === 'schematic') ?? {};

@@ -58,7 +58,7 @@ export function findYamlComments(text: string): readonly TextRange[] {
   return comments;
 }
 
-/** Shorter secrets are matched only as whole words, because they occur inside many other words. */
+/** Secrets shorter than this are matched only as whole words, because they may occur inside unrelated words. */
 const minSubstringMatchLength = 8;
 
 /** The matcher returns true if a comment quotes one of these secrets, or a line of one. */

@@ -63,7 +63,7 @@ const volumeSchema = z.object({
   encryptionFailedSyncs: textListSchema,
 });
 
-/** A machine boots from these partitions, or learns from them how the others are encrypted. */
+/** These cannot be encrypted: a machine boots from them, or reads from them how to unlock the other partitions. */
 const unencryptablePartitions = ['EFI', 'BIOS', 'BOOT', 'META'];
 
 /** Reads partitions and disks from `get volumestatus` (Talos 1.8+). Directories inherit their encryption. */

@@ -37,7 +37,7 @@ export function parseServiceRow(row: TalosctlRow, now: number): TalosService | n
 /** Any three columns start a row, so that an unrecognised row is not absorbed into the message above it. */
 const rowStartPattern = /^\S+ {3,}\S+ {3,}\S/;
 
-/** The first lines of a message say enough. */
+/** A message is cut off after this many lines, because its first lines say enough. */
 const maxMessageLines = 10;
 
 /**

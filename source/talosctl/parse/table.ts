@@ -8,8 +8,8 @@ const printablePattern = /[\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
 const firstNonAsciiCode = 0x80;
 
 /**
- * Restores a cell as the node sent it. From 1.15 on, talosctl escapes cells even with `rawOutputEnvironment`. Literal
- * backslashes are not escaped, so an escape for a printable character must be literal text.
+ * Restores a cell as the node sent it. From 1.15 on, talosctl escapes cells even with `rawOutputEnvironment`. It never
+ * escapes backslashes or printable characters, so an apparent escape of a printable character is kept as text.
  */
 export function unescapeCell(cell: string): string {
   if (!cell.includes('\\')) return cell;
@@ -21,7 +21,7 @@ export function unescapeCell(cell: string): string {
   });
 }
 
-/** Older talosctl versions print a message's further lines separately, and those are skipped too. */
+/** Keeps only the first line, to match older talosctl versions, whose further lines are printed apart and skipped. */
 export const getFirstCellLine = (cell: string): string => unescapeCell(cell).split('\n', 1).join();
 
 interface Column {
@@ -29,7 +29,7 @@ interface Column {
   readonly start: number;
 }
 
-/** Column names may contain single spaces (RAFT INDEX). Columns are three or more apart in every version. */
+/** Column names may contain single spaces (RAFT INDEX). In every version, columns are at least three spaces apart. */
 function parseHeader(line: string): readonly Column[] {
   return [...line.matchAll(/\S+(?: \S+)*/g)].map((match) => ({ name: match[0], start: match.index }));
 }

@@ -18,7 +18,7 @@ type ClientLineKind =
   | 'awaits ready'
   | 'uncordon';
 
-/** While the installer runs, even lines that look like talosctl's count as its output. Returns true if so. */
+/** While the installer runs, every line counts as its output. Returns true if the line was consumed for that reason. */
 function consumeInstallerOutput(state: UpgradeParserState, words: string): boolean {
   if (state.steps.running() !== 'install' || state.generation === 'legacy') return false;
   state.steps.say('install', words);
@@ -90,7 +90,7 @@ type NodeLineKind =
   | 'ready'
   | 'post check';
 
-/** Other phases of a legacy upgrade count as stopping (from machined's "Upgrade" sequence and recordings). */
+/** Phases not listed here belong to the "stop" step. The names are from machined's "Upgrade" sequence and recordings. */
 const legacyStepsByPhase: Readonly<Record<string, ProgressStepName>> = {
   drain: 'drain',
   upgrade: 'install',
@@ -100,7 +100,7 @@ const legacyStepsByPhase: Readonly<Record<string, ProgressStepName>> = {
   reboot: 'reboot',
 };
 
-/** Pods are stopped before etcd is left (from machined's shutdown and reset sequences, and recordings). */
+/** Pods are stopped before the node leaves etcd (see machined's shutdown and reset sequences, and recordings). */
 const shutdownStepsByPhase: Readonly<Record<string, ProgressStepName>> = {
   storeShutdown: 'drain',
   drain: 'drain',
@@ -132,7 +132,7 @@ function handlePhaseBeforeDown(state: UpgradeParserState, phase: string, action:
   const isLast = step === 'install' || step === 'leave' || (step === 'drain' && !isShutdownOrReset(state));
   if (action !== 'STOP') state.steps.begin(step, at);
   else if (isLast) state.steps.finish(step, at);
-  // The phase after the installation has a different name in each version.
+  // The reboot step starts here, because the name of the phase after the installation differs between versions.
   if (action === 'STOP' && step === 'install') state.steps.begin('reboot', at);
 }
 
@@ -141,8 +141,8 @@ function handleBootEvent(state: UpgradeParserState, name: string, action: string
 }
 
 /**
- * "unavailable" means that the node is going down only if it was told to, and before that it is a network problem.
- * Afterwards talosctl receives all events again, including those of the previous boot.
+ * "unavailable" means that the node is going down only once it has been told to. Earlier, it is a network problem.
+ * After reconnecting, talosctl receives all events again, including those of the previous boot.
  */
 function handleGoingDown(state: UpgradeParserState, words: string, at: number): void {
   const isGoing = state.steps.hasBegun('reboot') || state.isSequenceDone;
@@ -170,7 +170,7 @@ export function createNodeLineHandlers(state: UpgradeParserState): UpgradeLineHa
         return;
       }
       addUpgradeProblem(state, error);
-      // The node ends the phase before it reports the failure, and then boots its previous system.
+      // The node ends the phase before it reports the failure, so the finished step must be changed to failed.
       if (state.generation === 'legacy' && isInstallerFailure(error)) {
         state.steps.refute('install', at);
         return;

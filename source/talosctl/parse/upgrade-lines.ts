@@ -57,7 +57,7 @@ type LineRule = readonly [pattern: RegExp, read: (match: readonly string[], word
 /** These follow `"NODE": ` and come from the action tracker (Talos, cmd/talosctl/pkg/talos/action/node.go). */
 const trackerLineRules: readonly LineRule[] = [
   [/^rpc error: /, (_, text) => ({ kind: 'error', text })],
-  // Despite its text, talosctl prints this when the sequence starts.
+  // Although the text says "completed", talosctl prints this when the reboot sequence starts.
   [/^error: reboot sequence completed$/, () => ({ kind: 'detail', words: 'stopping pods and services' })],
   [/^error: (stopAllServices task completed)$/, ([, words = '']) => ({ kind: 'going down', words })],
   [/^error: (.*)$/, ([, text = '']) => ({ kind: 'error', text })],

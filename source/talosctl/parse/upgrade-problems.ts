@@ -2,7 +2,7 @@ import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
 import type { PendingEviction, ReportedProblem, ReportedProblemKind } from '../../domain/run/progress.ts';
 import { classifyFailure, stripErrorPrefixes } from '../failures.ts';
 
-/** Further problems would say nothing new. */
+/** At most this many problems are kept, because any beyond that would say nothing new. */
 const maxProblems = 20;
 const maxErrorTextLength = 4096;
 const maxMessageLength = 300;

@@ -20,7 +20,7 @@ interface UpgradeLineProcessor {
   progress(): ReportedProgress;
 }
 
-/** Fails the step that an error points to. Most other errors leave open what happened to the node. */
+/** Marks the step that an error refers to as failed. Other errors change no step, because their effect is unknown. */
 function failStepForError(state: UpgradeParserState, text: string, at: number): void {
   const kind = classifyUpgradeProblem(text);
   if (kind === 'image' || /^error pulling upgrade image: /.test(text)) state.steps.fail('pull', at);
@@ -38,7 +38,7 @@ function createGeneralLineHandlers(
 ): UpgradeLineHandlers<'legacy' | 'aborted' | 'error'> {
   return {
     legacy() {
-      // talosctl prints this before anything else happens, so a later line like it is not talosctl's own.
+      // talosctl prints this line before it touches the node, so a later match must be other output and is ignored.
       if (hasTouchedNode(state) || state.generation === 'legacy') return;
       state.generation = 'legacy';
       state.steps = createUpgradeStepTracker({ ...state.command, generation: 'legacy' }, startedAt);
@@ -87,7 +87,7 @@ function createLineProcessor(command: CommandTraits, startedAt: number): Upgrade
     },
     end(unfinished, at) {
       for (const line of unfinished) {
-        // Half an error still says what went wrong, but half a name or step would mislead.
+        // Only errors are taken from incomplete lines: half an error is still useful, but half a name would mislead.
         const read = parseUpgradeLine(line);
         if (read?.kind === 'error') handle(read, at);
       }

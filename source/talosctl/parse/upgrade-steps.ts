@@ -46,7 +46,7 @@ export function createUpgradeStepTracker(command: CommandTraits, at: number): Up
   }
 
   function endEarlier(name: ProgressStepName, now: number): void {
-    // The uncordon proves nothing, because talosctl also does it after a failed drain or a lost node.
+    // Earlier steps are not ended by an uncordon, because talosctl also uncordons after a failed drain or a lost node.
     if (name === 'uncordon') return;
     for (const earlier of order.slice(0, Math.max(0, order.indexOf(name)))) {
       if (getState(earlier) === 'running') change(earlier, { state: 'done', endedAt: now });
@@ -103,7 +103,7 @@ export interface UpgradeParserState {
   steps: UpgradeStepTracker;
   generation: UpgradeDriver;
   isAccepted: boolean;
-  /** This is true once talosctl has lost the node as it went down. No event of a new boot comes before that. */
+  /** This is true once the node has gone down and talosctl lost contact. Events of the new boot come only after that. */
   wasLost: boolean;
   isPostCheckPassed: boolean;
   isSequenceDone: boolean;
@@ -111,7 +111,7 @@ export interface UpgradeParserState {
   isErrorOpen: boolean;
 }
 
-/** The first step runs from the start, so only a later one counts. An error before that is a refusal. */
+/** Returns true once the node accepted the request or a second step began. The first step always runs from the start. */
 export function hasTouchedNode({ isAccepted, steps }: UpgradeParserState): boolean {
   const [, ...later] = steps.all();
   return isAccepted || later.some(({ state }) => state !== 'waiting');

@@ -70,8 +70,8 @@ export const readVirtualIps: ResourceReader<readonly VirtualIpSpec[]> = (resourc
 const kubePrismSchema = z.object({ endpoints: z.array(z.object({ host: textSchema, port: z.number() })).nullish() });
 
 /**
- * This avoids reading the machine config, which has secrets. Talos lists the cluster endpoint first for KubePrism, even
- * if KubePrism is off (k8s/kubeprism_endpoints.go).
+ * Reads the cluster endpoint from KubePrism's list, because the machine config has secrets. Talos puts the endpoint
+ * first in that list, even if KubePrism is off (k8s/kubeprism_endpoints.go).
  */
 const readClusterEndpoint: ResourceReader<string | null> = (resources) => {
   const [first] = resources.flatMap(({ spec }) => kubePrismSchema.parse(spec).endpoints ?? []);

@@ -13,7 +13,7 @@ export interface TalosVersionRange {
 export interface PolledPart<T> extends TalosVersionRange {
   readonly kind: 'read';
   readonly reader: (args: readonly string[]) => Reader<T>;
-  /** A tab that polls faster skips this part until its value is this old, unless the user presses `r`. */
+  /** The part is not read again until its value is this old, even if its tab polls faster. Pressing `r` overrides this. */
   readonly maxAgeMs?: number;
   /** This overrides the default timeout for a slow reading. */
   readonly timeoutMs?: number;

@@ -132,7 +132,7 @@ const imageParts = {
   ),
 } as const;
 
-/** These settings change only with the machine configuration or a lease. */
+/** These settings change only with the machine configuration or a DHCP lease, so they are read less often. */
 const networkConfigOptions = { maxAgeMs: 60_000 } as const;
 
 export const networkParts = {

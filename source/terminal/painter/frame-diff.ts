@@ -17,7 +17,7 @@ class CellWriter {
   #bytes = '';
   #style: SgrStyle = '';
   #row = -1;
-  /** This is -1 if unknown, which includes past the last column, where terminals differ. */
+  /** This is -1 if the column is unknown, as after writing the last column, where terminals behave differently. */
   #column = -1;
   readonly #columns: number;
 
@@ -106,7 +106,7 @@ interface MovedRows {
   readonly up: number;
 }
 
-/** A scroll costs about 20 bytes, so rewriting is cheaper for rows that changed in only a few cells. */
+/** Scrolling costs about 20 bytes, so it is considered only if at least this many rows have moved. */
 const minScrolledRows = 2;
 
 /**
@@ -144,7 +144,7 @@ export interface Frame {
   readonly lines: readonly PaintedLine[];
 }
 
-/** From this many cells on, CSI K is no longer than writing blanks. */
+/** For this many cells or more, the erase sequence (CSI K) takes no more bytes than writing blanks. */
 const minEraseLength = 3;
 
 /** Returns the output that turns one frame into another of the same size. */

@@ -99,8 +99,8 @@ function collectRows({ operations, height }: InkOutput): readonly OutputRow[] {
 }
 
 /**
- * Ink renders every frame from scratch, cell by cell, which is most of the CPU time while a log streams. This patch
- * renders only new rows, and leaves to Ink only those with wide or combining characters.
+ * Patches Ink to cache rendered rows, because rendering each frame from scratch takes most of the CPU time while a log
+ * streams. New rows are rendered here, except those with wide or combining characters, which Ink still renders.
  */
 export function keepRows(Output: InkOutputClass): void {
   const originalGet = Output.prototype.get as InkOutput['get'];

@@ -34,12 +34,12 @@ export interface Painter {
   setTheme(theme: Theme): void;
 }
 
-/** This avoids CSI 2J, because some terminals first push the screen into the scrollback on that. */
+/** This avoids CSI 2J, which makes some terminals copy the screen into the scrollback before erasing it. */
 const eraseScreenSequence = '\x1b[m\x1b[H\x1b[J';
 
 type TerminalSize = Pick<WriteStream, 'columns' | 'rows'>;
 
-/** Output that arrives in one packet appears at once even without a synchronized update. */
+/** Output up to this size fits in one network packet, so it appears at once without a synchronized update. */
 const packetSizeBytes = 1200;
 
 export function createPainter(options: PainterOptions): Painter {

@@ -74,7 +74,7 @@ function failureChoiceLines({ screen, columns }: StepDetailsContext): readonly L
 
 function refusedLines(input: StepDetailsContext): readonly Line[] {
   const { at, columns } = input;
-  // The machine's message may only repeat the blockers.
+  // The progress message is left out if it only repeats the blockers.
   const message = at.progress.words;
   const isDuplicate = message === null || at.step.blocked.includes(message) || message === at.step.blocked.join('; ');
   return [

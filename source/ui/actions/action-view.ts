@@ -77,7 +77,7 @@ export const actionStatusLabels: Readonly<Record<ActionStepStatus, string>> = {
   skipped: 'skipped',
 };
 
-/** A status with null shows the spinner. */
+/** Null means that the spinner is shown instead of a fixed glyph. */
 export const actionStatusGlyphs: Readonly<Record<ActionStepStatus, string | null>> = {
   waiting: '·',
   checking: null,

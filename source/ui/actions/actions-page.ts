@@ -12,7 +12,7 @@ import { capitalize } from './action-view.ts';
 import { getTargetServiceIds } from './commands.ts';
 import { getTargetAddresses } from './marks.ts';
 
-/** An action with its key, the equivalent talosctl commands, and an explanation of what is safer here. */
+/** Describes an action: its key, the equivalent talosctl commands, and why it is safer than running those directly. */
 interface CatalogueEntry {
   readonly key: KeyName;
   /** The pane in which the key works. Its binding provides the description and any blocker. */
@@ -230,7 +230,7 @@ function getSelectedAction(screen: Screen): BoundAction | undefined {
   const actions = listBoundActions(screen);
   return (
     actions.find((action) => getActionId(action) === cursor) ??
-    // Pressing Enter on the initial selection must not start a change.
+    // Service actions are not preselected, so that pressing Enter right away cannot start a change.
     actions.find(({ blocker, entry }) => blocker === null && entry.group !== 'service') ??
     actions[0]
   );

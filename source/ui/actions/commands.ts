@@ -74,7 +74,7 @@ export function tryOpenActionConfirm(screen: Screen): void {
   if (findActionConfirmBlocker(screen) === null) openActionConfirm(screen);
 }
 
-/** Enter either confirms or, if the action has finished, closes the page. */
+/** Returns why Enter cannot confirm now, or null. Once the action has finished, Enter is allowed and closes the page. */
 export function findActionEnterBlocker(screen: Screen): string | null {
   return getUnfinishedAction(screen) === null ? null : findActionConfirmBlocker(screen);
 }
@@ -142,7 +142,7 @@ export function onActionPageClose(screen: Screen): void {
     screen.showNote(`${state.plan.title}: canceled, ${remaining} of ${listActionSteps(state).length} not started`);
 }
 
-/** Returns the marked services, or else the selected one. */
+/** Returns the marked services, or the selected service if none is marked. */
 export function getTargetServiceIds(screen: Screen): readonly string[] {
   const { markedServices, pages } = screen.view.getState();
   // In a node's tab the selected service is used, regardless of the marks in the pane.

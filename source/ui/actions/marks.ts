@@ -7,13 +7,13 @@ import { getSelectedService, moveSelection } from '../core/view-state.ts';
 const toggleItem = (list: readonly string[], one: string): readonly string[] =>
   list.includes(one) ? list.filter((other) => other !== one) : [...list, one];
 
-/** The node's screen counts as open even if other pages cover it. */
+/** Returns the address of the node whose screen is open, even if other pages cover it, or null if there is none. */
 export function getOpenNodeAddress({ view }: Screen): string | null {
   const { pages, node } = view.getState();
   return pages.some((page) => getTabForPage(page) !== null) ? node.address : null;
 }
 
-/** A command acts on the node whose screen is open, or else on the marked nodes, or else on the selected one. */
+/** Returns the nodes that a command acts on. An open node screen wins over marks, and marks win over the selection. */
 export function getTargetAddresses(screen: Screen): readonly string[] {
   const { byId } = screen.cluster().nodes;
   const opened = getOpenNodeAddress(screen);

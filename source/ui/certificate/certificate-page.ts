@@ -15,7 +15,7 @@ import { blankLine, type Line, statusGlyphs, toLine, wrapHanging } from '../text
 /** The renewal key only works in these panes, although the header shows the expiry date everywhere. */
 const isRenewKeyActive = (focus: KeyboardFocus): boolean => focus === 'table' || focus === 'services';
 
-/** The hint names the key that shows this cluster's commands, because they are too long for one line. */
+/** Replaces the hint for an expired certificate with the key that shows the commands, which do not fit on one line. */
 export function withRenewKeyHint(state: ClusterState, focus: KeyboardFocus): ClusterState {
   const { trouble } = state;
   if (trouble?.kind !== 'certificate-expired' || !isRenewKeyActive(focus)) return state;

@@ -24,7 +24,7 @@ const maxVisibleNodes = 20;
 const errorGlyph = '✖';
 const isErrorNotice = (notice: string): boolean => notice.startsWith(errorGlyph);
 
-/** Without quorum, most members have a reason of their own, and all of those would not fit on one line. */
+/** Without quorum, the unhealthy members are only named, because their individual reasons would not fit on one line. */
 function listEtcdReasons(etcd: EtcdSummary): readonly string[] {
   const { reasons } = assessEtcd(etcd);
   const unhealthy = (etcd.members ?? []).filter(({ healthy }) => !healthy).map(({ name }) => name);
@@ -32,7 +32,7 @@ function listEtcdReasons(etcd: EtcdSummary): readonly string[] {
   return [...reasons.slice(0, 1), `unhealthy members: ${unhealthy.join(', ')}`];
 }
 
-/** The reason why an unhealthy node may be off-screen. It is null if there is none or the table's keys are inactive. */
+/** Says why an unhealthy node may be off-screen. Null means that none is hidden, or that the table lacks the focus. */
 type HiddenNodeCause = 'order' | 'filter' | null;
 
 function unhealthyNodeNotice({ nodes }: ClusterState, hiddenBy: HiddenNodeCause): string | null {

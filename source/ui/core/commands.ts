@@ -2,7 +2,7 @@ import { layoutScreen, type Pane, panesInTabOrder, stepTableShare } from '../for
 import type { Screen } from './screen.ts';
 
 export function focusPane(screen: Screen, pane: Pane): void {
-  // Leaving the log resumes it, because other panes have no key to do so.
+  // Leaving the log pane unpauses the log, because the other panes have no key for that.
   screen.view.setState(({ log }) => ({
     pane,
     log: pane === 'log' ? log : { ...log, pause: null, selectionStart: null },

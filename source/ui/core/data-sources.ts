@@ -62,9 +62,9 @@ export interface PowerSource {
   begin(request: PowerRequest): string | null;
 }
 
-/** Reads the doctor's extra data while its page is open or it has found a problem. */
+/** Reads the doctor's extra data while the doctor page is open, and for as long as the doctor reports a problem. */
 export interface DoctorSource extends DataSource<DoctorState> {
-  /** Reads now and then periodically. */
+  /** Reads immediately, and periodically after that. */
   start(): void;
   stop(): void;
   /**
@@ -79,7 +79,7 @@ export interface FilesSource {
   snapshotPath(): string;
   /** Returns this account's newest saved snapshot, null if none is known, or undefined until that has been read. */
   newestSnapshot(): NewestBackup | null | undefined;
-  /** Saves and verifies an etcd snapshot from this control plane. After `refused`, another path may work. */
+  /** Saves and verifies an etcd snapshot from this control plane. If the result has `isRefused`, another path may work. */
   takeSnapshot(address: string, path: string): Promise<FileWriteResult>;
   readonly kubeconfig: KubeconfigSource;
   readonly support: SupportBundleSource;
@@ -125,7 +125,7 @@ export interface SupportBundleSource extends DataSource<BundleCollectorState> {
   /** Returns whether this talosctl encrypts by default, or null while its version is unknown. */
   canEncrypt(): boolean | null;
   plan(requested: SupportBundleRequest): readonly SupportBundlePlan[];
-  /** Reads what users should know before collecting. */
+  /** Loads the information that is shown before a bundle is collected. */
   open(): void;
   start(requested: SupportBundleRequest): void;
   /** Cancels the collection, deletes the incomplete file and resets the state. */
@@ -152,7 +152,7 @@ export interface MetersSource {
   want(requested: VisibleMeters): void;
   /** Signals user activity, after which the graphs are sampled every few seconds for a while. */
   wake(): void;
-  /** The terminal has gained the focus, which counts as looking, or lost it. */
+  /** Reports whether the terminal has the focus. Gaining it counts as user activity. */
   setFocus(hasFocus: boolean): void;
 }
 
@@ -172,7 +172,7 @@ export interface CertificateSource extends DataSource<RenewalState> {
 
 /** Provides the talosconfig's clusters, which are only checked while their page is open. */
 export interface ContextsSource extends DataSource<ContextListState> {
-  /** Checks the clusters now and then every minute. */
+  /** Checks the clusters immediately, and every minute after that. */
   start(): void;
   stop(): void;
   open(context: string): void;
@@ -192,7 +192,7 @@ export interface ConversionSource {
   write(): Promise<string>;
 }
 
-/** Drafts changes to extensions and kernel arguments, until the upgrade wizard takes over. */
+/** Holds draft changes to extensions and kernel arguments before they are passed to the upgrade wizard. */
 export interface ExtensionsSource extends DataSource<ExtensionsDraft> {
   /** Reads the factory's list for the Talos version of these nodes. */
   list(nodes: readonly NodeRecord[]): Promise<void>;
@@ -273,7 +273,7 @@ export interface DriftSource extends DataSource<DriftState> {
   /** Adds the cluster's name, endpoint and versions to the folder if missing. Returns a message for the footer. */
   saveClusterSettings(): Promise<string>;
   readonly patches: {
-    /** Puts the current assignment into the state, as a proposal. */
+    /** Copies the current assignment of patches to nodes into the state, as a proposal to edit. */
     propose(): void;
     /** Returns the reason why the input is invalid, or null. */
     change(input: string, nodes: readonly string[]): string | null;

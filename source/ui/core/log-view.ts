@@ -161,7 +161,7 @@ export interface LogReader {
   /** Like `lines`, but first finishes the scan, which may take a while. It is used for copying and saving. */
   allLines(view: LogView): Promise<LogSequence>;
   page(view: LogView, size: LogWindowSize): VisibleLogPage;
-  /** Returns the line that keys act on, or the nearest visible one if it is filtered out. Null means following. */
+  /** Returns the cursor's line, or the nearest visible one if it is filtered out. Returns null while following the log. */
   cursor(view: LogView): LogLinePosition | null;
   /** Returns the position after moving this many lines down (or up), or null past the end, where following resumes. */
   moved(view: LogView, size: LogWindowSize, steps: number): PausedLogPosition | null;
@@ -175,7 +175,7 @@ export interface LogReader {
   hits(view: LogView): ScanProgress | null;
   /** Returns the filter's progress, or null if there is no filter. */
   passed(view: LogView): ScanProgress | null;
-  /** Returns whether the log lines about requests served by machined are hidden. */
+  /** Returns true if the lines in which machined logs the API requests it serves are hidden. */
   hidesRequests(view: LogView): boolean;
   /** Returns the positions of the search's matches in the text. */
   hitsIn(view: LogView, text: string): readonly TextRange[];

@@ -143,7 +143,7 @@ export const initialRunPageState: RunPageState = {
 /** The user's position and choices are retained after the wizard closes. */
 export interface UpgradeViewState {
   readonly page: WizardPage;
-  /** The wizard returns to this planning page if there is no run to show on the run page. */
+  /** If there is no run to show, the wizard falls back from the run page to this planning page. */
   readonly planPage: WizardPage;
   readonly choices: UpgradeChoices;
   /** This blocks a run while the nodes from the command line are being looked up, or if one does not exist. */

@@ -63,7 +63,7 @@ export interface SurveySource {
 
 export interface ReleaseListUpdater {
   /**
-   * Fetches the releases now and updates the release table. This counts as consent to `refresh`.
+   * Fetches the releases and updates the release table. Calling it also permits later automatic `refresh` calls.
    * @returns the result as a sentence
    */
   update(): Promise<string>;
@@ -164,13 +164,13 @@ export interface KeyBinding {
   readonly urgent?: (screen: Screen) => boolean;
   /** Returns the reason why the key is unavailable now, or null. The help shows the key with this reason. */
   readonly unavailable?: (screen: Screen) => string | null;
-  /** The user's own bindings win over this one. It is set on keys added after users may have assigned them. */
+  /** If the user has assigned this key to another action, that wins. Set this on keys added in later releases. */
   readonly yields?: true;
   /** The key only opens another page, so the list of all actions can run it from anywhere. */
   readonly isPage?: true;
   /**
-   * The key acts on the selected row, so from elsewhere the list of all actions only navigates to the rows. For node
-   * actions, a node's screen counts as its row.
+   * The key acts on the selected row. If no such row is in view, the list of all actions only navigates to the rows.
+   * For node actions, an open node screen counts as the selected row.
    */
   readonly isRowAction?: true;
   /** The key only works on the practice cluster, and is hidden on others. */
@@ -244,7 +244,7 @@ export interface Screen {
   refresh(): void;
   quit(): void;
   suspend(): void;
-  /** Redraws every cell of the terminal, whatever it shows. */
+  /** Redraws every cell of the terminal, including those that are believed to be unchanged. */
   repaint(): void;
   /** Switches to the next theme until the program ends, and returns the theme's name. */
   nextTheme(): string;

@@ -50,7 +50,7 @@ export function serviceStateLine(service: TalosService, columns: number): Line {
   const status = getServiceStatus(service);
   const health = service.state === 'Running' ? healthSuffixes[service.health] : '';
   const state = `${glyphsByStatus[status]} ${formatServiceState(service)}${health}`;
-  // The event of a running service only says that it has started, or has passed its health check.
+  // A healthy service's last event is not shown, because it only says that it started or passed its health check.
   const showsEvent = status === 'down' || (columns >= minWidthForEvents && status === 'over');
   const event = showsEvent ? formatLastEvent(service) : '';
   const text = fitToWidth(event === '' ? state : `${state} · ${event}`, columns);

@@ -15,13 +15,13 @@ const accentColour = 'cyan';
 /** This background is used for the selected row and nothing else. */
 export const selectedRowColour = 'blue';
 
-/** These backgrounds mark a selected row with a problem. A theme with an inverse bar colours the whole bar. */
+/** These backgrounds mark a selected row with a problem. Themes that invert the selected row colour all of it. */
 export const selectedProblemColours: Readonly<Partial<Record<Tone, string>>> = {
   warning: 'yellow',
   blocked: 'red',
 };
 
-/** This background marks the part of a selected row whose own colours matter. A theme with an inverse bar omits it. */
+/** This background marks the part of a selected row that must keep its colours. Themes that invert the row drop it. */
 export const selectedTintColour = 'magenta';
 
 /** A null colour means the terminal's default. */

@@ -50,7 +50,7 @@ export interface ViewState {
   readonly shownLog: LogSource | null;
   readonly log: LogView;
   readonly picker: LogPickerState;
-  /** This reports the result of the last key if nothing else shows it. The next key clears it. */
+  /** This message reports the result of the last key press, if nothing else shows it. The next key press clears it. */
   readonly note: string | null;
   /** The `faults` dialog reads this list when it opens and after each toggle. */
   readonly faults: readonly FaultListItem[];
@@ -122,7 +122,7 @@ export function createViewStore(): ViewStore {
   return createStore<ViewState>()(() => initialViewState);
 }
 
-/** One part receives the keys at a time, unless a text field is open. `logs` is the full-screen log. */
+/** Names the part of the UI that receives the keys, unless a text field is open. `logs` is the full-screen log. */
 export type KeyboardFocus = Pane | 'logs' | 'line' | 'dialog' | 'faults' | 'rehearsal' | 'sources' | 'quit' | PageName;
 
 export function getFocus({ dialog, pane, log, pages }: ViewState): KeyboardFocus {

@@ -57,7 +57,7 @@ export function submitAddresses(screen: Screen, field: PageField): void {
   getDeploySession(screen).source.add(parsed.addresses);
 }
 
-/** The cursor moves to the next machine, or else to the previous one. */
+/** The cursor moves to the next machine, or to the previous one if the last was removed. */
 export function removeSelectedMachine(screen: Screen): void {
   const { addresses } = getDeployState(screen);
   const address = getSelectedDeployAddress(screen);
@@ -218,13 +218,13 @@ export function findRetryMachineBlocker(screen: Screen): string | null {
     : 'only for a machine that was excluded, or came back without a configuration';
 }
 
-/** Returns from the details to the list, or else to the previous page. */
+/** Closes the full details if they are shown, and otherwise goes back to the previous page. */
 export function goBackInDeploy(screen: Screen): void {
   if (isDeployDetailsExpanded(screen)) toggleFullDetails(screen);
   else closePage(screen);
 }
 
-/** Returns from the details to the list, or else quits the program. */
+/** Closes the full details if they are shown, and otherwise quits the program. */
 export function quitDeploy(screen: Screen): void {
   if (isDeployDetailsExpanded(screen)) toggleFullDetails(screen);
   else screen.quit();

@@ -24,7 +24,7 @@ import { alreadyInstalledText, deployStatusLines, getDeploySession } from './dep
 const joinWithCommas = (...text: readonly (string | null | undefined | false)[]): string =>
   text.filter(Boolean).join(', ');
 
-/** Memory is sold in powers of two, so 1 GB is 2^30 bytes here. */
+/** Memory is sold in powers of two, so it is shown in GiB. */
 const memoryText = ({ memoryBytes }: BareMachine): string =>
   memoryBytes === null ? '' : `${Math.round(memoryBytes / 2 ** 30)} GiB`;
 

@@ -85,7 +85,7 @@ const getDeployPhases = (screen: Screen) => {
   return listDeployPhases(listDeployedMachines(state), source.step(), state.record?.isAddition === true);
 };
 
-/** These lines hold the steps, the phases, a blank line and the title of the details. */
+/** This many lines are taken by the breadcrumbs, the phases, a blank line and the title of the details. */
 const reservedLineCount = 4;
 
 function buildPageContent(screen: Screen, columns: number): PageContent {

@@ -9,7 +9,7 @@ import { blankLine, type Line, wrapHanging } from '../text/lines.ts';
 import { resultSummaryLines } from '../text/summary.ts';
 import { alreadyInstalledText } from './deploy-view.ts';
 
-/** The command always names the deployment's cluster, because that is not the one that is open. */
+/** The command names the talosconfig and context explicitly, because the new cluster is not the one currently open. */
 export const buildDeployCommand = (
   { talosconfig, name }: DeployRecord,
   address: string,

@@ -11,11 +11,11 @@ import type { Screen } from '../core/screen.ts';
 import { getViewNodeAtCursor, getViewRowAtCursor } from '../pages/view-table.ts';
 import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 
-/** Fewer lines of a log say no more than the quote above them. */
+/** The excerpt is omitted if fewer lines than this fit, because it would add nothing to the quote above it. */
 const minLines = 4;
-/** The blank line and the heading. */
+/** A blank line and the heading take this many rows. */
 const headingRows = 2;
-/** A kernel log can be long, and every line that is searched must be parsed. */
+/** Only this many lines at the end of a log are searched, because each must be parsed and kernel logs can be long. */
 const maxSearchedLines = 2000;
 
 interface ReadLog {
@@ -23,7 +23,7 @@ interface ReadLog {
   readonly lines: readonly string[];
 }
 
-/** The logs that the finding names and the doctor has already read, the most telling first. */
+/** Returns the logs that the finding refers to and that the doctor has already read, most relevant first. */
 function listLogs({ evidenceLogs = [], opens }: DoctorFinding, exam: DiagnosedNode['getDetail']): readonly ReadLog[] {
   const named = evidenceLogs.filter(({ about }) => about === undefined);
   const opened = 'log' in opens ? [{ kind: 'service', name: opens.log }] : [];
@@ -35,10 +35,10 @@ function listLogs({ evidenceLogs = [], opens }: DoctorFinding, exam: DiagnosedNo
   });
 }
 
-/** Every key draws the page again, so the lines of a reading are parsed only once. */
+/** The cleaned lines of each log are cached, because every key press redraws the page. */
 const cleanLines = new WeakMap<readonly string[], readonly string[]>();
 
-/** The index of the last line that the finding quotes; -1 if it quotes none. */
+/** Returns the index of the last line that the finding quotes, or -1 if it quotes none. */
 function findQuotedLine({ evidence = [] }: DoctorFinding, lines: readonly string[]): number {
   const first = lines.length - maxSearchedLines;
   const texts = cleanLines.get(lines) ?? lines.map((line, at) => (at < first ? '' : cleanLogLine(line)));
@@ -46,7 +46,7 @@ function findQuotedLine({ evidence = [] }: DoctorFinding, lines: readonly string
   return texts.findLastIndex((text) => text !== '' && evidence.some((one) => one.text.includes(text)));
 }
 
-/** The selected finding's log around the quoted line, or else its end, in at most `rows` lines. */
+/** Shows the selected finding's log around the quoted line, in at most `rows` lines. Without a quote, it shows the end. */
 export function evidenceLogLines(screen: Screen, columns: number, rows: number): readonly Line[] {
   const row = getViewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
   const count = rows - headingRows;

@@ -38,7 +38,7 @@ function findPatchBlocker(comparison: NodeComparison | undefined, { kind }: Conf
   const { drift, missing, oldForm } = comparison;
   if (drift.pending !== null) return patchBlockerByPendingState[drift.pending];
   if (missing) return 'only part of the folder was read';
-  // Talos refuses both forms of one setting together.
+  // Talos refuses a configuration that has the same setting in both its old and its new form.
   return oldForm?.includes(kind)
     ? `the node has ${kind} in the old form: apply the folder (${actionKeyLabel('apply', 'A')})`
     : null;
@@ -153,7 +153,7 @@ async function editSelectedFile(screen: Screen): Promise<void> {
   else screen.showNote(problem);
 }
 
-/** Installer images and disks differ per node, so no shared value can be written for them. */
+/** Returns why the missing values cannot be written to the folder's cluster.yaml, or null if they can. */
 export function findWriteValuesBlocker(screen: Screen): string | null {
   const { folder } = screen.sources.drift.getState();
   return folder.kind === 'read' && folder.lacksValues ? null : 'the folder lacks no values';

@@ -38,7 +38,7 @@ export function openTrustField(screen: Screen): void {
   if (command !== null) openPageField(screen, 'drift', command);
 }
 
-/** If a field has a ticket, keys that type nothing scroll the question's text, which may exceed the screen. */
+/** Opening a field with this non-zero ticket lets non-text keys scroll the question, which may exceed the screen. */
 const scrollableTicket = 1;
 
 const createConfirmField = (

@@ -29,7 +29,7 @@ import { openWizardAndRefresh } from '../upgrade/commands.ts';
 import { createViewPage } from '../views/view-page.ts';
 
 const pageName = 'extensions';
-/** If a field has a ticket, keys that type nothing scroll the question's text. */
+/** Opening a field with this non-zero ticket lets non-text keys scroll the question's text. */
 const scrollableTicket = 1;
 
 const getDraft = (screen: Screen) => screen.sources.extensions.getState();
@@ -94,7 +94,7 @@ function openUpgradeWizard(screen: Screen, proposal: SchematicProposal): void {
   const { nodes, cluster } = getViewInput(screen, pageName);
   const leftOut = cluster.nodes.ids.filter((address) => !nodes.includes(address));
   const choices = toUpgradeChoices(proposal, { ...screen.upgrade.defaults, leftOut }, null);
-  // Otherwise the report of an earlier run would open instead of the plan.
+  // An earlier run is dismissed first, so that its report does not open instead of the plan.
   screen.upgrade.run.dismiss();
   updateUpgradeView(screen, { choices, page: 'nodes', planPage: 'nodes', unknownNodes: null });
   openWizardAndRefresh(screen);

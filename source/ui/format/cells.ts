@@ -41,7 +41,7 @@ function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
   return phrases.length === 0 ? null : `${phrases.join(', ')}: ${actionKeyLabel('compare', 'c')} lists them`;
 }
 
-/** This happens if, say, the role may not read configurations. The page then reports it once, not in each row. */
+/** Returns true if no configuration could be read, e.g. for lack of a role. This is reported once, not in each row. */
 const hasNoReadableConfig = (nodes: readonly NodeComparison[]): boolean =>
   nodes.some(({ kind }) => kind === 'unread') && nodes.every(({ kind }) => kind === 'unread' || kind === 'no file');
 
@@ -95,7 +95,7 @@ export function healthText(node: NodeRecord): string {
   return shortenReason(reasons) ?? health;
 }
 
-/** The cell shows only the start of a longer reason, and the card shows all of it. */
+/** A reason longer than this is shortened in the cell. The node's card shows all of it. */
 const maxReasonLength = 24;
 
 function shortenReason([reason]: readonly string[]): string | undefined {
@@ -145,7 +145,7 @@ export interface NodeCells {
   readonly uptime: string;
   /** The image that the node was installed from. */
   readonly image: string;
-  /** The age of late data or of a remembered name. It is empty if there is neither. */
+  /** This is the age of the row's data if it is stale or from an earlier session, and is empty if it is current. */
   readonly age: string;
   /** The node's drift from the configuration folder. It is empty if there is no folder. */
   readonly config: string;
@@ -197,7 +197,7 @@ export interface NodeCellsContext {
   readonly members: readonly EtcdMember[] | null;
   /** The shared coarse clock, in ms since the epoch. */
   readonly clock: number;
-  /** The age of late data, by node address. */
+  /** This maps the address of each node with stale data to the age of that data. */
   readonly late: Readonly<Record<string, string>>;
   /** This is null if there is no configuration folder. */
   readonly configs: DriftTexts | null;

@@ -35,7 +35,7 @@ export const columnSeparatorText = '  ';
 export const rowMarkWidth = 3;
 /** This fits the percentage beside a graph or bar, such as "12 %" or "100%". */
 export const percentWidth = 4;
-/** Longer names are truncated if space is short. */
+/** Node names wider than this are truncated if space is short. */
 export const preferredNameWidth = 24;
 
 const meterColumns: readonly ColumnName[] = ['cpu', 'memory', 'disk'];
@@ -70,7 +70,7 @@ export function sizeColumnsToContent<Name extends ColumnName>(
   return toOrderedColumns(widths);
 }
 
-/** Everything that the column layout depends on. None of it changes when a node fails, so nothing shifts then. */
+/** The column layout depends only on these values. None of them changes when a node fails, so the columns stay put. */
 export interface TableLayoutInput {
   readonly columns: number;
   readonly nodes: number;

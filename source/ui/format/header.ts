@@ -55,7 +55,7 @@ interface HeaderPart {
   readonly text: string;
   /** This is used if the full text does not fit. */
   readonly short?: string;
-  /** Optional suffixes for the text, longest first. They only take priority over the endpoint. */
+  /** These optional suffixes are listed longest first. They get space after all other parts except the endpoint. */
   readonly marks?: readonly string[];
 }
 
@@ -209,7 +209,7 @@ export const separatorByHeaderSide: Readonly<Record<HeaderSide, string>> = { lef
 
 /** The header has one blank at each edge, and at least two between its sides. */
 const totalMarginWidth = 4;
-/** This much of the name is reserved first. A longer name gets more if space is left over. */
+/** This many columns are reserved for the cluster name first. A longer name gets more if space is left over. */
 const minNameWidth = 16;
 
 export interface FittedHeaderPart {

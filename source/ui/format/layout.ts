@@ -11,7 +11,7 @@ export interface ScreenLayoutInput {
   readonly noticeLines: number;
   /** The number of rows that the table needs for its nodes. */
   readonly nodes: number;
-  /** The table's maximum share of the height of table and panes, in percent. */
+  /** This limits the table to a percentage of the height that it shares with the panes. */
   readonly tableShare: number;
   readonly pane: Pane;
   /** If this is true, the log takes the whole page while it has the focus. */
@@ -22,7 +22,7 @@ export interface ScreenLayoutInput {
 export interface ScreenLayout {
   /** The notice is below the table, or above the page if no table is shown. */
   readonly notice: number;
-  /** The height of a page that covers the first screen, below the notice. */
+  /** This is the height of a page that is opened over the overview. It excludes the notice. */
   readonly page: number;
   /** This includes the heading and the notice line below the table. */
   readonly table: number;
@@ -39,7 +39,7 @@ export interface LayoutWithInput extends ScreenLayout {
   readonly needs: ScreenLayoutInput;
 }
 
-/** With fewer rows, the table and the panes would both be unreadable. */
+/** With fewer rows than this, the table and the panes do not fit together legibly. */
 const minRowsForPanes = 16;
 const minColumnsForSidePane = 110;
 const sidePaneWidthRatio = 0.42;
@@ -47,10 +47,10 @@ const sidePaneWidthRatio = 0.42;
 const smallCardHeight = 5;
 /** This fits a title, one line for the facts or the problem, and one for the services. */
 const minCardHeight = 3;
-/** The lines are those that the card and the log have together. */
+/** `lines` is the height that the card and the log have together. */
 const minSizeForLargeCard = { lines: 20, columns: 100 };
 const maxCardHeight = 16;
-/** The lines are those below the table. At this size, the graphs of three nodes fit side by side. */
+/** `lines` is the height below the table. At this size, the graphs of three nodes fit side by side. */
 const minSizeForGraphStrip = { lines: 36, columns: 150 };
 const graphStripHeightRatio = 0.42;
 const maxGraphStripHeight = 24;
@@ -198,7 +198,7 @@ interface AllocatedHeights extends SectionHeights {
 const minDetailsHeight = 2;
 const minRowsForDetails = 6;
 
-/** The details, with their title, get what the list leaves, but at least half of the space if they need it. */
+/** The details and their title get the space that the list does not need, and may claim up to half if they need it. */
 function getDetailsHeight(available: number, { rows, details }: SectionHeights): number {
   if (available < minRowsForDetails) return 0;
   const fullHeight = details + 1;
@@ -207,7 +207,7 @@ function getDetailsHeight(available: number, { rows, details }: SectionHeights):
   return lines < minDetailsHeight ? 0 : lines;
 }
 
-/** Divides the lines below the steps line. The list takes priority over the details. */
+/** Divides a page's height among its head, list and details. The list takes priority over the details. */
 export function allocatePageHeights(lines: number, desired: SectionHeights): AllocatedHeights {
   const head = Math.min(desired.head, Math.max(0, Math.floor(lines / 3)));
   const available = Math.max(1, lines - head);

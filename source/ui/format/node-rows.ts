@@ -48,7 +48,7 @@ function getUptimeSortKey(node: NodeRecord): number | null {
   return booted === null ? null : -booted;
 }
 
-/** The sort key cycles through these in order. Loads are compared as displayed, so that rows do not keep moving. */
+/** Pressing the sort key cycles through these. CPU and memory are compared as displayed, so that rows move less often. */
 const sortRulesByColumn: Readonly<Record<SortColumn, SortRule>> = {
   listed: {
     words: 'as listed',

@@ -42,7 +42,7 @@ export function getHelpSection(binding: KeyBinding, currentFocus: KeyboardFocus)
   return isShared || isMinorKey(binding) || tableKeysBySection.general.includes(id) ? 'general' : 'maintain';
 }
 
-/** A lower rank means more use. Outside the table, keys with a footer label count as the most needed. */
+/** More frequently used keys get a lower rank. Outside the table, keys with a footer label come first. */
 function getUsageRank(currentFocus: KeyboardFocus, binding: KeyBinding): number {
   const id = getBindingId(binding);
   if (isMinorKey(binding)) return 1000 + minorBindingIds.indexOf(id);

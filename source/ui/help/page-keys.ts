@@ -34,7 +34,7 @@ function buildHelpEntries(keys: readonly KeyBinding[], focus: KeyboardFocus): re
     .slice(1);
 }
 
-/** Splits between two sections if possible, or else in the middle. Returns null if the entries do not fit. */
+/** Splits the entries between two sections if possible, and in the middle if not. Returns null if they do not fit. */
 function splitIntoColumns(
   cells: readonly HelpEntry[],
   count: 1 | 2,

@@ -145,7 +145,7 @@ const serviceBindings: readonly KeyBinding[] = [
     unavailable: findServicesBlocker,
     run: toggleServiceMark,
   },
-  // The list of actions uses `T` for this, because `R` means reboot there.
+  // Restart is also bound to `T`, which the list of actions uses because `R` means reboot there.
   createServiceBinding(['R', 'T'], 'restart'),
   createServiceBinding(['U'], 'start'),
   createServiceBinding(['x'], 'stop'),

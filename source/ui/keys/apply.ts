@@ -15,7 +15,7 @@ function planApplyAfterEdit(screen: Screen, address: string, file: string): void
 
 const editKeptText = '; your edit is kept';
 
-/** The message always says that the edit is kept. The path can be dropped, as the next edit finds the file. */
+/** The message always says that the edit is kept. The path is omitted if too long, as the next edit finds the file. */
 export function formatEditKeptMessage(reason: string, savedPath: string, columns: number): string {
   const fullText = `${reason}${editKeptText} in ${savedPath}`;
   return displayWidth(fullText) <= columns

@@ -119,7 +119,7 @@ export const deployBindings: readonly KeyBinding[] = [
     unavailable: (screen) => (isDeploymentFinished(screen) ? 'the cluster runs' : null),
     run: (screen) => openPageField(screen, 'deploy-run', 'give up'),
   }),
-  // Only Home is bound here, because `g` gives up the deployment on this page.
+  // Only Home goes to the first row on this page, because `g` is the key for giving up the deployment.
   {
     keys: ['home'],
     focus: ['deploy-run'],

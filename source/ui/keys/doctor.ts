@@ -57,7 +57,7 @@ function openUpgradeForNodes(screen: Screen, addresses: readonly string[]): void
   openWizardAndRefresh(screen);
 }
 
-/** Returns the command that the role must allow and the request for the fix, or null if the fix has its own page. */
+/** Returns the fix's request, with the command to check permissions for. Returns null if the fix has its own page. */
 function toActionRequest(
   fix: FindingFix,
   addresses: readonly string[],

@@ -94,7 +94,7 @@ function createDefinedField<F extends FieldState>(
       else change({ ...field, problem: 'press Enter again to confirm' });
     },
     paste(text) {
-      // A pasted word proves nothing, so the whole confirmation must be typed.
+      // Pasting is refused, because a confirmation only shows intent if the user types it.
       if (isConfirmation)
         change({ ...field, state: createTextFieldState(''), problem: 'pasting does not work; type it' });
       else setText(pasteIntoField(field.state, text));
@@ -138,8 +138,8 @@ function handleUnboundKey(key: KeyName, focus: KeyboardFocus, screen: Screen): v
 }
 
 /**
- * Sends a key to a single receiver: the text field, or else the dialog, or else the focused pane. Keys typed before the
- * user could have read a question are dropped.
+ * Sends a key to exactly one receiver, in this order of priority: text field, dialog, focused pane. Keys typed before
+ * the user could have read a question are dropped.
  * @param isAlone - false if the key arrived together with others
  */
 export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {

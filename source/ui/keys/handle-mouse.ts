@@ -52,7 +52,7 @@ function getDividerRow(screen: Screen): number | null {
   return isPane && table > 0 && card + log > 0 ? 1 + table : null;
 }
 
-/** Returns how far above the divider the mouse is, or null if it missed. The table's blank last line counts too. */
+/** Returns how many rows above the divider the click was: 0, or 1 on the table's blank last line. Null means a miss. */
 function getDividerGrabOffset(screen: Screen, { column, row }: MouseEvent): number | null {
   const above = (getDividerRow(screen) ?? Number.NaN) - row;
   return above === 0 || (above === 1 && hitTest(column, row) === null) ? above : null;

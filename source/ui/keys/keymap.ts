@@ -53,7 +53,7 @@ const nonTypingFocuses: readonly KeyboardFocus[] = [
 /** In the log picker, letters are typed as text, so only other keys can be bound there. */
 const focusesIncludingTyping: readonly KeyboardFocus[] = [...nonTypingFocuses, 'sources'];
 
-/** Opens the faults of the node that `getNode` returns, or else of the selected node. */
+/** Opens the faults dialog for the node that `getNode` returns, falling back to the selected node. */
 const openFaultsAction = (getNode: (screen: Screen) => string | null | undefined) =>
   defineKeyAction((screen) => {
     const address = getNode(screen) ?? screen.selectedId();
@@ -311,7 +311,7 @@ const coreBindings: readonly KeyBinding[] = [
       })),
   },
   {
-    // This binding has no name, because `:` goes to a path in the files tab.
+    // This binding is separate and unnamed so that it lacks `:`, which the files tab uses to go to a path.
     keys: ['ctrl+p'],
     focus: ['node-files'],
     yields: true,

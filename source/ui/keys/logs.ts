@@ -48,7 +48,7 @@ const findFollowBlocker = (screen: Screen): string | null =>
 
 const isPaused = (screen: Screen): boolean => getLogView(screen).pause !== null;
 
-/** Keys for a line appear in the footer only while one is selected, because other keys matter more before that. */
+/** Keys that act on a line appear in the footer only while the log is paused, that is, while a line is selected. */
 const footerWhilePaused =
   (footer: string) =>
   (screen: Screen): string | null =>

@@ -76,7 +76,7 @@ export function moveFocusedCursor(screen: Screen, steps: number): void {
   moveCursorIn(getFocus(screen.view.getState()), screen, steps);
 }
 
-/** Paging leaves out these lines: headings, titles, rules and one line of overlap. */
+/** A page step is the pane's height minus this many lines, for headings, titles, rules and one line of overlap. */
 const fixedLinesByPane: Readonly<Record<Pane, number>> = { table: 3, services: 2, log: 2 };
 
 export function getPageStepSize(screen: Screen): number {
@@ -85,7 +85,7 @@ export function getPageStepSize(screen: Screen): number {
   const isPage = focus !== 'table' && focus !== 'services' && focus !== 'log' && focus !== 'logs';
   if (isPage) return screen.view.getState().dialog === 'none' ? getTopPageStepSize(screen) : Math.max(1, page - 3);
   const { log } = screen.view.getState();
-  // Wrapped lines take several rows, so a page is exactly what is visible. Otherwise lines would be skipped.
+  // With wrapping, a step counts the visible log lines rather than the screen rows, so that no line is skipped.
   if ((focus === 'log' || focus === 'logs') && log.wrap) {
     return Math.max(1, screen.reader.page(log, screen.logSize()).places.length - 1);
   }

@@ -30,7 +30,7 @@ function getSuggestedTask(screen: Screen): RecoveryTask | null {
   return typeof node !== 'string' && node.contact.state === 'failing' ? 'replace' : 'backup';
 }
 
-/** A task's key stays in the footer while its session waits behind another page. */
+/** While a task's session is open but hidden, the task's key stays in the footer so that the user can return to it. */
 function buildTaskBinding(task: RecoveryTask, start: (screen: Screen) => string | (() => void)) {
   const isOpen = (screen: Screen): boolean => getRecoverySession(screen)?.request.task === task;
   return {
@@ -80,7 +80,7 @@ const openTaskBindings: readonly KeyBinding[] = [
     description: 'back up etcd: save a verified copy, encrypt it and delete old ones',
     ...buildTaskBinding('backup', (screen) => () => openRecoveryPlan(screen, 'backup')),
   },
-  // A restore has no preconditions on the cluster, because it is needed when little responds.
+  // A restore has no preconditions on the cluster, because it is needed precisely when most of the cluster is down.
   {
     keys: ['V'],
     focus: ['table', 'etcd'],

@@ -31,7 +31,7 @@ import {
 import { findOutdatedFolder } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
-/** A choice that takes effect at once explains the result and needs a typed confirmation. Others need only the key. */
+/** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */
 function createChoiceBinding(choice: RunUserChoice, footer: string, description: string): KeyBinding {
   const isOffered = (screen: Screen): boolean => findRunChoiceBlocker(screen, choice) === null;
   return {

@@ -120,7 +120,7 @@ const nextGroupingByCurrent = { port: 'machine', machine: 'each', each: 'port' }
 function showConnections(screen: Screen): void {
   const { cursor } = getPageViewState(screen, 'node-network');
   const rows = listConnectionRows(screen);
-  // The filter may hide all connections in this grouping but only some in another.
+  // The grouping also changes if no row is visible, because the filter may match rows in another grouping.
   if (rows.length === 0 || rows.some(({ key }) => key === cursor)) {
     updateTabChoices(screen, 'network', { connections: nextGroupingByCurrent[getNetworkChoices(screen).connections] });
   }

@@ -81,7 +81,7 @@ export const disksBindings: readonly KeyBinding[] = [
   },
 ];
 
-/** For a pod, returns its first running container, or else its first container. Otherwise returns the selected row. */
+/** If a pod is selected, returns its first container, preferring a running one. Any other row is returned as it is. */
 function getSelectedContainer(screen: Screen): SheetRow | null {
   const row = getSelectedSheetRow(screen, 'containers');
   const rows = getTabSheet(screen, 'containers')?.sections.flatMap((section) => section.rows) ?? [];

@@ -28,7 +28,7 @@ export function goToLogLine(screen: Screen, position: LogLinePosition): void {
   updateLogView(screen, { pause: screen.reader.pausedAt(log, screen.logSize(), position) });
 }
 
-/** While the log is following, keys for a line act on the newest one, so the log is paused there first. */
+/** Pauses a followed log at its newest line, so that keys which act on a line have one to act on. */
 export function pauseAtNewestLine(screen: Screen): void {
   const log = getLogView(screen);
   if (!log.pause) updateLogView(screen, { pause: screen.reader.atEnd(log, screen.logSize()) });
@@ -151,7 +151,7 @@ export function clearNextLogState(screen: Screen): boolean {
   return true;
 }
 
-/** The exporter returns a line's original text, prefixed with the log's name if several logs are shown. */
+/** The returned function gives a line's original text, prefixed with the log's name if several logs are shown. */
 function createLineExporter(screen: Screen): (position: LogLinePosition) => string {
   const { sources } = screen.log();
   const prefixes = new Map(
@@ -178,8 +178,8 @@ export function hasSelectedOrMarkedLines(screen: Screen): boolean {
 }
 
 /**
- * Yields all retained lines if `shouldSaveAll` is set. Otherwise it yields the selected lines, or else the marked ones,
- * or else all that pass the filter.
+ * Yields all retained lines if `shouldSaveAll` is set. If not, it yields the first of these that exists: the selected
+ * lines, the marked lines, or all lines that pass the filter.
  */
 export async function* iterateLinesToSave(screen: Screen, shouldSaveAll: boolean): AsyncGenerator<string> {
   const { reader } = screen;

@@ -118,10 +118,10 @@ const fieldLabels: Readonly<Record<LogFieldKind, string>> = {
   'save everything': ' save all lines',
 };
 
-/** Only the end of a longer folder path is shown. */
+/** A folder path longer than this is shortened to its end. */
 const maxFolderLength = 14;
 
-/** A save label names the folder, unless the typed path has its own or an error message needs the space. */
+/** A save label names the target folder, unless the typed path starts with / or ~, or an error needs the space. */
 function getFieldLabel({ exporter }: Screen, { kind, state, problem }: LogField): string {
   const text = fieldLabels[kind];
   if (!kind.startsWith('save')) return text;

@@ -32,7 +32,7 @@ const columnGapWidth = 1;
 const narrowWidthThresholds = { withoutTime: 50, withoutMilliseconds: 110 };
 /** These fit "04:58:06" and "04:58:06.551". */
 const timeWidths = { short: 8, long: 12 };
-/** A line of 64 KiB must not fill more than the screen. */
+/** A wrapped line takes at most this many rows, because a single line can be 64 KiB long. */
 export const maxWrappedRows = 200;
 
 function getTimeWidth(columns: number): number {

@@ -104,7 +104,7 @@ export function buildTruncatedRow(
   ];
 }
 
-/** A row of at most `fits` characters ends after a blank in its last third, if there is one. */
+/** Returns where to break a row of at most `fits` characters: after a space in its last third, if there is one. */
 function findWrapPosition(text: string, fits: number): number {
   if (text[fits] === ' ') return fits;
   const blank = text.lastIndexOf(' ', fits - 1);

@@ -51,7 +51,7 @@ function VisibleLogLines({ page, format, view, focused }: VisibleLogLinesProps):
       if (!at || !focused) return null;
       return { press: at.isCursor ? 'enter' : (screen) => goToLogLine(screen, at.place) };
     },
-    // The view scrolls immediately, wherever the cursor is.
+    // The cursor's distance to the edge of the view is added, so that the first notch already scrolls.
     wheelSteps: (direction) => getTextWheelSteps(direction) + (direction === 1 ? last - cursor : -cursor),
   });
   return (

@@ -37,10 +37,10 @@ function getLogSourceForTime(screen: Screen, address: string, id: string, moment
 }
 
 const seekRetryDelayMs = 200;
-/** Attempts count once lines are arriving. All past lines have arrived after this many. */
+/** Only attempts made while lines are arriving are counted. After this many, all past lines should have arrived. */
 const maxSeekAttempts = 15;
 
-/** Jumps to the time as soon as its line has arrived, unless the user has moved on. */
+/** Jumps to the given time as soon as its line has arrived, unless the user has paused or switched the log. */
 function seekToTime(screen: Screen, source: LogSource, at: number, attempts = 0): void {
   screen.later(seekRetryDelayMs, () => {
     const { picked, pause } = screen.view.getState().log;

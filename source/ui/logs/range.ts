@@ -42,7 +42,7 @@ export function* iterateLinePositions(
   }
 }
 
-/** Yields the lines to copy or save: the selection, or else the marked lines, or else the cursor's line. */
+/** Yields the lines to copy or save. A selection wins over marked lines, and marked lines win over the cursor's line. */
 export function* iterateExportPositions(reader: LogReader, view: LogView): Generator<LogLinePosition> {
   const { archive, lines, cursor } = reader;
   const bounds = getSelectionBounds(reader, view);

@@ -21,7 +21,7 @@ import {
   scrollToCursor,
 } from './window.ts';
 
-/** Beyond this number, new lines are not checked one by one. */
+/** If more lines than this have arrived, all of them count as unseen, without being checked one by one. */
 const maxCountedLines = 1000;
 
 /** Moving up by at least this many lines always goes to the first line. */
@@ -35,7 +35,7 @@ function countUnseenLines(order: LogSequence, arrived: number, last: LogLinePosi
 const toScanProgress = (selection: FilteredLogSequence | null): ScanProgress | null =>
   selection && { count: selection.count, progress: selection.progress };
 
-/** Returns undefined if the steps go past the last line. Steps up stop at the first line. */
+/** Moves by `steps` lines. Moving up stops at the first line, and moving past the last line returns undefined. */
 function stepFromLine(order: LogSequence, from: LogLinePosition, steps: number): LogLinePosition | undefined {
   if (steps > 0) return order.after(from, steps)[steps - 1];
   const [first] = order.after(null, 1);
@@ -74,7 +74,7 @@ function resolvePausedViewport(
   return at(findTopLine(order, null, rows, heightOf));
 }
 
-/** Each order gets a number, because storing the order itself would keep dropped lines in memory. */
+/** Gives each log sequence a numeric ID, because storing the sequence itself would keep dropped lines in memory. */
 function createOrderIdGetter(): (order: LogSequence) => number {
   const numbers = new WeakMap<LogSequence, number>();
   let last = 0;

@@ -14,7 +14,7 @@ import type { LogView } from '../core/log-view.ts';
 export interface LogScanner {
   /** Returns the lines that pass the filter and level, or null if neither is set and no requests are hidden. */
   passed(view: LogView): FilteredLogSequence | null;
-  /** Returns whether the log lines about requests served by machined are hidden. */
+  /** Returns true if the lines in which machined logs the API requests it serves are hidden. */
   hidesRequests(view: LogView): boolean;
   /** Returns the filtered lines that match the search, or null if there is no search. */
   hits(view: LogView): FilteredLogSequence | null;
@@ -35,7 +35,7 @@ export interface LogScannerOptions {
   readonly onObserved: () => void;
 }
 
-/** A slice is short enough to handle a key within a frame, however many lines there are. */
+/** A slice is short enough for a key press to be handled within one frame, however long the log is. */
 const scanSliceMs = 8;
 
 const redrawIntervalMs = 60;
@@ -60,7 +60,7 @@ function buildLogFilter(view: LogView): LogFilter {
   const { filter, level, raw, search } = view;
   const parsed = parseLogFilter(filter);
   const patterns = 'problem' in parsed ? { include: [], exclude: [] } : parsed;
-  // Requests are not hidden during a search or an including filter, as the user may be looking for one.
+  // API request lines stay visible while a search or an include pattern is set, as the user may be looking for one.
   const hidesRequests = !raw && search.trim() === '' && patterns.include.length === 0;
   return { ...patterns, level, hidesRequests };
 }

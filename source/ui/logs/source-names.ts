@@ -7,7 +7,7 @@ export interface SourceLabel {
   readonly colour: string;
 }
 
-/** Longer labels are ignored when the labels are aligned. */
+/** Labels wider than this do not count towards the width to which all labels are aligned. */
 export const maxSourceLabelWidth = 24;
 
 /**
@@ -42,7 +42,7 @@ function assignColours(keys: readonly string[]): ReadonlyMap<string, string> {
   );
 }
 
-/** Returns the container's name alone, with its pod, and in full. */
+/** Returns three labels: the container's name, the pod and container names, and the full ID. */
 function listContainerLabels(id: string): readonly string[] {
   const { pod, container } = parseContainerId(id);
   const short = pod.slice(pod.indexOf('/') + 1);

@@ -41,7 +41,7 @@ function setContainers(screen: Screen, address: string, containers: ContainerLis
 
 const maxPreloadedNodes = 8;
 
-/** The search needs container names, so they are read when the picker opens, unless there are many nodes. */
+/** The search needs container names, so containers are read when the picker opens, unless there are too many nodes. */
 function preloadContainers(screen: Screen): void {
   const unread = screen.choices().flatMap(({ containersOf }) => containersOf ?? []);
   if (unread.length <= maxPreloadedNodes) for (const address of unread) void readContainers(screen, address);
@@ -90,7 +90,7 @@ export function showPickedLogs(screen: Screen): void {
   updateLogView(screen, { picked: picked.length > 0 ? picked : null, isFull: true });
 }
 
-/** Space marks an entry, as in other lists, except right after a typed word, where it separates words. */
+/** Space normally marks an entry, as in other lists. Right after a typed word, it separates words instead. */
 export function isTypingWord({ view }: Screen): boolean {
   const { query, cursor } = view.getState().picker;
   return cursor === 0 && /\S$/.test(query.text);

@@ -51,7 +51,7 @@ export function createLogSync(options: LogSyncOptions): () => void {
     followedKeys = keys;
     view.setState(({ log, shownLog, dialog }) => ({
       log: resetForNewLogs(log),
-      // The selected line disappears with its log.
+      // The dialog for the selected line closes, because that line disappears with its log.
       dialog: dialog === 'line' ? 'none' : dialog,
       shownLog: log.picked || runNode() !== null ? shownLog : (sources[0] ?? null),
     }));

@@ -14,7 +14,7 @@ import { buildSourceLabels, describeSources } from './source-names.ts';
 
 type NodeNameLookup = (address: string) => string;
 
-/** Returns e.g. "following" or "following, opening m1mac". If only some logs are open, it names the others. */
+/** Returns e.g. "following", or "following, opening m1mac" if some of the logs are not open yet. */
 function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNameLookup): string {
   const names = buildSourceLabels(
     sources.map(({ source }) => source),
@@ -38,8 +38,8 @@ function describeFollowStatus(sources: readonly FollowedLog[], nodeNames: NodeNa
 }
 
 /**
- * Names the nodes of these logs that stopped responding, or returns null. Their streams stay open for many minutes, so
- * nothing else shows that no new lines can arrive.
+ * Names the logs' nodes that have stopped responding, or returns null. The stream from such a node stays open for many
+ * minutes, so nothing else shows that no new lines can arrive.
  */
 export function describeSilentNodes(sources: readonly FollowedLog[], { byId }: NodeInventory): string | null {
   const silent = new Set(
@@ -97,7 +97,7 @@ interface TitleOptions {
   readonly columns: number;
   /** This is the result of `describeSilentNodes`. */
   readonly silence?: string | null;
-  /** Replaces the text of a filter that the user has not set. */
+  /** This text is shown instead of the filter's description when the filter was not set by the user. */
   readonly filterLabel?: string | null;
 }
 

@@ -10,21 +10,21 @@ import { hasLogFilter } from './scanner.ts';
 
 export const warningLevel: LogLevel = 3;
 
-/** A service that only waits or starts does not count, because the log would change every second during a boot. */
+/** A waiting or starting service does not count as broken, or the shown log would switch every second during a boot. */
 export const isBrokenService = (service: TalosService): boolean =>
   hasServiceFailed(service) || service.health === 'Fail';
 
-/** Whether the user has left the log pane to talos-tui: they work in the table, and have chosen no log and no filter. */
+/** Returns true if the table has the focus and the user has not chosen, paused, searched or filtered a log. */
 export const isLogUntouched = ({ pane, service, log }: ViewState): boolean =>
   pane === 'table' && service === null && !log.picked && !log.pause && log.search === '' && !hasLogFilter(log);
 
-/** The log of a broken service is shown whole, because its last words, such as a panic, may have no level. */
+/** The log of a broken service is shown unfiltered, because its last lines, such as a panic, may have no log level. */
 export const isServiceBroken = (node: NodeRecord | undefined, id: string): boolean =>
   (node && getLastValue(node.facts.services)?.some((one) => one.id === id && isBrokenService(one))) ?? false;
 
 export const warningsOnlyText = (): string => `warnings only (${actionKeyLabel('log-pane', 'l')} shows all)`;
 
-/** The text of a pane that hides all its lines; null if the log has none, or is still being scanned. */
+/** Returns the notice for a pane whose lines are all filtered out, or null if the log is empty or still being scanned. */
 export function noWarningsText({ everything }: LogReader, progress: number): string | null {
   const [first] = everything.after(null, 1);
   if (!first || progress < 1) return null;

@@ -90,9 +90,9 @@ export function scrollToCursor(
 const maxFreeRowsAfterScroll = 8;
 
 /**
- * Creates the window of a followed log. New lines fill the free rows at the bottom, and then the log scrolls by several
- * rows at once, so a slow terminal redraws less often and the text stays still for reading. A burst of lines that would
- * use up the free rows fills the whole page.
+ * Creates the window of a followed log. New lines fill the free rows at the bottom. When none are left, the log scrolls
+ * by several rows at once, so a slow terminal redraws less often and the text stays still for reading. After a burst of
+ * lines, which would use up the freed rows anyway, no rows are left free.
  */
 export function createFollowWindow(archive: LogArchive) {
   let before: {
@@ -144,7 +144,7 @@ interface LogFormatContext {
   readonly clock: number;
 }
 
-/** This runs for every key press and new line, but the result changes only with the logs or their status. */
+/** The labels are cached: every key press and new line needs them, but they change only with the logs or their status. */
 const getCachedSourceLabels = memoize((logs: readonly FollowedLog[]) =>
   memoize((nodeNames: LogFormatContext['nodeNames']) =>
     buildSourceLabels(

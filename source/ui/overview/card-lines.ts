@@ -31,7 +31,7 @@ export interface CardInput {
 const graphGap = 3;
 const minRowsForBlankLines = 9;
 
-/** Lists the facts whose table columns are dropped at some widths. */
+/** Lists the node's facts that the table leaves out when the terminal is too narrow for their columns. */
 function nodeFactsLine({ node, cells, columns }: CardInput): Line {
   const ifKnown = (before: string, text: string): string[] => (text === unknownCellText ? [] : [`${before}${text}`]);
   const parts = [
@@ -96,7 +96,7 @@ function gaugesLine(input: CardInput): Line {
   return [3, 2, 1].map(first).find((line) => displayWidth(lineToText(line)) <= input.columns) ?? blankLine;
 }
 
-/** The count includes the title line. */
+/** A card needs this many rows, including its title, to list the busiest pods. */
 export const minCardRowsForPods = 15;
 const maxShownPods = 3;
 
@@ -142,7 +142,7 @@ function wrapAtSeparator(text: string, columns: number): readonly string[] {
   return isBetter ? [head, ...wrapWords(rest.join(' · '), columns)] : wrapWords(text, columns);
 }
 
-/** Talos names each unready static pod with its namespace and node, which would fill three lines. */
+/** Shortens the list of unready static pods. Talos adds the namespace and node to each, which would fill three lines. */
 function formatHealthReason({ key, text }: HealthReason): string {
   if (key !== 'condition staticPods') return text;
   const pods = text.split(', ').map((part) => staticPodNames.find((name) => part.includes(`/${name}-`)));
@@ -156,7 +156,7 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
   const own = verdict.reasons.map(formatHealthReason);
   const contact = contactProblemText(node);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
-  // A slow response does not change the health yet.
+  // A node that only responds slowly still counts as healthy, so its problem line uses the style for "unknown".
   const health = verdict.health === 'healthy' ? 'unknown' : verdict.health;
   const lineFor = (text: string, at = 0): Line =>
     toLine(`${at === 0 ? healthGlyphs[health] : ' '} ${text}`, healthTones[health]);
@@ -171,7 +171,7 @@ function healthyServicesLine({ node, planned, columns }: CardInput): Line {
   const label = span('services  ', 'dim');
   const services = getLastValue(node.facts.services);
   const up = (services ?? []).filter((service) => getServiceStatus(service) === 'up');
-  // The line above already gives the reason and the start time.
+  // The problem line above this one already says why the node is not responding, and since when.
   if (contactProblemText(node) !== null && (node.contact.state !== 'waiting' || services === null)) {
     return [label, span(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];
   }
@@ -195,7 +195,7 @@ function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
   return height < 1 ? [...above, gaugesLine(input)] : [...above, ...cpuAndMemoryGraphLines(input, height), ...below];
 }
 
-/** Returns exactly `rows` lines. Problems take their space from the graphs, so nothing else moves. */
+/** Returns exactly `rows` lines. The graphs shrink to make room for problem lines, so nothing else moves. */
 export function nodeCardLines(input: CardInput): readonly Line[] {
   const { rows } = input;
   const problems = problemLines(input, Math.max(1, rows - 1));

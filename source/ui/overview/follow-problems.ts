@@ -47,8 +47,8 @@ interface ProblemFollower {
 }
 
 /**
- * Selects the node with the worst problem and shows the relevant log, until the user selects a node. The selection
- * stays there when the problem is over.
+ * Selects the node with the worst problem and shows the relevant log, until the user selects a node. A node stays
+ * selected after its problem is over.
  */
 export function createProblemFollower(view: ViewStore, cluster: () => ClusterState): ProblemFollower {
   let peerLog: LogSource | null = null;
@@ -65,7 +65,7 @@ export function createProblemFollower(view: ViewStore, cluster: () => ClusterSta
     const worst = findWorstNode(shown, viewState.selected);
     peerLog = null;
     if (!worst) return;
-    // If the node's own log is open, its last lines before the outage are more useful.
+    // If the node's own log is already open, its last lines before the outage are more useful than a peer's etcd log.
     const hasOwnLog = viewState.shownLog?.address === worst.address;
     if (!hasOwnLog) peerLog = findPeerEtcdLog(worst, shown);
     const shownLog = peerLog ? null : findBrokenServiceLog(worst, viewState);

@@ -18,7 +18,7 @@ interface GraphInput {
   readonly height: number;
 }
 
-/** Until this many columns have a value, a gauge stands in for the graph. */
+/** A bar is drawn instead of the graph until this many of the graph's columns have a value. */
 const minCurveColumns = 8;
 
 function graphLabelLine(name: string, value: string, note: string, width: number): Line {

@@ -44,11 +44,11 @@ function healthCell({ node, cells, placed, planned }: NodeRowInput, width: numbe
   return cell(isShortened ? `${healthGlyphs[health]} NotReady` : cells.health, healthTones[health]);
 }
 
-/** The space is dropped if it does not fit: "12 %", but "100%". */
+/** The space before the percent sign is dropped if the text does not fit: "12 %", but "100%". */
 const alignPercentText = (text: string): string =>
   fitToWidth(text.length > percentWidth ? text.replace(' ', '') : text, percentWidth, 'right');
 
-/** Until this many columns have a value, a gauge stands in for the graph. */
+/** A bar is drawn instead of the graph until this many of the graph's columns have a value. */
 const minSparkColumns = 3;
 
 /** The number comes first, so that it sits below its heading. */
@@ -64,9 +64,9 @@ function loadCell({ node, cells, meters }: NodeRowInput, name: 'cpu' | 'memory',
     const { filled, rest } = renderMeterBar(share, values.length);
     return [value, span(` ${filled}`, name), span(rest, 'dim')];
   }
-  // A CPU scale of 100 % would flatten a quiet machine's graph, and one below 50 % would make it look busy.
+  // A fixed CPU scale of 100 % would flatten a quiet machine's graph, and a scale below 50 % would make it look busy.
   const top = name === 'cpu' ? Math.max(50, chooseGraphMaximum(values)) : 100;
-  // An eighth stays free, so that a peak does not touch the row above.
+  // The top eighth of the row stays empty, so that a peak does not touch the row above.
   const lower = values.map((one) => one && (one * 7) / 8);
   return [value, span(` ${renderSparkline(lower, { top })}`, name)];
 }

@@ -17,8 +17,8 @@ interface ChoiceValue<T> {
 }
 
 /**
- * Describes a setting. Enter selects its next value or opens a field to type one, and a row without `next` and `typed`
- * is read-only. `T` holds all settings of the page.
+ * Describes a setting. Enter selects its next value or opens a text field. A row that has neither `next` nor `typed` is
+ * read-only. `T` holds all settings of the page.
  */
 export interface ChoiceRow<T> {
   /** The key is unique within the page. */

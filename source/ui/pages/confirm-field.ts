@@ -5,7 +5,7 @@ import { clearFieldWithError, closePageField } from './commands.ts';
 import type { FieldDefinition } from './page.ts';
 
 export interface ConfirmPrompt {
-  /** The user must type exactly this text, or any one of them if there are several. */
+  /** The user must type exactly this text. If it is a list, any one of its entries is accepted. */
   readonly word: string | readonly string[];
   /** The purpose starts with a verb and names what is lost, e.g. "wipe its disk". */
   readonly purpose: string;
@@ -18,7 +18,7 @@ interface ConfirmOptions extends Partial<Pick<FieldDefinition, 'cancelled' | 'hi
   confirmed(screen: Screen, field: PageField): unknown;
 }
 
-/** More words than this do not fit before the field. */
+/** At most this many accepted words fit in the field's label. */
 const maxListedWords = 3;
 
 function describeWhatToType({ word, purpose }: ConfirmPrompt): string {
@@ -38,14 +38,14 @@ export function formatConfirmHint(prompt: ConfirmPrompt, isOpen: boolean, instea
 
 const nothingToConfirmText = 'nothing to confirm any more';
 
-/** The field accepts only the exact text. It ignores pastes, and an Enter that arrives with other keys. */
+/** The field accepts only the exact text. It ignores pasted text, and ignores Enter if it arrives with other keys. */
 export function defineConfirmField(page: PageName, { ask, confirmed, ...rest }: ConfirmOptions): FieldDefinition {
   return {
     label(screen, field) {
       const prompt = ask(screen, field);
       return prompt ? ` Type ${describeWhatToType(prompt)}:` : ` ${nothingToConfirmText}`;
     },
-    // If a prompt opened the field, that prompt is still pending after Esc.
+    // A nonzero ticket means that a prompt opened the field. Esc then closes the field but leaves the prompt pending.
     hint: ({ ticket }) => (ticket === 0 ? 'Esc cancels' : 'Esc: other keys'),
     submit(screen, field) {
       const prompt = ask(screen, field);

@@ -1,10 +1,10 @@
 import type { PromptHoldState } from '../core/page-states.ts';
 
-/** A prompt accepts keys only after this long without any key press. */
+/** A prompt starts to accept keys only once no key has been pressed for this long. */
 const keyHoldDelayMs = 400;
 
 export interface PromptPageAdapter {
-  /** Returns the ticket of the visible prompt, or null if there is none or another page covers it. */
+  /** Returns the ticket (ID) of the visible prompt, or null if there is no prompt or another page covers it. */
   question(): number | null;
   asked(): PromptHoldState;
   /** Returns true if the open field no longer has a purpose, given the ticket of the visible prompt. */
@@ -55,7 +55,7 @@ export function createKeyHold(
   let isSettling = false;
   return {
     settle() {
-      // This function's own changes to the page also trigger it.
+      // `update` changes the page, which calls `settle` again. That nested call is ignored.
       if (isSettling) return;
       isSettling = true;
       try {

@@ -20,9 +20,12 @@ export interface FieldDefinition<F extends FieldState = PageField> {
   typed?(screen: Screen, field: F): void;
   /** This is called when the user leaves the field with Esc. */
   cancelled?(screen: Screen, field: F): void;
-  /** A confirmation field ignores pastes, and an Enter that arrives together with other keys. */
+  /** Returns true for a confirmation field, which ignores pasted text and any Enter that arrives with other keys. */
   confirms(field: F): boolean;
-  /** Any Enter is accepted if confirming changes nothing yet and can be undone. */
+  /**
+   * Returns true if confirming changes nothing yet and can be undone. Enter then counts even if it comes with other
+   * keys.
+   */
   isUndoable?(field: F): boolean;
   /** If this is set, the arrow keys select a row while the user types. */
   readonly movesRows?: true;

@@ -47,7 +47,7 @@ const stepReasonLabels: Readonly<Record<TalosUpgradeStep['why'], string>> = {
   target: 'the target',
 };
 
-/** The only step of a path needs no reason for its version. */
+/** If the path has only one step, the text does not explain why its version was chosen. */
 function pathStepText(step: PathStep, isOnlyStep = false): string {
   if (step.kind === 'kubernetes') return `Kubernetes ${step.from} → ${step.to}: ${step.why}`;
   if (step.from === step.to) return `Talos ${step.to} again, with another image`;

@@ -15,7 +15,7 @@ const promptsByChoice: Readonly<Record<ConfirmedChoice, (name: string, state: Ru
   abort: () => ({ word: 'abort', purpose: 'end the run' }),
   uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
   'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
-  // As in a plan, an override needs the name of the node.
+  // To override, the user must type the node's name, just as when overriding a blocker in a plan.
   override: (name, { phase }) => ({
     word: name,
     purpose: `override the ${phase === 'failed' ? 'failed drain' : 'wait'}`,
@@ -73,6 +73,6 @@ export function isOwnRunInProgress(view: RunView): boolean {
   return view.kind === 'ours' && view.run.state.phase !== 'ended';
 }
 
-/** A manifest update blocks runs: talosctl sends each control plane its configuration, which ends a trial. */
+/** No run may start during a manifest update: talosctl resends each control plane's config, which ends a config trial. */
 export const findManifestsRunBlocker = ({ sources }: Screen): string | null =>
   sources.manifests.getState().work === null ? null : 'the update of the manifests is in progress';

@@ -49,8 +49,8 @@ interface CachedPlan {
 }
 
 /**
- * The plan is rebuilt only if the cluster, the survey or a choice changes. It is not ready until the nodes from the
- * command line are known, because until then it includes all nodes.
+ * The plan is rebuilt only if the cluster, the survey or a choice changes. It does not count as ready until the nodes
+ * named on the command line are found, because until then it includes all nodes.
  */
 export function createPlanReader(
   cluster: ClusterSource,
@@ -107,7 +107,7 @@ export function openWizard(screen: Screen): void {
 
 export function reportReleaseUpdate(screen: Screen, outcome: string | null): void {
   if (outcome === null) return;
-  // The plan does not subscribe to the release table. A new object with the same choices makes it update.
+  // The plan does not subscribe to the release table, so the choices are replaced with a copy to force a rebuild.
   updateUpgradeChoices(screen, {});
   screen.showNote(outcome);
 }

@@ -5,7 +5,7 @@ import { type PageName, toTabPageName } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState, getTopPage } from './commands.ts';
 
-/** Only one view needs these readings. The live view's readings are refreshed for all views. */
+/** Controls the data that only one view needs. The shared cluster data is refreshed whichever view is open. */
 interface ViewReadings {
   getState(): unknown;
   open?(): void;
@@ -13,7 +13,7 @@ interface ViewReadings {
   close?(): void;
 }
 
-/** Only views with readings of their own have an entry here. */
+/** Only views that read data of their own have an entry here. */
 const readingsByView: Readonly<Partial<Record<ViewName, (screen: Screen) => ViewReadings>>> = {
   drift: ({ sources: { drift, conversion } }) => ({
     getState: drift.getState,
@@ -89,7 +89,7 @@ function getViewData(screen: Screen, name: ViewName): CachedViewData {
 
 export const getFilteredViewTable = (screen: Screen, name: ViewName): SheetSection => getViewData(screen, name).table;
 
-/** Returns the node tab that shows the view's rows if it is on top, and otherwise the view's own page. */
+/** Returns the top page if it is the node tab that shows this view's rows, and otherwise the view's own page. */
 export function getPageShowingView(screen: Screen, name: ViewName): PageName {
   const { tab } = getViewDefinition(name);
   const page = tab && toTabPageName(tab);

@@ -23,9 +23,9 @@ export interface PaletteEntry extends SearchableEntry {
   readonly binding?: KeyBinding;
   readonly place: KeyboardFocus;
   readonly blocker: string | null;
-  /** This is set if the entry only opens a page, and names the page and the key to press there. */
+  /** If the entry only opens a page, this names that page and the key to press there. */
   readonly there?: { readonly page: string; readonly key: string };
-  /** An entry without a page copies this command line. */
+  /** This is the command line that the entry copies, for a command that has no page in the UI. */
   readonly line?: string;
   /** Runs the action or, if it belongs to another page, opens that page and names the key. */
   readonly run: () => void;
@@ -111,7 +111,7 @@ function listKeylessEntries(screen: Screen, below: KeyboardFocus): readonly Pale
 export const isPaletteAction = ({ focus, footer, keys }: KeyBinding): boolean =>
   (footer !== null || !focus.includes('dialog')) && !keys.includes('escape');
 
-/** If the user has reassigned the key, returns the key of the action list, which also offers the action. */
+/** If the binding's key was reassigned to something else, returns the key of the action list, which also has the action. */
 const getBindingKeyLabel = ({ keys: [key] }: KeyBinding): string =>
   key ? formatKey(key) : actionKeyLabel('actions', 'a');
 
@@ -133,7 +133,7 @@ function formatKeyHint(screen: Screen, binding: KeyBinding, target: KeyboardFocu
 const mapBindingsToCommands = (screen: Screen): ReadonlyMap<KeyBinding | undefined, string> =>
   new Map(actionCatalogue.map((entry) => [screen.bindingOf(entry.key, entry.focus), entry.commands(screen).join(' ')]));
 
-/** In these views, the table's keys also act on the table's nodes, or on the node that is open. */
+/** In these views, the node table's keys still act on the same nodes as in the table, or on the open node. */
 const nodeScopedFocuses: readonly KeyboardFocus[] = ['services', 'actions', ...tabPages];
 
 /** Returns true if a key of `target` would act on the same rows as the view below the palette. */
@@ -175,7 +175,7 @@ function buildDirectEntries(
   return entries;
 }
 
-/** The entry opens the binding's page, or the view in which the user chooses that page's subject. */
+/** The entry opens the binding's page, or the view in which the user first chooses what that page should show. */
 function buildOtherPageEntry(screen: Screen, below: KeyboardFocus, binding: KeyBinding): PaletteEntry | null {
   const target = binding.focus.find((one) => routesByFocus[one] !== null);
   const route = target && routesByFocus[target];

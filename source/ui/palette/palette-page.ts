@@ -30,7 +30,7 @@ function entryLine({ names: [name], keys, description, blocker, there, line }: P
   const page = there ? `${there.page.replace(/.*: /, '')}: ` : '';
   const textWidth = Math.max(1, columns - columnWidths.mark - columnWidths.name - columnWidths.keys - 4);
   const textWithBlocker = `${description.split(/[;:,]/)[0]} – ${blocker}`;
-  // The reason can be left out if it does not fit, because the details also show it.
+  // The reason why the entry is unavailable is left out if it does not fit, because the details also show it.
   const text =
     blocker !== null && displayWidth(textWithBlocker) <= textWidth
       ? textWithBlocker

@@ -17,7 +17,7 @@ import { getTabKey } from '../tabs/tab-bar.ts';
 
 /** Describes how to reach a pane or page from the node table. */
 interface NavigationRoute {
-  /** This default key opens the target, or the view in which the user chooses the target's subject. */
+  /** This default key opens the target, or the view in which the user first chooses what the target should show. */
   readonly key: KeyName;
   /** This labels the second key to press, if the page has several parts. */
   readonly label?: string;

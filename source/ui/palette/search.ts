@@ -32,11 +32,14 @@ function getMatchRank(query: string, entry: SearchableEntry): number {
   return at < 0 ? Number.POSITIVE_INFINITY : at;
 }
 
-/** Several words rank as a phrase, or else as their worst word, but then no better than a description match. */
+/**
+ * Returns the better of two ranks: that of the whole phrase and that of its worst-matching word. The second never beats
+ * a description match.
+ */
 const getQueryRank = (query: string, entry: SearchableEntry): number =>
   Math.min(getMatchRank(query, entry), Math.max(4, ...query.split(' ').map((word) => getMatchRank(word, entry))));
 
-/** The penalty ranks a synonym or name prefix of a direct entry above an exact name on another page. */
+/** With this penalty, an exact name on another page ranks below a synonym or name prefix of an entry that runs at once. */
 const otherPagePenalty = 2.5;
 
 /** Returns the entries that match all words, best first: by key, then by name, synonym and description. */

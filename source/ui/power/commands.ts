@@ -38,7 +38,7 @@ export function openPowerPageFor(screen: Screen, task: PowerTask, addresses: rea
   const request = { task, addresses, overrides: [] };
   screen.sources.power.prepare(request);
   screen.view.setState({ power: { request, isDrainChosen: false } });
-  // For an apply, the cursor starts on the first node because its changes matter most.
+  // When a configuration is to be applied, the cursor starts on the first node, as the node's changes matter most.
   openPage(screen, 'power', task.kind === 'apply' ? { cursor: `node ${addresses[0]}` } : {});
   screen.upgrade.start();
   screen.upgrade.run.open();

@@ -93,7 +93,7 @@ function buildGracefulOption(task: ResetTask, { hasControlPlane }: PowerCapabili
 }
 
 /**
- * Talos rejects the user-disks mode together with partitions. See `ResetTask` in
+ * Talos rejects the user-disks wipe mode if system disk partitions are also chosen. See `ResetTask` in
  * internal/app/machined/internal/server/v1alpha1/v1alpha1_server.go.
  */
 const buildWipeModeOption = (task: ResetTask) =>

@@ -28,7 +28,7 @@ function getPowerOverrideWord(screen: Screen, check: PowerCheck, { address }: Fi
   return getClusterDisplayName(screen);
 }
 
-/** Returns null if the finding cannot be overridden or has been already. */
+/** Returns null if the finding cannot be overridden or is already overridden. */
 export function formatPowerOverrideHint(screen: Screen, check: PowerCheck, finding: Finding): string | null {
   if (!listOverridableFindings(check).includes(finding)) return null;
   return `to override it, press ${actionKeyLabel('override', 'o')} and type ${getPowerOverrideWord(screen, check, finding)}`;
@@ -62,7 +62,7 @@ export function openPowerOverrideField(screen: Screen): void {
   openPageField(screen, 'power', 'override');
 }
 
-/** Asks for the words that override the next blockers of the selected check. */
+/** Returns the prompt for the words that override the selected check's next blockers, or null if there are none. */
 export function getPowerOverridePrompt(screen: Screen): ConfirmPrompt | null {
   const check = getSelectedCheck(screen);
   const word = check ? listPowerOverrideWords(screen, check) : [];

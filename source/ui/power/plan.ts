@@ -82,7 +82,7 @@ interface CachedPageData {
 
 const pageDataCache = new WeakMap<Screen, CachedPageData>();
 
-/** Unless the user chose otherwise, a reboot drains if possible. */
+/** A reboot drains the node first if that is possible, unless the user has set the drain option. */
 function applyDrainDefault(
   { request, isDrainChosen }: PowerViewState,
   { drainBlocker }: PowerCapabilities,

@@ -156,7 +156,7 @@ function verdictLine({ plan }: PowerPageData): Line {
 }
 
 function describeNextStep(screen: Screen, { plan, request }: PowerPageData): string | null {
-  // While a field is open, keys would only type into it.
+  // While a field is open, no shortcut is suggested, because its key would only type into the field.
   if (getPageViewState(screen, 'power').field) return 'answer below, or press Esc';
   const startBlocker = findPowerStartBlocker(screen);
   const isApply = request.task.kind === 'apply';

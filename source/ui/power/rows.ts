@@ -22,9 +22,9 @@ export type PowerRow = { readonly key: string; readonly line: Line } & (
 
 const columnSeparator = '  ';
 const maxNameWidth = 20;
-/** On narrower screens, a node's role is hidden to leave space for what happens to the node. */
+/** On screens narrower than this, a node's role is hidden to leave space for what happens to the node. */
 const minWidthForRole = 80;
-/** More nodes would push the checks off the screen, so the checks then come first. */
+/** With more nodes than this, the checks are listed first so that the nodes do not push them off the screen. */
 const maxNodesBeforeChecks = 5;
 
 const measureColumn = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
@@ -50,7 +50,7 @@ function findingCountLine(plan: PowerPlan, address: string): Line {
   return text === '' ? [] : [span(`${text}${columnSeparator}`, tone)];
 }
 
-/** Configuration changes have no full stop, so they are separated by semicolons. */
+/** Descriptions of configuration changes do not end in a full stop, so they are separated by semicolons. */
 const joinChanges = (does: readonly string[]): string =>
   does.map((one, at) => (at === does.length - 1 || one.endsWith('.') ? one : `${one};`)).join(' ');
 
@@ -61,7 +61,7 @@ function describeNodeChanges(plan: PowerPlan, { address, does }: PowerNodePlan):
 }
 
 function nodeRows({ plan, request }: PowerPageData, columns: number): readonly PowerRow[] {
-  // Other tasks do much the same to every node, which the first row describes.
+  // Only an apply lists changes per node. Other tasks do much the same to every node, as the first row describes.
   const isApply = request.task.kind === 'apply';
   const { nodes } = plan;
   const names = fitNodeNames(nodes, maxNameWidth);
@@ -130,7 +130,7 @@ function withGroupLabels(rows: readonly PowerRow[]): readonly PowerRow[] {
 }
 
 function buildRows(data: PowerPageData, columns: number): readonly PowerRow[] {
-  // The options stay visible because changing one may still produce a change.
+  // The options stay visible because a different option may result in something to apply.
   if (data.plan.verdict === 'nothing to do') return withGroupLabels(optionRows(data));
   const [nodes, checks] = [nodeRows(data, columns), checkRows(data, columns)];
   return withGroupLabels([
@@ -141,7 +141,7 @@ function buildRows(data: PowerPageData, columns: number): readonly PowerRow[] {
   ]);
 }
 
-/** The rows are cached because every footer key needs them and a plan may have 500 nodes. */
+/** The rows are cached because every key shown in the footer needs them, and a plan may have 500 nodes. */
 const getRowCache = memoize((_: PowerPageData) => new Map<number, readonly PowerRow[]>());
 
 export function getPowerRows(data: PowerPageData, columns: number): readonly PowerRow[] {

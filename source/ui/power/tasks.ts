@@ -29,7 +29,7 @@ export const defaultTasksByKind: Readonly<Record<PowerKind, PowerTask>> = {
   reboot: { kind: 'reboot', mode: 'default', drain: true },
   shutdown: { kind: 'shutdown', force: false },
   rollback: { kind: 'rollback' },
-  // By default talosctl would power the machine off.
+  // `reboot` is true here, unlike in talosctl, which powers the machine off by default.
   reset: {
     kind: 'reset',
     graceful: true,
@@ -71,7 +71,7 @@ function describeAfterReset(task: ResetTask): string {
     : 'Then it reboots into maintenance mode and waits for a configuration.';
 }
 
-/** If a node's etcd data is kept, its member returns with the machine. */
+/** If the reset keeps a node's etcd data, the node is an etcd member again as soon as the machine is back. */
 function describeEtcdAfterReset(task: ResetTask): readonly string[] {
   if (task.graceful) {
     return ['A control plane leaves etcd first. Select a node to see what remains of etcd.'];

@@ -31,7 +31,7 @@ export function getActiveRecovery(screen: Screen): RecoverySession | null {
   return session?.result === null ? session : null;
 }
 
-/** Returns a notice while this program's restore has etcd down, so read errors are expected. Otherwise returns null. */
+/** Returns a notice while etcd is down for a restore by this program, when read errors are expected, or else null. */
 export function getRestoreNotice(session: RecoverySession | null): string | null {
   const phase = session?.phases.find(({ state }) => state === 'running')?.phase;
   const isRestoring = session?.isHalfDone && (phase === 'wipe' || phase === 'restore');
@@ -48,7 +48,10 @@ export function startRecovery(screen: Screen, request: RecoveryRequest): void {
   openPage(screen, 'recovery');
 }
 
-/** A task's key returns to the task's session if there is one, and otherwise does what `start` plans. */
+/**
+ * Returns what a task's key does, or why it is blocked. The key reopens the task's session, if any, or else uses
+ * `start`.
+ */
 export function planRecoveryKey(
   screen: Screen,
   task: RecoveryTask,
@@ -63,7 +66,7 @@ export function planRecoveryKey(
 function createDefaultDraft({ sources: { files } }: Screen, task: RecoveryDraft['task']): RecoveryDraft {
   if (task === 'backup') return { task, path: files.snapshotPath().replace(/[^/]*$/, ''), keep: null, recipients: [] };
   const newest = files.newestSnapshot()?.path ?? '';
-  // The snapshot that an interrupted restore saved before wiping is not the one that it was restoring.
+  // A snapshot saved just before a wipe is not offered: it is not the one that the interrupted restore was restoring.
   const isPreWipeSnapshot = parseSnapshotName(newest.replace(/.*\//, ''))?.before === 'wipe';
   return { task, path: isPreWipeSnapshot ? '' : newest, ageIdentity: null };
 }

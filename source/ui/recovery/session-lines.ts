@@ -79,11 +79,12 @@ function sessionResultLines(
         ]),
     ...(notes.length === 0 ? [] : [{ key: actionKeyLabel('details', 'd'), does: 'show all messages' }]),
   ];
-  // After a stop, the last notes give the reasons. Otherwise, only the warnings are repeated.
+  // If the session was stopped, its last notes are shown as they say why. For other results, only warnings are
+  // repeated.
   const shown = notes.slice(answered).filter((note) => kind === 'stopped' || note.kind === 'warning');
   const clean = facts.map(([label, text]) => [label, sanitizeLine(text)] as const);
   const verdict = resultSummaryLines({ isComplete, headline, left: [], facts: clean, next: [] }, columns);
-  // The keys come after the text, which says whether they are needed.
+  // The key hints come last, because the text above tells the user whether they are needed.
   const keys = nextKeyLines(next, columns);
   return joinParagraphs([
     verdict,
@@ -97,7 +98,10 @@ function sessionResultLines(
 const shortenDoneNote = (note: RecoveryNote): RecoveryNote =>
   note.kind === 'done' ? { ...note, lines: note.lines.slice(0, 1) } : note;
 
-/** Shows the result or, until then, the notes since the last answer and the pending or running change. */
+/**
+ * Shows the result if there is one. Until then, shows the notes since the last answer and the pending or running
+ * change.
+ */
 export function recoverySessionLines(session: RecoverySession, columns: number): readonly Line[] {
   const { notes, answered, question, running, result } = session;
   if (result) return sessionResultLines(session, result, columns);

@@ -62,7 +62,7 @@ function buildSessionContent(screen: Screen, columns: number): PageContent {
       state: question && one.state === 'running' ? 'waiting' : one.state,
       usualMs: null,
     }));
-  // A small screen needs its rows for the warnings and the command.
+  // A small screen gets no progress bars, because it needs its rows for the warnings and the command.
   const hasBars = phases.length < Math.floor(screen.layout().page / 5);
   const activityLines =
     question || result ? [] : [...wrapHanging(` ${getSpinnerFrame(now)} `, words, columns, 'accent'), blankLine];

@@ -2,7 +2,7 @@ import type { FaultListItem, FaultPickerRow, FaultPickerState } from '../core/pa
 
 const noFaultRow: FaultPickerRow = { fault: null, seen: 'Nothing goes wrong.', isOfNode: false };
 
-/** These other faults also suit an upgrade. The value is true if the fault affects a single node. */
+/** These faults are offered besides the "upgrade-" faults. The value is true if the fault affects a single node. */
 const isPerNodeByExtraFault: Readonly<Record<string, boolean>> = {
   'etcd-lost': true,
   'rebuild-hangs': true,
@@ -55,7 +55,7 @@ export function cycleFaultTarget(
   return next === undefined ? view : { ...view, places: { ...view.places, [row.fault]: next } };
 }
 
-/** Toggles the selected fault. Its node stays the same even if the default changes. */
+/** Marks or unmarks the selected fault. A marked fault keeps its node even if the default node changes later. */
 export function toggleFaultMark(view: FaultPickerState, defaultTarget: string | null): FaultPickerState {
   const row = getSelectedFault(view);
   if (!row) return view;

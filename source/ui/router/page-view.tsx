@@ -50,7 +50,7 @@ export function Page({ name, screen, columns, rows }: PageProps): ReactElement {
   useNow(screen, pageDefinitionsByName[name].isTicking?.(screen) === true);
   useView((view) => view);
   const { top } = useView((view) => view.pageViews[name] ?? initialPageViewState);
-  // These pages are not in the registry, because scripts load it without a JSX compiler.
+  // These JSX pages are rendered here, not from the registry, because scripts load the registry without a JSX compiler.
   if (name === 'run' || name === 'report') return <RunPage screen={screen} columns={columns} rows={rows} />;
   return (
     <ListPage

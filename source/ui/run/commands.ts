@@ -26,7 +26,7 @@ export function updateRunPageView(screen: Screen, change: Partial<RunPageState>)
 
 const getRunState = (screen: Screen) => getRunProgress(screen.upgrade.run.getState())?.state ?? null;
 
-/** Starts the run. This only takes an etcd snapshot and pulls images; the nodes stay up. */
+/** Starts the run. At first, it only takes an etcd snapshot and pulls images; the nodes stay up. */
 export function startPlannedRun(screen: Screen): void {
   const problem = screen.upgrade.run.begin(getUpgradeView(screen).choices);
   if (problem === null) goToWizardPage(screen, 'run');
@@ -185,7 +185,7 @@ export function findDismissBlocker(screen: Screen): string | null {
   return screen.upgrade.run.getState().kind === 'ours' ? null : 'not a run of this talos-tui';
 }
 
-/** Returns the addresses of nodes that this program's runs left cordoned and that still are. */
+/** Returns the addresses of nodes that are still cordoned after one of this program's runs left them so. */
 function listStillCordonedNodes(screen: Screen): readonly string[] {
   const { byId } = screen.cluster().nodes;
   return screen.upgrade.survey.getState().ownCordons.filter((address) => {

@@ -123,9 +123,9 @@ interface EndedRunInput {
 export function endedRunLines({ screen, run, columns }: EndedRunInput): readonly Line[] {
   const { state, report, ended, alsoLeft, journal } = run;
   if (report !== null && getPageViewState(screen, 'report').isWhole) return markdownReportLines(report, columns);
-  // The report lists the undo hints with the remaining work, but they need no attention.
+  // The report lists the undo hints as remaining work. They need no action, so the summary shows them separately.
   const undoHints = describeDowngradeOption(state);
-  // The follow-ups for the manifests and the config folder have their own keys on this page.
+  // The follow-up tasks for the manifests and the config folder are not listed, as this page offers a key for each.
   const coveredByKeys = getKubeUpgrade(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
   const unlisted = [...undoHints, ...coveredByKeys];
   const summary = {

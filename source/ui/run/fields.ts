@@ -23,7 +23,7 @@ const choiceConfirmField = defineConfirmField('run', {
       : null;
   },
   confirmed: (screen, { kind }) => isConfirmedChoice(kind) && submitRunChoice(screen, kind),
-  // The node still needs its confirmation.
+  // After a cancelled choice, the node still needs its confirmation, so that field opens again.
   cancelled: openNodeConfirmIfReady,
 });
 

@@ -41,10 +41,10 @@ const typicalSecondsByStep: Readonly<Record<StepRow['name'], number>> = {
   verify: 60,
 };
 
-/** A real API server is down for about 50 s, and must then serve for 30 s. */
+/** When its image changes, a real API server is down for about 50 s, and must then keep serving for 30 s. */
 const typicalImageSwapMs = 90_000;
 
-/** Drops talosctl's own text, which is in its log. The typical durations are those of a node that reboots. */
+/** Converts a step to a progress phase, without talosctl's text (its log has that). Typical durations assume a reboot. */
 function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
   // Without a reboot, the verification is the only step to wait for.
   if (
@@ -80,7 +80,7 @@ function describeWaitTime({ state, milestones, turns }: RunProgress, now: number
     .flatMap((one) => getTurnDurationMs(one) ?? []);
   return [
     ...(isDown && milestones ? [describeLastSeen(milestones.answeredAt, now, isBackSoon && done.length === 0)] : []),
-    // The preceding text, or the progress bar of a new image, already shows the typical duration.
+    // The typical duration is left out if the "last seen" text or the progress bar of a new image already shows it.
     ...(done.length === 0 && ((isDown && milestones) || !isBackSoon || getStepDurationKind(state) === 'image')
       ? []
       : [
@@ -100,7 +100,7 @@ export function nodeProgressLines({ run, now, columns }: NodeLinesInput, space: 
   const phases = rows.map((row) => toProgressPhase(row, run));
   // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
-  // This is what the verdict is still waiting for. Nothing else on the page shows it.
+  // This is what the node's verification is still waiting for. Nothing else on the page shows it.
   const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.words ?? null;
   const away = describeWaitTime(run, now);
   const notes = [
@@ -129,7 +129,7 @@ const tonesByNodeState: Readonly<Record<RunNodeState['state'], Tone>> = {
 const maxNameWidth = 24;
 /** This is wide enough for "12 min". */
 const minTimeWidth = 6;
-/** On narrower screens, the address would appear and disappear as the status text changes length. */
+/** Below this width the address is hidden, because it would appear and disappear as the status text changes length. */
 const minWidthForAddress = 100;
 const nodeColumnGap = 3;
 /** The columns are the name, the address, the versions, the duration and the status. */
@@ -159,7 +159,7 @@ function formatVersionChange({ fromVersion, toVersion }: RunPlanNode, own: RunNo
   return isOld ? padEnd(fromVersion, displayWidth(both)) : both;
 }
 
-/** Cuts a comma-separated list that is too wide after its last whole item. */
+/** If a comma-separated list is too wide, cuts it after the last item that fits completely. */
 function clipAtListItem(text: string, width: number): string {
   const end = text.lastIndexOf(', ', width - ', …'.length);
   return displayWidth(text) <= width || end < 0 ? text : `${text.slice(0, end)}, …`;

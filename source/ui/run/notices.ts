@@ -50,8 +50,8 @@ export function describeRunForHeader(view: RunView): string | null {
 }
 
 /**
- * Returns a notice while this program's run reboots the only control plane, so read errors are expected. Otherwise
- * returns null.
+ * Returns a notice while this program's run is rebooting the only control plane, when read errors are expected. At
+ * other times, returns null.
  */
 export function getSoleControlPlaneNotice(view: RunView, { nodes }: ClusterState): string | null {
   if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
@@ -76,7 +76,7 @@ interface UnfinishedNoticeOptions {
 /** While the cluster id is unknown, the journal is read at most this often. */
 const journalRereadIntervalMs = 5000;
 
-/** The returned function gives a notice about an unfinished run until the user has seen the run, or null. */
+/** Creates a function that returns a notice about an unfinished run, or null if there is none or the user has seen it. */
 export function createUnfinishedNotice({
   run,
   clusterId,
@@ -105,7 +105,7 @@ function describeUnfinishedNodes(state: RunState): readonly string[] {
   const { plan, nodes } = state;
   const open = plan.nodes.flatMap((node, index) => {
     const own = nodes[index];
-    // A node in progress is left out because another line already says what continues.
+    // A node in progress is left out, because another line already says what keeps running on it.
     const isInProgress = own?.state === 'working' && state.phase !== 'ended';
     return own && own.state !== 'done' && !isInProgress ? [{ name: node.name, own, index }] : [];
   });

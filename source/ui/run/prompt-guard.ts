@@ -40,7 +40,7 @@ function isFieldStillRelevant({ kind, ticket }: PageField, view: RunView, questi
   return isConfirmedChoice(kind) ? listAvailableChoices(view.run.state).includes(kind) : ticket === question;
 }
 
-/** Returns true if the wizard is open and the user is neither typing nor reading a sheet there. */
+/** Returns true if the wizard is open, with no text field open and no details sheet on top of its page. */
 function isWizardIdle({ pages, pageViews }: ViewState): boolean {
   const open = pages.filter(isWizardPage);
   return open.length === 1 && open.every((page) => !pageViews[page]?.field);
@@ -104,7 +104,7 @@ export function createPromptGuard({ view, run, actions, later, onFound, openFiel
   let isSettling = false;
   return {
     sync: () => {
-      // The guard's own changes to the view also trigger this function.
+      // The guard's own changes to the view call this function again. Such nested calls are ignored.
       if (isSettling) return;
       isSettling = true;
       try {

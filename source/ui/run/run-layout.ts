@@ -153,7 +153,7 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
   if (!prompt || screen.upgrade.run.getState().kind !== 'ours' || screen.cluster().readOnly) return null;
   if (run.trouble !== null) return null;
   if (question === null || isHeld) return toLine(' … preparing the question', 'dim');
-  // The open field confirms a choice, which has its own text.
+  // No node prompt is shown while the open field confirms a choice such as "skip", which has its own text.
   if (field && isConfirmedChoice(field.kind)) return null;
   const choices = listAvailableChoices(run.state);
   const other = (['skip', 'revert'] as const).find((one) => choices.includes(one));
@@ -164,12 +164,12 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
 /** A log needs a title and two lines. */
 const minLogRows = 3;
 
-/** These rows are reserved for the text, an open log and the nodes, so that the progress bars rarely change layout. */
+/** This many rows are reserved for the text, an open log and the nodes, so that the progress bars rarely change layout. */
 const [usualBody, usualLog, minNodes] = [4, 8, 3];
 
 const logHeightShare = 1 / 3;
 
-/** On a very small page, the nodes get at most this share. */
+/** On a very small page, the node list gets at most this share of the height. */
 const maxNodesHeightShare = 0.5;
 
 /** talosctl has output only during a step, whereas the kernel log is always available. */
@@ -187,7 +187,7 @@ function nodeLinesWithProgress(screen: Screen, input: NodeLinesInput, rows: numb
   const { at } = input.run.state;
   const work = nodeProgressLines(input, rows - 1 - Math.min(all.length, minNodes) - below);
   const share = Math.max(Math.floor(rows * maxNodesHeightShare) - 1 - work.length, work.length > 0 ? minNodes : 1);
-  // The text takes priority over the waiting nodes, which get whatever space it leaves.
+  // The body text takes priority over the rows of waiting nodes, which get only the space that is left.
   const maxNodeRows = Math.max(Math.min(share, minNodes), rows - 1 - work.length - below);
   const nodes = sliceAroundCurrentNode(all, at, maxNodeRows);
   return nodes.toSpliced(nodes.indexOf(all[at] ?? []) + 1, 0, ...work);

@@ -16,7 +16,7 @@ import { usePageSources } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
 import { type Line, span } from '../text/lines.ts';
 
-/** Help, quit or back, the other panes, the list of all actions and the upgrade get space first, in this order. */
+/** The footer gives space to these keys first, in this order: help, quit or back, next pane, palette, upgrade. */
 const priorityKeyGroups = [['help'], ['quit', 'back', 'q'], ['tab'], ['palette'], ['upgrade']];
 const itemGapText = '   ';
 
@@ -161,7 +161,7 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   const note = useView((view) => view.note);
   // Available keys and field notes depend on the whole view.
   useView((view) => view);
-  // The doctor is offered while something is wrong.
+  // Re-renders when the cluster's health changes, because the footer offers the doctor while something is wrong.
   useCluster((state) => selectClusterVerdict(state).health);
   useSurvey(screen);
   useRun(screen.upgrade.run);

@@ -40,7 +40,7 @@ function getPartTone({ kind }: FittedHeaderPart, { health, isAsking }: HeaderCon
   return kind === 'endpoint' || kind === 'context' || kind === 'jump host' ? 'dim' : 'plain';
 }
 
-/** This covers the spinner before "asking the nodes" and the blank after it. */
+/** This is the width of the spinner before "asking the nodes", including the space after the spinner. */
 const spinnerWidth = 2;
 
 export interface HeaderProps {

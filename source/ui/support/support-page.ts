@@ -77,7 +77,7 @@ function listSettingRows(screen: Screen): readonly ChoiceRow<SupportBundleReques
   ];
 }
 
-/** The key is the name of a setting or the address of a node. */
+/** Returns the key of the selected row, which is the name of a setting or the address of a node. */
 function getSelectedRowKey(screen: Screen): string {
   const { cursor } = getPageViewState(screen, 'support');
   const keys = [...listSettingRows(screen).map(({ key }) => key), ...getSupportSettings(screen).addresses];

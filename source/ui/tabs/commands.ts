@@ -31,7 +31,7 @@ export function openNodeScreen(screen: Screen, address: string, tab?: TabName): 
   const isOther = node.address !== address;
   const others = Object.entries(pageViews).filter(([name]) => !tabPages.some((page) => page === name));
   if (isOther) screen.view.setState({ pageViews: Object.fromEntries(others) });
-  // The node is selected in the table too, for when the user returns.
+  // The node is also selected in the table, so that the cursor is on it when the user returns there.
   screen.view.setState({ selected: address });
   updateNodeScreen(screen, { address, tab: tab ?? node.tab });
   showTab(screen, tab ?? node.tab);

@@ -78,7 +78,7 @@ export function snapshotProgressLines(screen: Screen, columns: number): readonly
   ];
 }
 
-/** An older snapshot gets a warning, because the backup job may have been failing. */
+/** If the latest snapshot is older than this, it gets a warning, because the backup job may have been failing. */
 const maxSnapshotAgeMs = 7 * 24 * 60 * 60_000;
 
 export function latestSnapshotLines(screen: Screen, columns: number): readonly Line[] {

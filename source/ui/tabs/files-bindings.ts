@@ -31,7 +31,7 @@ export function updateFilesChoices(screen: Screen, change: Partial<FilesTabChoic
   updateTabChoices(screen, 'files', { asked: null, ...change });
 }
 
-/** Returns a parent directory whose usage reading already covers this path, or null. */
+/** Returns a parent directory whose disk usage has been read and already includes this path, or null. */
 function findMeasuredParent(screen: Screen, path: string): string | null {
   const { path: shown, measured } = getFilesChoices(screen);
   const last = measured ?? shown;
@@ -101,7 +101,7 @@ function openEntry(screen: Screen, { entry, path }: SelectedEntry): void {
     return;
   }
   const { asked } = getFilesChoices(screen);
-  // The name of a link's target may reveal more than the path.
+  // The entry's name is checked too: a link's name and its target's path may differ, and either may suggest a secret.
   const isSecret = mayHoldSecrets(path) || mayHoldSecrets(entry.name);
   const isConfirmed = !isSecret || asked === path;
   updateFilesChoices(screen, { asked: isConfirmed ? null : path });

@@ -80,7 +80,7 @@ function buildSectionLines(
   };
 }
 
-/** This limit leaves most of the line for the text. */
+/** Labels get at most this width, which leaves most of the line for the text. */
 const maxLabelWidth = 24;
 
 /** Arranges names in columns that are read downwards, using as few lines as possible. */

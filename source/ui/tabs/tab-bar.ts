@@ -23,7 +23,7 @@ function takeTabsThatFit(tabs: readonly TabName[], maxWidth: number): readonly T
   });
 }
 
-/** The bar does not scroll as long as it shows the open tab and the next one. */
+/** The bar scrolls only if the open tab or the one after it would not be visible. */
 function pickVisibleTabs(open: TabName, maxWidth: number): readonly TabName[] {
   const at = tabNames.indexOf(open);
   const upTo = (last: number) => takeTabsThatFit(tabNames.slice(0, last + 1).toReversed(), maxWidth).toReversed();

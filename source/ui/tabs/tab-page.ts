@@ -65,7 +65,7 @@ function emptySectionLine(
   return toLine(isFiltered ? 'no rows match the filter' : none, 'dim');
 }
 
-/** Returns the error of the first part that failed. The rows come from the first part, and the others only add to them. */
+/** Returns the error of the section's first failed reading. The first reading gives the rows; the others add to them. */
 function findSectionFailure({ from = [] }: SheetSection, readings: ReadingsByKey, isFiltered: boolean): Failure | null {
   const [main = ''] = from;
   if (isFiltered && getLastValue(readings[main]?.loaded ?? loadingState) !== null) return null;
@@ -76,7 +76,7 @@ function findSectionFailure({ from = [] }: SheetSection, readings: ReadingsByKey
   return null;
 }
 
-/** Gives the full reason for missing rows and the remedy, because the line that replaces them may be cut off. */
+/** Gives the full reason why rows are missing, and the remedy. The one-line notice in place of the rows may be cut off. */
 function failureDetails(
   section: SheetSection,
   readings: ReadingsByKey,
@@ -136,7 +136,7 @@ function buildTabRows(screen: Screen, tab: TabName, { sections }: Sheet, columns
   }
   const isOne = sections.length === 1;
   const hasGaps = screen.layout().page >= minRowsForGaps;
-  // An empty section that reads nothing itself could only repeat the summary.
+  // An empty section with no readings of its own is hidden, because it could only repeat the summary.
   const shown = sections.filter(({ rows, from }) => isOne || rows.length > 0 || from?.length !== 0);
   return shown.flatMap((section, index): readonly TabPageRow[] => {
     const { titles, rows } = getSectionLines(section, getSheetTableWidth(columns), sections);

@@ -83,7 +83,7 @@ export function describeStreamStatus(screen: Screen, tab: TabName): string | nul
   return getLoadError(loaded) === null || isNotAllowed(loaded) ? 'live' : 'interrupted';
 }
 
-/** This character keeps heading keys apart, because no row key starts with it. */
+/** Heading keys start with this character, so that they cannot collide with row keys, which never do. */
 export const headingKeyPrefix = '\u0000';
 
 export function getSelectedSheetRow(screen: Screen, tab: TabName): SheetRow | null {

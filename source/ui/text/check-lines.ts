@@ -3,7 +3,7 @@ import type { CheckStatus } from '../../domain/preflight/plan.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type Line, span, statusGlyphs, toLine, wrapHanging } from './lines.ts';
 
-/** What the checks of the wizard, of the other plans and of a run have in common. */
+/** These fields are common to the checks of the wizard, of the other plans and of a run. */
 interface ShownCheck {
   readonly id: string;
   readonly title: string;
@@ -13,7 +13,7 @@ interface ShownCheck {
 }
 
 const statusWidth = 7;
-/** Narrower screens need the space for the summary, and the glyph already shows the status. */
+/** Below this width, the status word is dropped to make room for the summary. The glyph still shows the status. */
 const minColumnsForStatus = 100;
 const cellSeparator = '  ';
 const maxTitleWidth = 32;
@@ -22,7 +22,7 @@ const statusSortOrder: readonly CheckStatus[] = ['blocked', 'warning', 'reading'
 /** A deferred check passed only because the run will do the work, such as pulling an image. */
 const isDeferred = (check: ShownCheck): boolean => check.status === 'passed' && 'notes' in check;
 
-/** The image pull always has its own row, because its details show the progress. */
+/** Passed and skipped checks share one row. The image pull keeps its own row, because its details show the progress. */
 export const isFolded = (check: ShownCheck): boolean =>
   (check.status === 'passed' || check.status === 'skipped') && !isDeferred(check) && check.id !== 'image-pulled';
 
@@ -38,7 +38,7 @@ export function formatCheckRows(checks: readonly ShownCheck[], columns: number):
   return checks.map((check) => {
     const { title, summary, awaits } = check;
     const [status, word] = isDeferred(check) ? (['skipped', 'later'] as const) : [check.status, check.status];
-    // The word before the title already says "reading", and the title may say what.
+    // The status word already says "reading", so the text only names what is awaited, unless the title already does.
     const text = hasWord && awaits ? (awaits === title ? '' : awaits) : summary;
     return [
       span(`${statusGlyphs[status]} ${hasWord ? fitToWidth(word, statusWidth) + cellSeparator : ''}`, status),
@@ -47,7 +47,7 @@ export function formatCheckRows(checks: readonly ShownCheck[], columns: number):
   });
 }
 
-/** E.g. "19 checks passed, 2 skipped". */
+/** Returns e.g. "19 checks passed, 2 skipped". */
 export function foldedRowText(folded: readonly ShownCheck[]): string {
   const skipped = folded.filter(({ status }) => status === 'skipped').length;
   return `${pluralize(folded.length - skipped, 'check')} passed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
@@ -56,7 +56,7 @@ export function foldedRowText(folded: readonly ShownCheck[]): string {
 export const formatFoldedRow = (folded: readonly ShownCheck[]): Line =>
   toLine(`${statusGlyphs.passed} ${foldedRowText(folded)}`, 'passed');
 
-/** Each check as a wrapped sentence. Folded ones are dim. */
+/** Shows each check as a wrapped sentence. Checks that belong to the shared "passed" row are dimmed. */
 export const formatChecks = (checks: readonly ShownCheck[], columns: number): readonly Line[] =>
   checks.flatMap((check) => {
     const { status, title, summary } = check;

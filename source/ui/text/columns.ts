@@ -55,7 +55,7 @@ function pickColumnsThatFit(
 }
 
 /**
- * Distributes the width of a table. The growing column gets the rest, or else the last column is cut.
+ * Distributes a table's width. The growing column, or the last column if none grows, gets the width that is left.
  * @param rows - including the headings, if there are any
  */
 export function layoutColumns(

@@ -38,8 +38,8 @@ export interface PlannedStepText {
 }
 
 /**
- * Returns the connection flags that all commands share. In an ssh command they are part of a quoted script and must
- * stay.
+ * Returns the connection flags that all commands share. Returns none if there is an ssh command, because its flags are
+ * part of a quoted script and must stay in place.
  */
 function findSharedFlags(commands: readonly string[]): readonly string[] {
   if (commands.length < 2 || commands.some((command) => command.startsWith('ssh '))) return [];

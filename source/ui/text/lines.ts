@@ -37,8 +37,8 @@ export function toLine(text: string, tone: Tone = 'plain'): Line {
 }
 
 /**
- * Breaks a word that is too wide after the last /, : or @ that fits, because half a tag would look like another
- * version.
+ * If a word is too wide, breaks it after the last /, : or @ that fits. A break within the tag would make it look like
+ * another version.
  */
 function breakImageReference(word: string, columns: number): string {
   if (displayWidth(word) <= columns) return word;

@@ -20,7 +20,7 @@ export function nextKeyLines(next: ResultSummary['next'], columns: number): read
   );
 }
 
-/** Shows the most urgent first: the result, what is left, the next steps with their keys, and a few facts. */
+/** Shows, in order of urgency, the result, what still needs attention, the next steps with their keys, and a few facts. */
 export function resultSummaryLines(
   { isComplete, headline, left, facts, next }: ResultSummary,
   columns: number,

@@ -16,7 +16,7 @@ const toneBySeverity = { bad: 'blocked', warning: 'warning', calm: 'passed' } as
 const rankBySeverity = { bad: 0, warning: 1, calm: 2 } as const;
 const maxSubjectWidth = 16;
 
-/** In a narrower pane, events that are more than a day old show only their day. */
+/** In a pane narrower than this, events that are more than a day old show only their day. */
 const minWidthForMinutes = 60;
 
 /** Shows "2 nodes" if both names do not fit, because truncating would leave only the first. */
@@ -63,7 +63,7 @@ function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: 
   return [];
 }
 
-/** Shows the events since the user's last visit on the first screen, then earlier ones if they fit. */
+/** For the main screen, lists the events since the user's last visit, then earlier ones if they fit. */
 export function timelinePaneLines(
   { entries, lastLookedAt, isReading, missing }: Timeline,
   now: number,

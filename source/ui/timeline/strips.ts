@@ -26,7 +26,7 @@ export function getStripDurationMs(entries: readonly TimelineEntry[], now: numbe
   return stripDurationsMs.find((durationMs) => durationMs >= age) ?? Math.max(...stripDurationsMs);
 }
 
-/** Returns a node's mark for each column up to `now`. The time before the first entry is unwatched. */
+/** Returns a node's mark for each column up to `now`. The time before the first entry is marked as not watched. */
 export function getStripMarks(
   entries: readonly TimelineEntry[],
   address: string,
@@ -48,7 +48,7 @@ export function getStripMarks(
   return strip;
 }
 
-/** A shorter page shows no strips, because the list needs its lines. */
+/** A page with fewer rows than this shows no strips, because the list needs the space. */
 const minPageRows = 30;
 const maxStripNodes = 6;
 const maxNameWidth = 20;

@@ -27,7 +27,7 @@ function describeDowntime(plan: UpgradePlan, step: PlannedStep): readonly string
     .map(({ name, meanwhile }) => `while ${name} is down: ${meanwhile.join('; ')}`);
 }
 
-/** Such a plan contains a talos-tui command, which asks before it changes anything. */
+/** A plan that upgrades Kubernetes first contains a talos-tui command, which asks before it changes anything. */
 const isKubernetesFirst = ({ steps }: UpgradePlan): boolean =>
   steps.some(({ commands }) => commands.some(({ program }) => program === talosTuiProgramName));
 

@@ -37,7 +37,7 @@ export async function updateReleases(screen: Screen): Promise<void> {
   reportReleaseUpdate(screen, await releaseList.update());
 }
 
-/** The checks use the live view, whose facts without events (etcd) may be half a minute old. */
+/** Refreshes the cluster data for the checks: facts that no event updates, such as etcd's, may be half a minute old. */
 export function openWizardAndRefresh(screen: Screen): void {
   openWizard(screen);
   screen.refresh();
@@ -99,7 +99,7 @@ export function findNextFindingBlocker(screen: Screen): string | null {
   return findNextProblemCheck(screen) ? null : 'no other blockers or warnings';
 }
 
-/** An extension change is retained unless the target is an image. A different target clears the overrides. */
+/** Keeps a planned extension change, unless the new target is an image. Changing the target clears the overrides. */
 export function chooseTarget(screen: Screen, chosen: UpgradeTarget): void {
   discardKubernetesPlan(screen);
   const { choices } = getUpgradeView(screen);
@@ -110,7 +110,7 @@ export function chooseTarget(screen: Screen, chosen: UpgradeTarget): void {
   updatePageView(screen, 'target', { cursor: null });
 }
 
-/** Until there are suggestions, the only row is "another version", which users rarely want. */
+/** Choosing is blocked until the suggestions load, as the only row until then, "another version", is rarely wanted. */
 export function findTargetChoiceBlocker(screen: Screen): string | null {
   return isReadingVersions(screen) ? 'still loading the versions' : null;
 }

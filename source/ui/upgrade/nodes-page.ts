@@ -47,7 +47,7 @@ function imageLines(choice: ImageChoice, columns: number): readonly Line[] {
   ];
 }
 
-/** Shows only the refusals that no check reports, so that no reason appears twice. */
+/** Shows why the node's image was refused, leaving out the reasons that a check already reports. */
 function refusalLines({ image }: NodePlan, reportedReasons: readonly string[], columns: number): readonly Line[] {
   const unreported = (image?.refusals ?? []).filter(
     ({ reason }) => !reportedReasons.some((one) => one.includes(reason)),

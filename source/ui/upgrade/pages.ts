@@ -13,7 +13,7 @@ import { nodesPageContent } from './nodes-page.ts';
 import { preflightContent, pullPromptContent } from './preflight-page.ts';
 import { targetPageContent, wizardStepsLine } from './target-page.ts';
 
-/** Shows all checks of the preflight before the current node, with their findings. */
+/** Shows all checks, with their findings, from the preflight that ran before the current node's turn. */
 function runChecksContent(screen: Screen, columns: number): PageContent {
   const run = getRunProgress(screen.upgrade.run.getState());
   const details = (run?.checks ?? []).flatMap(({ status, title, summary, findings }): readonly Line[] => [
@@ -34,7 +34,7 @@ const contentByPage = {
   run: runChecksContent,
 } as const;
 
-/** Shows only the details pane of the wizard page that the sheet covers. */
+/** The sheet covers a wizard page and shows only that page's details pane. */
 function detailsSheetContent(screen: Screen, columns: number): PageContent {
   return { ...contentByPage[getUpgradeView(screen).page](screen, columns), head: [], rows: [], keys: [] };
 }

@@ -86,7 +86,7 @@ function pullProgressLines(screen: Screen, columns: number): readonly Line[] {
   });
 }
 
-/** Reads and pulls use the current endpoint and the default talosctl, whereas a run uses the planned ones. */
+/** Switches a command to the current endpoint and the default talosctl, which reads and pulls use, unlike a run. */
 function withCurrentConnection(screen: Screen, planned: PlannedCommand): PlannedCommand {
   const [program] = screen.upgrade.survey.getState().cluster.programs;
   const { endpoint } = screen.cluster();
@@ -130,7 +130,7 @@ type AnyCheck = Check | PowerCheck;
 /** All passed and skipped checks are folded into one row with this key. */
 const foldedRowKey = 'passed';
 
-/** The selection defaults to the first blocker, then the first warning. The folded row selects no check. */
+/** The selection defaults to the first blocker, then the first warning. On the row of passed checks, none is selected. */
 function findSelectedCheck<One extends AnyCheck>(screen: Screen, checks: readonly One[]): One | undefined {
   const check = getPageViewState(screen, 'preflight').cursor;
   const first = (expected: Check['status']) => checks.find(({ status }) => status === expected);
@@ -160,7 +160,7 @@ export function findNextProblemCheck(screen: Screen): AnyCheck | undefined {
 
 interface OverridableNode {
   readonly address: string;
-  /** The user types this to override. It is the node's address if two nodes share a name. */
+  /** The user types this to override the blocker. It is the node's address if two nodes share a name. */
   readonly name: string;
   /** Typing the name overrides this blocker next. */
   readonly finding: Finding;

@@ -3,12 +3,12 @@ import type { ViewState } from '../core/view-state.ts';
 import { getPowerPageData } from '../power/plan.ts';
 import { getWizardPlan } from './kubernetes/planned-upgrade.ts';
 
-/** A refresh starts a dozen talosctl, so the pause doubles while the plan stays blocked. In ms. */
+/** A refresh starts a dozen talosctl processes, so the delay (in ms) doubles each time the plan is still blocked. */
 const pauseMs = { first: 15_000, max: 120_000 };
 
 const planPages: readonly string[] = ['plan', 'preflight', 'commands', 'power'];
 
-/** A refresh must not disturb a run on top of the plan, nor an override that is being typed. */
+/** Returns the top page if it is a plan with no open field, so that a refresh disturbs neither a run nor any typing. */
 function findPlanPage({ pages, pageViews }: ViewState): string | undefined {
   const page = pages.at(-1);
   return page !== undefined && planPages.includes(page) && !pageViews[page]?.field ? page : undefined;
@@ -24,7 +24,7 @@ export function recheckBlockers(screen: Screen): void {
       const plan = isPower ? getPowerPageData(screen)?.plan : getWizardPlan(screen);
       const isBlocked = plan?.checks.some(({ status }) => status === 'blocked') ?? false;
       wait(isBlocked ? Math.min(pauseMs.max, 2 * ms) : pauseMs.first);
-      // The live view refreshes its own values.
+      // Only the plan's data is read again, because the live view refreshes its own values.
       if (isBlocked) screen.upgrade.refresh();
     });
   }

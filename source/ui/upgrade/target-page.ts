@@ -39,7 +39,7 @@ function listTalosVersions(screen: Screen): readonly (string | null)[] {
   return nodes.map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
 }
 
-/** Returns true while no node has reported its version and at least one still may. */
+/** Returns true while no node has reported its version yet, but at least one may still respond. */
 export function isReadingVersions(screen: Screen): boolean {
   const nodes = selectNodes(screen.cluster().nodes);
   const isKnown = listTalosVersions(screen).some((version) => version !== null);
@@ -82,7 +82,7 @@ function getRowKey({ target, kubernetes }: TargetRow): string {
 /** This placeholder matches the first Kubernetes row, whose real key is unknown while the versions load. */
 export const firstKubernetesRowKey = 'Kubernetes';
 
-/** Until the user moves it, the cursor is on the chosen target, or else on the first Talos row. */
+/** Until the user moves the cursor, it is on the chosen target, or on the first Talos row if none is chosen. */
 export function getTargetCursorIndex(screen: Screen): number {
   const { target } = screen.view.getState().upgrade.choices;
   const rows = listTargetRows(screen);
@@ -149,7 +149,7 @@ function targetRowCells({ target, suggestion, kubernetes }: TargetRow, screen: S
 
 const cellSeparator = '   ';
 const maxCellWidth = 60;
-/** Any further cells are left out if they do not fit. */
+/** This many cells of a row are always shown. The others are left out if they do not fit. */
 const minCellsPerRow = 3;
 /** The prefix holds the cursor and the mark of the chosen target. */
 const rowPrefixWidth = 5;

@@ -32,7 +32,7 @@ interface ViewPageExtras extends Pick<PageDefinition, 'field'> {
   progress?(screen: Screen, columns: number): readonly Line[];
   /** Shows what the view's keys would do, below the row's details. */
   outlook?(screen: Screen, columns: number): readonly Line[];
-  /** At the end: at most `rows` lines, which the rest of the page has left empty. */
+  /** Returns at most `rows` lines for the end of the page, to fill the space that the other content leaves empty. */
   filler?(screen: Screen, columns: number, rows: number): readonly Line[];
 }
 
@@ -92,13 +92,13 @@ function emptyPageDetails(screen: Screen, name: ViewName): readonly DetailLine[]
 const withoutRepeatedLabels = (details: readonly DetailLine[]): readonly DetailLine[] =>
   details.map((one, at) => (one.label && one.label === details[at - 1]?.label ? { ...one, label: '' } : one));
 
-/** Pressing `d` shows the details in full. */
+/** Each detail shows at most this many lines, until the user presses `d` to see it in full. */
 const maxLinesPerDetail = 3;
 
 function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras, columns: number): PageContent {
   const view = getViewDefinition(name);
   const question = extras.instead?.(screen) ?? null;
-  // A question shows only the first remark, because the others may name keys that would type into the field.
+  // During a question, only the first remark is shown. The others may name keys, which would only type into the field.
   const remarks = view.remarks(getViewInput(screen, name)).slice(0, question ? 1 : undefined);
   const head = [
     ...titleLines(screen, name, columns),
@@ -142,7 +142,7 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
 function withFiller(screen: Screen, content: PageContent, { filler }: ViewPageExtras, columns: number): PageContent {
   if (!filler) return content;
   const spare = layoutListPage({ ...content, cursor: 0 }, screen.layout().page);
-  // A longer text would take its lines from the list.
+  // The filler gets only the spare lines, because any more would be taken from the list.
   const rest = spare.rows < content.rows.length ? 0 : spare.details - content.details.length;
   return { ...content, details: [...content.details, ...filler(screen, columns, rest)] };
 }

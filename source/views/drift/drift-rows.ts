@@ -163,7 +163,7 @@ function listComparisonFindings(comparison: NodeComparison | undefined): readonl
   ];
 }
 
-/** A missing part may already be reported on another line, as a program to allow, an error or a note. */
+/** The reason for a partial comparison may already have its own line: a program to allow, an error or a note. */
 const isAlreadyReported = (
   { asks, mistakes, notes = [] }: Extract<FolderView, { readonly kind: 'read' }>,
   finding: DriftFinding,

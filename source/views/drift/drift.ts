@@ -46,7 +46,7 @@ const textDetail = (text: string, tone: SheetTone = 'plain'): DetailLine => ({
 /** Invisible characters are escaped, because they could hide part of the command. */
 const invisibleCharPattern = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 
-/** Returns the command that renders the folder, fully visible, or null if none is waiting to be allowed. */
+/** Returns the folder's generator command with invisible characters escaped, or null if no command awaits permission. */
 export function formatUntrustedCommand(folder: FolderView): string | null {
   const command = getUntrustedCommand(folder);
   if (command === null) return null;
@@ -124,7 +124,7 @@ function emptyPageDetails({ own, nodes: addresses, cluster }: DriftInput): reado
   return [textDetail(`✔ ${subject} in sync with the folder.`, 'good')];
 }
 
-/** Reports how many files a cluster on Talos 1.14 still has to convert. */
+/** Reports how many of the folder's files still need converting to the Talos 1.14 form. */
 function oldFormNoticeText({ oldForm }: DriftState): string | null {
   if (!oldForm || oldForm.files + oldForm.byHand === 0) return null;
   const { files, byHand } = oldForm;

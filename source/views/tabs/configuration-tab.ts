@@ -16,7 +16,7 @@ import { yamlRows } from './yaml-rows.ts';
 /** Line numbers start at 1. */
 type DifferencesByLine = ReadonlyMap<number, readonly ConfigDifference[]>;
 
-/** The text is parsed only once, however often it is marked. */
+/** The text is parsed only once, however many differences are looked up in it. */
 const getLineFinder = memoize((lines: readonly string[]) => createLineFinder(lines.join('\n')));
 
 /** A list entry is matched by its value, or else by the field that identifies it. */
@@ -72,7 +72,7 @@ function differenceDetails(
   ]);
 }
 
-/** Describes for the title how the configuration compares with the folder. The text may be empty. */
+/** Returns a title suffix that says how the configuration compares with the folder. It may be empty. */
 function comparisonSuffixText(comparison: NodeComparison | undefined): string {
   if (comparison?.kind !== 'compared') return '';
   const { pending, isThisCluster, differences } = comparison.drift;

@@ -103,7 +103,7 @@ function containerRow(
     ],
     words: name,
     depth: isInPod ? 1 : 0,
-    // An exited container is normal if another one has replaced it.
+    // A stopped container in a pod is only dimmed, because that is normal once another container has replaced it.
     ...(isHealthy ? isPod && { tone: 'bold' } : { tone: isInPod ? 'dim' : 'warning' }),
     details: () => [
       { label: isPod ? 'pod' : 'container', text: name },

@@ -25,7 +25,7 @@ const listNodeChecks = ({ node, cluster, now, read }: TabInput): readonly Doctor
   ...runBasicNodeChecks({
     node,
     now,
-    // The cast is safe, because each part holds the value of the same name.
+    // The cast is safe, because each part holds the value that the checks expect under the same name.
     getDetail: (part) => read(part).loaded as never,
     member: selectMembers(cluster).find(({ address }) => address === node.address),
     etcd: selectEtcd(cluster),
@@ -46,7 +46,7 @@ function listAllChecks(input: TabInput): readonly DoctorCheck[] {
 const fullCommandText = (command = ''): string =>
   command === '' || command.startsWith('kubectl') ? command : `talosctl ${command}`;
 
-/** A condition is hidden if the finding that it maps to, which describes it better, is also present. */
+/** Maps a condition to the finding that describes it better. The condition is hidden if that finding is present. */
 const supersedingKeyByKey: Readonly<Record<string, string>> = {
   'condition:time': 'clock:sync',
   'condition:nodeReady': 'kubernetes',

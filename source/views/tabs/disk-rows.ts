@@ -69,7 +69,7 @@ function diskTypeText({ transport, rotational, isCdrom, isSystem, readOnly, made
 const optionalDetail = (label: string, text: string | null): readonly DetailLine[] =>
   text === null ? [] : [{ label, text }];
 
-/** Less unpartitioned space is not reported, because aligning partitions leaves small gaps. */
+/** Unpartitioned space below this size is not reported, because aligning partitions leaves small gaps. */
 const minUnpartitionedBytes = 1e9;
 
 /** Returns e.g. "healthy, 38 °C, 12 % worn, on for 410 d". */
@@ -145,7 +145,7 @@ function findFullestFileSystem(volumes: readonly DiskVolume[]): FileSystem | nul
   return mounted.toSorted((a, b) => (b.usedPercent ?? 0) - (a.usedPercent ?? 0))[0] ?? null;
 }
 
-/** Lists each disk with its volumes below it. `noVolumesReason` is shown if they were not reported. */
+/** Lists each disk with its volumes below it. `noVolumesReason` is shown if the volumes were not reported. */
 export function diskRows(disks: readonly DiskView[], noVolumesReason: string): readonly SheetRow[] {
   return disks.flatMap((disk) => {
     const { path, id, bytes, model, volumes } = disk;

@@ -115,7 +115,7 @@ function selectDiskParts(node: NodeRecord | null): readonly PartRequest[] {
 
 /** Returns e.g. "1 disk, 1 TB · /var 50 % used, 500 GB of 998 GB free". */
 function summaryText({ disks, fileSystems }: StorageData): string {
-  // Skip composed devices, which have no space of their own, and drives without a medium.
+  // Skip devices made of other devices, which have no space of their own, and drives without a medium.
   const physical = disks?.filter(({ madeOf, bytes }) => madeOf.length === 0 && bytes !== 0) ?? [];
   const total = physical.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
   const own = disks === null ? [] : [`${pluralize(physical.length, 'disk')}, ${diskSizeText(total)}`];
@@ -124,7 +124,7 @@ function summaryText({ disks, fileSystems }: StorageData): string {
   return [...own, ...spaceText].join(' · ') || 'disks';
 }
 
-/** Further problems appear only at the top of their tables. */
+/** At most this many problems of each kind get a note. The rest appear only at the top of their tables. */
 const maxNotesPerKind = 3;
 
 function fullnessNotes(fileSystem: FileSystem): readonly DetailLine[] {

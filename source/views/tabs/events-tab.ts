@@ -38,7 +38,7 @@ export const eventsTab: TabDefinition = {
     const { loaded } = read('events');
     const reported = getLastValue(loaded);
     const events = reported?.events ?? [];
-    // Without permission there is no retry, and the empty table already says why.
+    // A permission error is not a broken stream: it is not retried, and the empty table already explains it.
     const isBroken = getLoadError(loaded) !== null && !isNotAllowed(loaded);
     return {
       summary: `${reported === null ? '' : `${events.length} `}events, newest first`,

@@ -85,7 +85,7 @@ export function fileEntryDetails(
   ];
 }
 
-/** Takes a directory's usage from its own reading or a parent's. Returns null until that has been read. */
+/** Returns a directory's disk usage, from a reading of it or of a parent. Returns null until that reading arrives. */
 export function getLoadedUsage({ choices, read }: TabInput, path = choices.files.path): FolderUsage | null {
   const measured = choices.files.measured ?? choices.files.path;
   const usage = getLastValue(read('usage', [measured]).loaded);

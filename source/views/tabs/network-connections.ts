@@ -190,8 +190,8 @@ type NetworkChoices = TabChoices['network'];
 const getNetstatArgs = ({ hasPrograms }: NetworkChoices): readonly string[] => (hasPrograms ? ['--programs'] : []);
 
 /**
- * Reads connections with and without programs, because talosctl may crash if a node does not name a process
- * (cmd/talosctl/cmd/talos/netstat.go).
+ * If programs are wanted, connections are also read without them, because `netstat --programs` may crash if a node does
+ * not name a process (cmd/talosctl/cmd/talos/netstat.go).
  */
 export const listConnectionParts = (choice: NetworkChoices): readonly PartRequest[] => [
   partRequest('connections'),
@@ -204,7 +204,7 @@ export function getConnections({ read, choices }: TabInput): readonly Connection
   return items ?? getLastValue(read('connections').loaded) ?? [];
 }
 
-/** This column comes last, because it is dropped unless programs were requested. */
+/** This column comes last, so that it can be sliced off when programs were not requested. */
 const programColumn: SheetColumn = { title: 'PROGRAM', max: 24, dropOrder: 4 };
 
 const columnsByGrouping: Readonly<Record<NetworkChoices['connections'], readonly SheetColumn[]>> = {

@@ -259,7 +259,7 @@ function resolversSection({ read }: TabInput): SheetSection {
   };
 }
 
-/** The tab shows either all links or only the machine's own. */
+/** The tab shows either all links, or only those that were not created by Kubernetes or the kernel. */
 interface VisibleLinks {
   readonly links: readonly NetworkLink[];
   readonly hidden: number;
@@ -278,7 +278,7 @@ function getVisibleLinks({ read, choices }: TabInput): VisibleLinks {
   };
 }
 
-/** Explains what is hidden or missing. Rates need the role os:admin, because only it may read files. */
+/** Explains what is hidden or missing. Rates come from a file on the node, and only the role os:admin may read files. */
 function buildNotes({ read, node, choices }: TabInput, { hidden }: VisibleLinks): readonly DetailLine[] {
   const programs = read('connections', ['--programs']).loaded;
   const isNameless = choices.network.hasPrograms && programs.status === 'failed';

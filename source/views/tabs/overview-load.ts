@@ -34,7 +34,7 @@ const percentText = (value: number): string => `${Math.round(value)} %`;
 const getLastHourGraph = ({ cluster, node }: TabInput, name: 'cpu' | 'memory'): LoadGraph =>
   buildLoadGraph(selectMeters(cluster), node.address, name, 15, 60);
 
-/** Returns the graph from its first value and a range such as "4 % to 31 % in 57 min". It needs two values. */
+/** Returns the sparkline and a range such as "4 % to 31 % in 57 min". Both are empty until there are two values. */
 function formatSparkline({ values, minutes }: LoadGraph): { line: string; span: string } {
   const measured = values.filter((value) => value !== null);
   if (measured.length < 2) return { line: '', span: '' };

@@ -77,7 +77,7 @@ function healthRows(node: NodeRecord): readonly SheetRow[] {
   ];
 }
 
-/** A missing value gets no reason except "not allowed", because the reason is shown once above all facts. */
+/** Describes a fact. A missing value is explained only if "not allowed"; other reasons appear once, above all facts. */
 function describeFact<K extends FactName>(
   facts: NodeFacts,
   name: K,
@@ -202,7 +202,7 @@ interface LinkSummary {
   readonly link: NetworkLink;
   readonly addresses: readonly string[];
   readonly rate: DeviceRate | undefined;
-  /** This explains why there are no counters. It is null if there are. */
+  /** This explains why the traffic counters are missing. It is null if they were read. */
   readonly noRateReason: string | null;
 }
 

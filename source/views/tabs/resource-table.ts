@@ -13,7 +13,7 @@ import type { DetailLine, Sheet, SheetColumn, SheetRow } from '../sheet.ts';
 import { getPartRequestKey } from './part-requests.ts';
 import type { TabInput } from './tab.ts';
 
-/** Returns null if only the type's name is known, and not its definition. */
+/** Returns the definition of the resource type being shown, or null if only the type's name is known. */
 export function findShownResourceType({ read, choices }: TabInput): ResourceType | null {
   const types = getLastValue(read('resourceTypes').loaded) ?? [];
   const { type } = choices.resources;
@@ -25,7 +25,7 @@ export function findShownResourceType({ read, choices }: TabInput): ResourceType
   return another === undefined ? (match ?? null) : null;
 }
 
-/** A sensitive type's values stay hidden until the user reveals them. `reported` is the type in the YAML. */
+/** A sensitive type's values stay hidden until the user reveals them. `reported` is the type that the YAML names. */
 export function isShownTypeSensitive(input: TabInput, reported: string | null = null): boolean {
   const { type } = input.choices.resources;
   return (
@@ -74,14 +74,14 @@ function moveIdFirst<T>(cells: readonly T[], id: number): readonly T[] {
 /** The key contains the unmodified ID, so that the row can be opened. */
 export const toResourceRowKey = (id: string): string => `id:${id}`;
 
-/** The key includes the resource's own key if possible, so that the row opens the changed resource. */
+/** A change's row key includes the resource's row key if possible, so that the row can open the changed resource. */
 export const toChangeRowKey = (number: number, id: string): string =>
   isSafeArgument(id) ? `change:${number}:${toResourceRowKey(id)}` : `change:${number}`;
 
 /** Returns the resource ID in a row's key, or null if the key has none. */
 export const parseResourceRowKey = (key: string): string | null => /^(?:change:\d+:)?id:(.*)$/s.exec(key)?.[1] ?? null;
 
-/** A row whose ID is a duplicate or is not a valid argument gets a key that cannot be opened. */
+/** A row whose ID is a duplicate or not a safe argument gets a key without the ID, so the row cannot be opened. */
 export function toUniqueRowKeys(ids: readonly string[]): readonly string[] {
   const seen = new Set<string>();
   return ids.map((id, at) => {

@@ -68,7 +68,7 @@ function changeRow(change: ResourceChange, show: FieldFormatter, now: number): S
   };
 }
 
-/** Returns the cell for one of talosctl's own columns. */
+/** Returns a resource's cell in one of the type-specific columns that talosctl prints. */
 function printColumnCell({ fields }: WatchedResource, { path }: PrintColumn, show: FieldFormatter): string {
   if (path === null) return '–';
   const field = fields.find((one) => one.path === path);

@@ -114,12 +114,13 @@ interface TextRange {
 
 /** Returns null if the YAML is too unusual to be sure of finding every secret. */
 function findRangesToHide(text: string, shouldHide: HidePredicate): readonly TextRange[] | null {
-  // With the `silent` level, several documents would not be an error and only the first would be checked.
+  // The log level must not be `silent`: several documents would then be no error, and only the first would be checked.
   const document = parseDocument(text, { logLevel: 'error', prettyErrors: false });
   const ranges: TextRange[] = [];
   let isCertain = document.errors.length === 0 && document.comment === null && document.commentBefore === null;
   visit(document, {
-    // An alias repeats a value under other keys, and a comment may repeat anything.
+    // Aliases and comments make masking uncertain: an alias repeats a value under another key, and a comment may quote
+    // it.
     Alias() {
       isCertain = false;
       return visit.BREAK;
@@ -282,7 +283,7 @@ function buildJson(input: TabInput): unknown {
 /** This tab shows the list of Talos resource types, one type as a table or watch, or one resource as YAML. */
 export const resourcesTab: TabDefinition = {
   everyMs: 30_000,
-  // The content may be secret, except for the list of types and most tables.
+  // Data is discarded if it may be secret: a single resource, a watch, or the table of a sensitive type.
   shouldDiscard: ({ resources: { type, id, isWatched } }) =>
     type !== null && (id !== null || isWatched || isSensitiveTypeName(type)),
   parts: listRequiredParts,

@@ -105,7 +105,7 @@ function clientCertificateItem(cluster: ClusterState, now: number): SecurityItem
   };
 }
 
-/** Builds a command that shows when a port's certificate expires. Talos, Kubernetes and etcd present theirs to anyone. */
+/** Builds a command that shows when a port's certificate expires. Talos, Kubernetes and etcd send theirs to any client. */
 function certificateExpiryCommand({ address }: NodeRecord, port: number): string {
   const host = address.includes(':') ? `[${address}]` : address;
   return `openssl s_client -connect ${host}:${port} </dev/null | openssl x509 -noout -enddate`;
@@ -197,7 +197,7 @@ export function rolesSection({ readOnly, roles }: SessionPermissions): SheetSect
   };
 }
 
-/** A command's entry is null if it depends on the talosconfig's roles and they are unknown. */
+/** Maps each command to whether it is allowed, or to null if that depends on talosconfig roles that are unknown. */
 export const getPermissionsByCommand = (allowed: SessionPermissions): Readonly<Record<string, boolean | null>> =>
   Object.fromEntries(
     guardedCommands.map((command) => {

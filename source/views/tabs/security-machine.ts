@@ -24,7 +24,7 @@ export const securityColumns: readonly SheetColumn[] = [
 export interface SecurityItem {
   readonly what: string;
   readonly told: TonedText;
-  /** The value comes from these talosctl arguments or from `talosconfig`. This is null if it is not read. */
+  /** This is the source of the value: talosctl arguments, "talosconfig", or null if the value is not read. */
   readonly from: string | null;
   /** The details explain what the item means and what to do about it. */
   readonly details: readonly DetailLine[];
@@ -76,7 +76,7 @@ export function getSecurityState({ read, node }: TabInput): SecurityState | null
 
 const getNodeTalosVersion = ({ facts }: NodeRecord): string | null => getLastValue(facts.version)?.talosVersion ?? null;
 
-/** Describes a field that older Talos versions do not report, in which case it is shown as unknown. */
+/** Describes a field that older Talos versions do not report. On those versions it is shown as unknown. */
 function describeVersionedField<K extends keyof typeof minTalosVersionByField>(
   { state, talosVersion }: VersionedSecurityState,
   field: K,
@@ -167,7 +167,7 @@ function securityStateItems(security: VersionedSecurityState): readonly Security
     selinuxItem(security),
     fipsItem(security),
     signingKeyItem('PCR signing key', pcrSigningKey, 'the TPM releases disk keys only to images signed with this key'),
-    // Talos has the field but does not set it (siderolabs/talos pull request 7550).
+    // The UKI key is shown only if set: Talos has the field but leaves it empty (siderolabs/talos pull request 7550).
     ...(ukiSigningKey === null
       ? []
       : [signingKeyItem('UKI signing key', ukiSigningKey, 'the key that signed the image')]),
@@ -196,7 +196,7 @@ function kernelArgumentsItem(loaded: Loaded<KernelProtection>, node: NodeRecord,
   };
 }
 
-/** `part` is the part that holds the kernel arguments. */
+/** `part` names the reading that holds the kernel arguments, which depends on the Talos version. */
 export function bootAndKernelSection(input: TabInput, { part }: PartRequest): SheetSection {
   const { read, node } = input;
   const state = getSecurityState(input);
@@ -275,7 +275,7 @@ const getVolumeSortRank = ({ name }: VolumeEncryption): number =>
 export const getVolumeEncryptions = ({ read }: TabInput): readonly VolumeEncryption[] | null =>
   getLastValue(read('encryption').loaded) ?? getLastValue(read('mountEncryption').loaded);
 
-/** `part` is the part that holds the volumes. */
+/** `part` names the reading that holds the volumes, which depends on the Talos version. */
 export function diskEncryptionSection(input: TabInput, { part }: PartRequest): SheetSection {
   const from = part === 'encryption' ? 'get volumestatus' : 'get mounts';
   const volumes = (getVolumeEncryptions(input) ?? []).toSorted((a, b) => getVolumeSortRank(a) - getVolumeSortRank(b));

@@ -23,8 +23,8 @@ export interface TabChoices {
   /** Secrets stay hidden until the user asks for them, every time. */
   readonly configuration: { readonly showsSecrets: boolean };
   /**
-   * `measured` is the parent directory whose usage reading covers `path`, or null if it has its own. `asked` is a file
-   * that may contain secrets, which opens only if the user requests it a second time.
+   * `measured` is the parent directory whose disk usage reading covers `path`, or null if `path` is measured itself.
+   * `asked` is a file that may contain secrets, which opens only if the user requests it a second time.
    */
   readonly files: {
     readonly path: string;
@@ -74,7 +74,7 @@ export interface TabInput {
   read<K extends PartName>(part: K, words?: readonly string[]): PartReading<PartValue<K>>;
   /** This compares the node with the configuration folder. It is missing if the folder has not been read. */
   readonly comparison?: NodeComparison | undefined;
-  /** This is the coarse clock, in ms since the epoch, so that the screen does not change every second. */
+  /** The time is in ms since the epoch. It comes from the coarse clock, so that the screen does not change every second. */
   readonly now: number;
 }
 
@@ -84,7 +84,7 @@ export interface TabDefinition {
   readonly title?: string;
   /** A visible tab refreshes this long after its last response. If this is null, only `r` refreshes it. */
   readonly everyMs: number | null;
-  /** If this holds, the tab's data is discarded when the tab is hidden, because it contains secrets. */
+  /** If this is or returns true, the tab's data contains secrets and is discarded when the tab is hidden. */
   readonly shouldDiscard?: true | ((choices: TabChoices) => boolean);
   /** This is set if the tab shows rates, which need two readings. */
   readonly hasRates?: true;

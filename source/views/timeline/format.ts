@@ -21,7 +21,7 @@ export function formatDayOrTime(at: number, now: number): string {
   return now - at < dayMs ? text.slice(-5) : text.replace(/ .*/, '');
 }
 
-/** Adds "by" if the event may have happened much earlier, while the cluster was not being watched. */
+/** Prefixes the time with "by" if the event may have happened much earlier, while the cluster was not being watched. */
 export const formatEntryTime = ({ at, notBefore = at }: TimelineEntry, format: (at: number) => string): string =>
   `${at - notBefore > 10 * minuteMs ? 'by ' : ''}${format(at)}`;
 

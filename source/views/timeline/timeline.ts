@@ -105,7 +105,7 @@ export const timelineView: ViewDefinition<TimelineEntry, Timeline> = {
   actions: [],
 };
 
-/** `logs --previous` reaches only the boot before the current one, so it is offered once for each node. */
+/** `logs --previous` shows only the boot before the current one, so only a node's latest reboot gets this hint. */
 function previousLogHint(entry: TimelineEntry, { own }: TimelineInput): readonly DetailLine[] {
   const [node] = entry.nodes;
   if (!node || !entry.log?.isBeforeBoot || entry.gravity === 'calm') return [];

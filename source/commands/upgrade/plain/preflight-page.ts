@@ -37,7 +37,7 @@ function changedCheckLines(before: UpgradePlan | null, now: UpgradePlan): readon
 const listPendingCheckTitles = ({ checks }: UpgradePlan): readonly string[] =>
   checks.filter(({ status }) => status === 'reading').map(({ title }) => title);
 
-/** The user overrides such a blocker by typing the node's name. */
+/** A blocker that the user can override by typing the node's name. */
 interface OverridableBlocker {
   readonly check: Check;
   readonly address: string;
@@ -60,7 +60,7 @@ function listOverridableBlockers({ checks, nodes }: UpgradePlan): readonly Overr
 
 /** Changes within this window are printed together. */
 const changeBatchWindowMs = 250;
-/** `talosctl health` alone waits up to a minute on an unhealthy cluster. No result is expected after this. */
+/** The checks time out after this long. `talosctl health` alone can take a minute on an unhealthy cluster. */
 const checksTimeoutMs = 180_000;
 const heartbeatIntervalMs = 60_000;
 
@@ -165,7 +165,7 @@ type PreflightPageResult =
   | { readonly next: 'commands' | 'nodes'; readonly choices: UpgradeChoices }
   | { readonly next: 'quit' };
 
-/** Prints the checks as their results arrive, until the user leaves or continues with nothing blocked. */
+/** Prints check results as they arrive. Returns when the user quits, goes back, or continues without blockers. */
 export async function runPreflightPage(
   context: PlainPlanningContext,
   given: UpgradeChoices,

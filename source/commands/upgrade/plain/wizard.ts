@@ -73,7 +73,7 @@ async function runPlanningPages(context: PlainPlanningContext, given: UpgradeCho
 }
 
 export interface PlainWizardOptions extends PlainPlanningContext {
-  /** This is true if the command line names nodes. They are upgraded even if another run must finish first. */
+  /** True if the command line names nodes. If an unfinished run exists, these nodes are upgraded after it ends. */
   readonly isNamed?: boolean;
   readonly now: () => number;
   /** Changes the choices before a new run is planned. If it returns an exit code, nothing is planned. */
@@ -89,7 +89,7 @@ function nodeVersionLines({ cluster }: PlainPlanningContext): readonly string[] 
   });
 }
 
-/** The plan lists the remaining nodes. */
+/** At most this many nodes are printed while connecting. The plan later lists all of them. */
 const maxPrintedNodes = 20;
 
 async function printNodeVersions(options: PlainWizardOptions): Promise<void> {
@@ -134,11 +134,11 @@ async function connectToCluster(options: PlainWizardOptions): Promise<UpgradeCho
   // Once `choosing` settles, every node is listed, including those that only other nodes or Kubernetes know.
   const versionsRead = choosing.catch(() => {}).then(() => waitForNodeVersions(options));
   await Promise.race([runLookup, versionsRead]);
-  // An existing run continues whichever nodes respond. A new run is planned from what the nodes report.
+  // Only a new run has to wait for the nodes' versions. An existing run resumes even if nodes do not respond.
   if (['looking', 'none'].includes(run.getState().kind)) {
     await versionsRead;
     await printNodeVersions(options);
-    // With an unfinished run, the only node may simply be rebooting.
+    // During an unfinished run, silence does not prove an outage, because a cluster's only node may be rebooting.
     const isClusterDown = unfinished === null && selectNodes(cluster.getState().nodes).every(isUnreachable);
     if (isClusterDown) throw new AppError('unavailable', 'no node responds', 'see the lines above');
     await runLookup;

@@ -7,7 +7,7 @@ interface SubjectMessage {
   readonly words: string;
 }
 
-/** Above this count, the short reasons are used, so that nodes with the same text share a line. */
+/** With more changes than this, short reasons are used, so that nodes with the same text can share a line. */
 const maxDetailedLines = 10;
 const maxReasonsPerLine = 3;
 const maxNamesPerLine = 30;

@@ -20,11 +20,11 @@ import { loadSetupForCommand, openStdoutPrinter, printWarning } from '../../shar
 import { clusterReadTimeoutMs } from '../../shared/read-cluster.ts';
 import { healthChangeLines, unhealthyLines } from './change-lines.ts';
 
-/** A change must last this long. Notifications wait longer, because they interrupt the user. */
+/** A change is printed once it has lasted this long. Notifications wait longer, because they interrupt the user. */
 const minChangeAgeMs = 5000;
 const changeBatchWindowMs = 1000;
 
-/** Returns true once the nodes are listed with their health. Other data takes longer with many nodes. */
+/** Returns true once the nodes and their health are known. Other data is not awaited, as it is slow on large clusters. */
 function isHealthKnown(state: ClusterState): boolean {
   const isListed = state.members.status !== 'loading' && state.clusterName.status !== 'loading';
   const isUnreachable = state.trouble !== null;
@@ -34,7 +34,7 @@ function isHealthKnown(state: ClusterState): boolean {
   );
 }
 
-/** Lists data that became unavailable or available again. An unreadable storage system proves no recovery. */
+/** Lists data that became unavailable or available again. Recovery is reported only if all storage could be read. */
 export function dataAvailabilityLines(before: ClusterState | null, now: ClusterState): readonly string[] {
   const [old, current] = [before ? selectUnavailableData(before) : [], selectUnavailableData(now)];
   const isRead =

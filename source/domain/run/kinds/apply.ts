@@ -59,7 +59,7 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
     }
     const { lacks = [] } = now;
     if (lacks.length === 0) return verdict;
-    // A new image or static pod is not kept until it is healthy. Until then, the trial protects the node.
+    // A new image or static pod stays on trial, and so can still revert, until it is healthy.
     if (verdict.condition === 'on trial') return pendingVerdict('on its way', lacks);
     return verdict.condition === 'configured' ? pendingVerdict('not well', lacks) : verdict;
   },
@@ -79,7 +79,7 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
   wording: { untouched: () => ['Untouched: the new configuration was not applied.'] },
 };
 
-/** The static pods are unhealthy, but the user may still keep the trial, as they may have been broken before. */
+/** True if a trial is waiting for static pods. The user may still keep it, as they may have been broken before. */
 export function isTrialHeldByPods({ own: { before, seen, condition } }: CurrentStep): boolean {
   const { pods, to } = before?.configuration ?? {};
   return condition === 'on its way' && pods !== undefined && seen?.configuration?.active === to;
@@ -108,7 +108,7 @@ interface ApplyAssessmentInput {
   readonly step: ApplyCommandStatus;
 }
 
-/** This identifies a configuration. If the disk is unreadable (before Talos 1.10), its content is inferred. */
+/** Which configuration a digest belongs to. Before Talos 1.10, the one on disk cannot be read and is inferred. */
 type ConfigVersion = 'new' | 'old' | 'other';
 
 const identifyConfigVersion = ({ from, to }: ConfigReplacement, digest: string): ConfigVersion =>

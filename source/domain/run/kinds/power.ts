@@ -139,11 +139,11 @@ function assessReturningNode(
   return hasRebooted(before, now) === true ? after(input) : assessWithoutReboot(input);
 }
 
-/** After a reboot, everything except the boot itself must be as before. */
+/** After a reboot, the node must run the same version and be as healthy as before. */
 function assessAfterReboot({ before, now, isMember }: PowerAssessmentInput): StepVerdict {
   if (now.version === null) return pendingVerdict('not well', ['its version is unknown', ...listStageProblems(now)]);
   const isFinal = now.stage === 'running';
-  // Booting into the default version is expected, because the confirmation announced it.
+  // A boot into the default boot entry's version is fine too, because the confirmation announced it.
   if (now.version !== before.version && now.version !== before.defaultVersion) {
     const reason = `runs ${now.version} instead of ${before.version}: this boot completed an earlier upgrade, or Talos rolled back`;
     return { condition: 'not as planned', reasons: [reason], isFinal };
@@ -151,7 +151,7 @@ function assessAfterReboot({ before, now, isMember }: PowerAssessmentInput): Ste
   return verdictIfHealthy('rebooted', before, now, isMember);
 }
 
-/** Talos does not report its other installation, so this only checks that the former default is not running. */
+/** Talos does not report which version a rollback boots, so this only checks that the former default is not running. */
 function assessAfterRollback({ before, now, isMember }: PowerAssessmentInput): StepVerdict {
   if (now.version === null) return pendingVerdict('not well', ['its version is unknown', ...listStageProblems(now)]);
   const next = getOtherBootVersion(now);
@@ -168,7 +168,7 @@ function assessAfterRollback({ before, now, isMember }: PowerAssessmentInput): S
   if (before.schematic !== null && now.extensions === null && now.schematic === null) {
     return pendingVerdict('not well', ['its schematic is unknown', ...listStageProblems(now)]);
   }
-  // If no schematic was known before, a difference proves nothing, as it may simply not have been read.
+  // A different schematic proves the rollback only if the schematic from before the step is known.
   if (before.schematic !== null && now.schematic !== before.schematic) {
     return verdictIfHealthy('rolled back', before, now, isMember);
   }

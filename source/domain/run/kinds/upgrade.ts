@@ -38,7 +38,8 @@ export const upgradeStepDefinition: StepKindDefinition = {
     const verdict = assessUpgrade(before, getExpectedSystem(node, action), now, { end, installed });
     return action === 'rollback' ? toRollbackVerdict(node, verdict, now) : verdict;
   },
-  // If the failed version is still the default, a retry would keep it and delete the working installation.
+  // No retry while the failed version is the boot default, because an upgrade would then delete the working
+  // installation.
   canRetry: (turn) => !isRunningNewSystem(turn) && !isNewStillDefault(turn),
   canRollBack,
   repairs: {
@@ -68,7 +69,7 @@ export const upgradeStepDefinition: StepKindDefinition = {
   },
 };
 
-/** For the previous installation, only the version is known. */
+/** A rollback expects only a version, because nothing else is known about the previous installation. */
 function getExpectedSystem(node: RunPlanNode, action: RunAction): ExpectedSystem {
   const isMember = node.role === 'controlplane';
   return action === 'rollback'
@@ -140,7 +141,7 @@ function listBootDefaultProblems(now: RunNodeObservation): readonly string[] {
   return version === null ? [] : [`its next boot starts ${version}`];
 }
 
-/** If the versions are equal, the schematic identifies the previous installation. */
+/** If the upgrade keeps the version, only the schematic tells the old installation from the new one. */
 function isOldSystem(before: NodeBeforeStep, expected: ExpectedSystem, now: RunNodeObservation): boolean {
   if (now.version !== before.version) return false;
   if (now.version !== expected.version) return true;
@@ -237,7 +238,7 @@ const hasOnlyNewSchematic = (node: RunPlanNode, seen: RunNodeObservation | null)
 const isRunningNewSchematic = ({ node, own }: CurrentStep): boolean =>
   hasOnlyNewSchematic(node, own.seen) && own.before?.schematic !== node.schematic;
 
-/** If so, another upgrade would only install the system that is already running. */
+/** Whether the node already runs the new system, so that another upgrade would only reinstall it. */
 function isRunningNewSystem(turn: CurrentStep): boolean {
   const { node, own } = turn;
   const runsTarget = own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion;
@@ -245,8 +246,8 @@ function isRunningNewSystem(turn: CurrentStep): boolean {
 }
 
 /**
- * A rollback boots the non-default installation. That is the old version only if the new one is running or is the
- * default. Otherwise it is the one that failed to boot, or an even older one.
+ * A rollback boots the non-default installation, which is the old version only if the new version is running or is the
+ * default. In any other case it would boot the version that failed, or an even older one.
  */
 function canRollBack(state: RunState, turn: CurrentStep): boolean {
   if (isNewStillDefault(turn)) return true;
@@ -256,7 +257,7 @@ function canRollBack(state: RunState, turn: CurrentStep): boolean {
   return runsNew && own.condition !== 'rolled back' && (node.role === 'worker' || hasOldEtcdMember(state));
 }
 
-/** If the etcd minor changed, a rollback only works while another member still runs the old one. */
+/** If the etcd minor version changed, a rollback works only while another member still runs the old etcd. */
 function hasOldEtcdMember({ plan, nodes, at }: RunState): boolean {
   if (plan.etcdMinor !== 'changes') return plan.etcdMinor === 'same';
   return (

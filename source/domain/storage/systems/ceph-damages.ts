@@ -21,7 +21,7 @@ const unavailableCodePattern = /^(PG_AVAILABILITY|OBJECT_UNFOUND|MDS_ALL_DOWN)$/
  */
 const degradedCodePattern =
   /^(PG_(DEGRADED|DAMAGED|RECOVERY_FULL|BACKFILL_FULL)|(OSD|OSD_\w+|MON|MGR)_DOWN|FS_DEGRADED)$/;
-/** These codes concern keys, settings, versions and tools. Any other error may concern data, so a run waits for it. */
+/** These codes concern keys, settings, versions and tools, not data. A run waits for every other Ceph error to clear. */
 const nonDataCodePattern =
   /^(AUTH|MGR_MODULE|CEPHADM|UPGRADE|DASHBOARD|TELEMETRY|RECENT|MON_DISK)_|^(DAEMON_OLD_VERSION|OSD_OUT_OF_ORDER_FULL)$/;
 
@@ -31,14 +31,14 @@ const healthDetailRemedy = 'run `ceph health detail` in the Rook toolbox';
 
 function getCheckSeverity({ code, severity }: CephHealthCheck, { isExternal }: CephCluster): DataDamage['gravity'] {
   if (unavailableCodePattern.test(code)) return 'unavailable';
-  // No node of this cluster holds a copy of an external Ceph cluster's data.
+  // Degraded data in an external Ceph cluster is only a notice, because none of its copies are on these nodes.
   if (isExternal) return 'notice';
   return degradedCodePattern.test(code) || (severity === 'HEALTH_ERR' && !nonDataCodePattern.test(code))
     ? 'degraded'
     : 'notice';
 }
 
-/** Rook passes on only Ceph's summary, e.g. "2 osds down", "1/3 mons down" or "… objects degraded (33.333%), …". */
+/** Reads the size of the problem from Ceph's summary, e.g. "2 osds down" or "… objects degraded (33.333%), …". */
 function parseCheckExtent({ code, message }: CephHealthCheck): number {
   const figure = code === 'PG_DEGRADED' ? /([\d.]+)%/ : /\d+/;
   const [whole, part = whole] = figure.exec(message) ?? [];
@@ -73,13 +73,13 @@ function listReportedDamages(context: CephClusterContext): readonly DataDamage[]
   });
 }
 
-/** Rook may miss one status check, and needs this long to restart on another node. */
+/** The status may be this much overdue, because the Rook operator needs time to restart on another node. */
 const operatorRestartMs = 3 * 60_000;
 
 /** Only the running operator writes the status, so it freezes while the operator is down. */
 function explainOutdatedStatus({ id, checkedAt, intervalMs }: CephCluster, now: number): string | null {
   if (checkedAt === null || now - checkedAt <= 2 * intervalMs + operatorRestartMs) return null;
-  // The message gives a time, not an age. An age would change with every read, which a wait would take for progress.
+  // The message gives a time, not an age, because a storage wait would mistake a changing message for progress.
   const time = new Date(checkedAt).toISOString().slice(0, 16).replace('T', ' ');
   return `the status of ${id} is too old, from ${time} UTC`;
 }
@@ -110,8 +110,8 @@ function makeUnknownStateDamage({ cluster, title, isOnlyCluster }: CephClusterCo
 const defaultOsdBudgetName = 'rook-ceph-osd';
 
 /**
- * Until all placement groups are clean, Rook replaces its default budget with one for each other failure domain. It never deletes
- * the budget of a failure domain that has lost its OSDs (clusterdisruption/osd.go), so such a budget alone proves nothing.
+ * While placement groups are unclean, Rook replaces its default budget with one budget per unaffected failure domain. A
+ * budget left over from a domain without OSDs is never deleted (clusterdisruption/osd.go), so it alone proves nothing.
  */
 function isRecovering({ cluster, budgets, osds }: CephClusterContext): boolean {
   const isReplaced = cluster.managesBudgets && !budgets.some(({ name }) => name === defaultOsdBudgetName);
@@ -156,7 +156,7 @@ export function findCephDamages(context: CephClusterContext, now: number): reado
   const problem = explainUnknownState(cluster, now);
   if (problem !== null) return [makeUnknownStateDamage(context, problem), ...listStoppedOsdDamages(context, false)];
   const damages = [...listReportedDamages(context), ...listStoppedOsdDamages(context, true)];
-  // Ceph stops reporting degraded data while it still moves data back.
+  // Rook's budgets are checked too, because Ceph stops reporting degraded data before it has moved all data back.
   if (cluster.checks.some(({ code }) => code === 'PG_DEGRADED') || !isRecovering(context)) return damages;
   const message = `${title} is still recovering: Rook lets no other OSD stop yet`;
   return [...damages, { ...makeDegradedDamage(context, 'recovering', message), isRebuilding: true }];

@@ -83,7 +83,7 @@ function findReplicaBlocker(volume: LonghornVolume, node: string, rules: DrainRu
   );
 }
 
-/** Longhorn keeps the budget while any volume is attached to the node, whatever the policy. */
+/** Whatever the drain policy, Longhorn keeps its disruption budget while any volume is attached to the node. */
 function findAttachmentBlocker(volume: LonghornVolume): HazardDetails | null {
   const { subject, attachedTo, isAttachedManually, isHeldByDaemonSet, isStandby } = volume;
   const refusal = `Longhorn will block the drain of ${attachedTo}: ${subject}`;

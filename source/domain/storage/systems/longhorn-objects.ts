@@ -19,10 +19,11 @@ function parseVolume(object: ObjectField) {
     attachedTo: object.at('status.currentNodeID').text(),
     isUnschedulable: getConditionStatus(object, 'Scheduled') === 'False',
     isStandby: object.at('status.isStandby').flag(),
-    // A standby volume is always restoring, so it is excluded.
+    // A standby volume does not count as restoring, because Longhorn always reports it that way.
     isRestoring: object.at('status.restoreRequired').flag() && !object.at('status.isStandby').flag(),
     isCloning: object.at('status.cloneStatus.state').text() === 'initiated',
-    // A shared volume is attached where its share manager runs, and a drain moves that pod.
+    // A shared (rwx) volume is not held by a DaemonSet: it is attached to its share manager's node, and a drain moves
+    // that pod.
     isHeldByDaemonSet:
       object.at('spec.accessMode').text() !== 'rwx' &&
       claim.at('lastPodRefAt').text() === '' &&
@@ -145,7 +146,8 @@ export function buildLonghornVolumes(objects: LonghornObjects, { nodes }: CoreKu
       const replicas = (replicasByVolume.get(volume.name) ?? [])
         .filter(({ node }) => node !== '')
         .map((replica) => ({ ...replica, missing: findMissingNodeOrDisk(replica, ready, longhornNodes) }));
-      // The replicas of a detached volume are stopped. Longhorn takes a while to notice that a node is gone.
+      // A good replica need not be running if its volume is detached. Its node is checked too, as Longhorn notices a
+      // loss late.
       const good = replicas.filter(
         ({ isIntact, isRunning, missing }) =>
           isIntact && missing === null && (isRunning || volume.state !== 'attached'),

@@ -86,7 +86,7 @@ function listDataCopies({ subject, replicas, goodReplicaNodes }: LonghornVolume)
   }));
 }
 
-/** Each of these jobs involves the nodes of several replicas, so none names a node. */
+/** These jobs have no `node`, because each involves the nodes of several replicas. */
 function listRunningJobs(volumes: readonly LonghornVolume[], { backups }: LonghornObjects): StorageState['busy'] {
   const subjects = new Map(volumes.map(({ name, subject }) => [name, subject]));
   const job = (key: string, subject: string, activity: string) => ({
@@ -122,7 +122,7 @@ function assessLonghorn(objects: LonghornObjects, core: CoreKubernetesObjects): 
   const managers = core.budgets.filter(
     ({ selector }) => selector?.matchLabels['longhorn.io/component'] === 'instance-manager',
   );
-  // A drain detaches every volume only in a single-node cluster.
+  // The sidecars' budgets are lifted only in a single-node cluster, where a drain detaches every volume.
   const sidecars = core.budgets.filter(
     ({ namespace, name }) =>
       core.nodes.length === 1 && csiSidecarNames.includes(name) && namespace === managers[0]?.namespace,
@@ -152,7 +152,7 @@ export const longhornSystem: StorageSystem<typeof longhornObjectLists> = {
   group: 'longhorn.io',
   version: 'v1beta2',
   lists: longhornObjectLists,
-  // Settings count too, because the instance managers have budgets before the first volume exists.
+  // Settings also show that Longhorn is in use, because it has disruption budgets before the first volume exists.
   detectedBy: ['volumes', 'settings'],
   pods: null,
   judge: assessLonghorn,

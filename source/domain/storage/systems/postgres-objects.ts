@@ -74,7 +74,7 @@ export function buildPostgresDatabases(
   { clusters, persistentvolumes }: PostgresObjects,
   { pods }: CoreKubernetesObjects,
 ) {
-  // Poolers and jobs carry the cluster's label, too.
+  // The cluster's label alone does not identify an instance, because poolers and jobs carry it too.
   const podsByCluster = Map.groupBy(
     pods.filter(({ labels }) => labels['cnpg.io/podRole'] === 'instance' || 'cnpg.io/instanceRole' in labels),
     ({ namespace, labels }) => `${namespace}/${labels['cnpg.io/cluster']}`,
@@ -92,11 +92,11 @@ export function buildPostgresDatabases(
         node,
         isReady: pod !== undefined && isPodServing(pod),
         isFenced: cluster.fenced.includes(name) || cluster.fenced.includes('*'),
-        /** This is null for network storage. An unknown volume counts as local. */
+        /** This is the node that holds the data, or null for network storage. An unknown volume counts as local. */
         dataNode: volume?.node === null ? null : (node ?? volume?.node ?? null),
       };
     });
-    // The status is stale while the operator itself is being moved.
+    // The ready pods are counted too, because the status is stale while the operator itself is being moved.
     const ready = Math.min(cluster.ready, instances.filter(({ isReady }) => isReady).length);
     return { ...cluster, instances, ready };
   });

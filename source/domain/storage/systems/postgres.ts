@@ -28,7 +28,7 @@ function findDatabaseDamage(database: PostgresDatabase): DataDamage | null {
   const fenced = instances.filter(({ isFenced }) => isFenced).length;
   const missing = wanted - fenced - ready;
   if (missing > 0) {
-    // A database that has never had a primary has no data yet.
+    // A database that has never had a primary has no data yet, so it does not count as unavailable.
     if (ready === 0 && primary !== '') return damage('down', 'unavailable', 'has no ready instance');
     return {
       ...damage('degraded', 'degraded', `has ${ready} of ${wanted} instances ready`),

@@ -49,8 +49,8 @@ export interface StorageSystem<L extends ObjectListSpecs = ObjectListSpecs> {
   /** The keys are resource names, e.g. "volumes". */
   readonly lists: L;
   /**
-   * The system is in use if one of these lists has an object. Otherwise only its CRDs are left, and nothing more is
-   * read.
+   * The system is in use if one of these lists has an object. If all are empty, only its CRDs are left and its other
+   * lists are not read.
    */
   readonly detectedBy: readonly string[];
   /** This label selector matches the pods that the rules need. It is null if they need none. */

@@ -70,7 +70,7 @@ function groupNodesByTalosctl({ survey }: PlanInput, draft: UpgradePlanDraft): r
 
 const configureTalosctlRemedy = 'configure a talosctl for its minor: talosctl.perMinor in config.json';
 
-/** The available flags depend on the version, so an unknown version is as bad as no talosctl. */
+/** An unknown talosctl version blocks the upgrade, because the available flags depend on the version. */
 function checkTalosctlVersionKnown({ program, nodes }: TalosctlAssignment): readonly Finding[] {
   const version = getLastValue(program.version);
   if (program.version.status === 'loading' || (version !== null && isFullVersion(version))) return [];
@@ -97,7 +97,7 @@ function checkSkewBeforeStep({ program, nodes }: TalosctlAssignment): readonly F
     );
 }
 
-/** A talosctl that fits the version before the step may be too old after it, when it watches and verifies the node. */
+/** Warns if talosctl suits the current Talos but is too old for the new one, which it must still watch and verify. */
 function checkSkewAfterStep(
   { program }: TalosctlAssignment,
   { step }: UpgradePlanDraft,

@@ -3,7 +3,7 @@ import { apiServersPassedText, checkApiServers } from '../../preflight/api-serve
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
 export const lastApiServerCheck: UpgradeCheckRule = (input, draft) => {
-  // Without quorum no API server serves, and the checks of etcd already block.
+  // The check is skipped without etcd quorum: no API server serves then, and the etcd checks already block.
   const isNeeded =
     input.etcd.memberCount !== 1 &&
     explainUnknownEtcdState(input.etcd) === null &&

@@ -21,8 +21,8 @@ function describeKernelArgsOutcome(node: NodePlan): string {
 const selfInstallPlatforms: readonly string[] = ['metal', 'equinixMetal'];
 
 /**
- * Installers of Talos 1.12 and newer reject a machine configuration with both settings, whichever boot loader the node
- * has (Config.Validate in Talos' v1alpha1_validation.go).
+ * Installers of Talos 1.12 and newer reject a configuration with both extraKernelArgs and grubUseUKICmdline, whichever
+ * boot loader the node has (Config.Validate in Talos' v1alpha1_validation.go).
  */
 function checkKernelArgsConflict(node: NodePlan, survey: NodeSurvey, input: PlanInput): readonly Finding[] {
   const { name, address, to } = node;
@@ -61,7 +61,7 @@ function checkBoardOverlay({ name, address, from, to, image }: NodePlan, survey:
     ?.find((word) => word.startsWith(boardArgumentPrefix))
     ?.slice(boardArgumentPrefix.length);
   const isAffected = isAtLeastMinor('1.7', from) === false && isAtLeastMinor('1.7', to) !== false;
-  // The `images` check rejects other images for a board, but the content of a custom image is unknown.
+  // Only an image given by the user needs this warning, because the `images` check rejects derived images for a board.
   if (!board || board === 'none' || !isAffected || image?.how !== 'given') return [];
   return [
     makeFinding(

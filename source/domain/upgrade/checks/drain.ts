@@ -49,7 +49,7 @@ function warnCordonedTarget(node: NodePlan, input: PlanInput): Finding {
   return makeFinding('warning', reason, `check afterwards; if it is gone: ${cordonCommand}`, { address });
 }
 
-/** All other checks treat the node as uncordoned. */
+/** Warns about a cordon that an interrupted run left behind. All other checks treat that node as uncordoned. */
 function warnLeftoverCordon(node: NodePlan, input: PlanInput): Finding {
   const { address, name, part } = node;
   const after = part === 'upgrade' ? '; it will be drained again, and uncordoned after its upgrade' : '';
@@ -96,7 +96,7 @@ const singleNodeDrainText = 'only one node; it still drains itself, for up to 5 
 
 const drainCheckHeader = { id: 'drain', title: 'Drain' } as const;
 
-/** talosctl cannot drain without the Kubernetes API. A node that drains itself does not depend on our access. */
+/** talosctl cannot drain if this computer cannot reach the Kubernetes API. A node that drains itself is unaffected. */
 function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string): readonly Finding[] {
   const isUndrained = (node: NodePlan) => getDrainMode(node) !== 'node';
   const prefix = `the Kubernetes API cannot be reached from here (${cause})`;
@@ -121,9 +121,9 @@ function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string):
 }
 
 /**
- * talosctl 1.13 and newer installs before it drains. If the drain fails, the new Talos starts with the next reboot,
- * whoever triggers it (docs/dev/talos.md, "Upgrades"). An older node is drained first, and the run asks the user if
- * that fails.
+ * talosctl 1.13 and newer installs before it drains, so after a failed drain any reboot starts the new Talos
+ * (docs/dev/talos.md, "Upgrades"). That case blocks. A node with an older Talos only gets a warning, because it is
+ * drained first and the run asks the user if that fails.
  */
 function checkBlockedEvictions(
   node: NodePlan,

@@ -13,7 +13,7 @@ import { upgradePolicy } from '../../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
-/** Only the user can know where a tunnel ends. */
+/** Warns about an endpoint behind a tunnel, because only the user knows whether it leads to the node being upgraded. */
 function tunnelFindings(input: PlanInput, targets: readonly NodePlan[]): readonly Finding[] {
   const tunnelled = targets.filter(({ address }) => chooseEndpointForNode(address, input).kind === 'tunnel');
   if (tunnelled.length === 0) return [];

@@ -97,7 +97,7 @@ export const extensionsCheck: UpgradeCheckRule = (input, draft) => {
   const getConfiguration = (address: string) => getNodeSurvey(input.survey, address).configuration;
   const removing = targets.filter((node) => listRemovedStorageExtensions(node).length > 0);
   const storage = groupNodeReadResults(removing, input, () => input.survey.cluster.kubernetes);
-  // A node has edits only after the read of its configuration has succeeded or failed.
+  // There is no need to wait for the configuration here, because a node has edits only once that read has finished.
   const findings = targets.flatMap((node) => [
     ...listEditedExtensions(getImageEdits(node), true).flatMap((extension) =>
       checkExtensionRequirements(node, extension, getLastValue(getConfiguration(node.address))),

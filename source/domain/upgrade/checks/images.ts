@@ -164,7 +164,7 @@ export const imagePulledCheck: UpgradeCheckRule = (input, draft) => {
     {
       id: 'image-pulled',
       title: 'Image pull',
-      // A missing image is not a warning, because the run pulls it and stops on failure while all nodes are up.
+      // An image that is not pulled yet causes no warning, because the run pulls it before any node goes down.
       passed:
         missing.length === 0
           ? `the image is on ${all}`

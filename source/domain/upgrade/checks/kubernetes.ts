@@ -28,8 +28,8 @@ import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type Upgra
 const kubernetesSubjectText = 'the Kubernetes state';
 
 /**
- * This can be overridden, because no node is ever Ready without a CNI. A stuck machine gets only a warning, because
- * being stuck is the cause.
+ * The blocker can be overridden, because no node is ever Ready in a cluster without a CNI. A machine that is stuck
+ * booting gets only a warning, because that already explains why it is not Ready.
  */
 function createNotReadyFinding(input: PlanInput, node: NodePlan): Finding {
   const { name, address } = node;
@@ -39,7 +39,7 @@ function createNotReadyFinding(input: PlanInput, node: NodePlan): Finding {
   return makeOverridableBlocker('not-ready', reason, remedy, node);
 }
 
-/** If all nodes are missing, the cluster is set up that way. If only some are, their kubelet may be failing. */
+/** An unregistered node may have a failing kubelet. If no node is registered, that is by design and gets no warning. */
 function warnUnregisteredNodes(absent: readonly NodePlan[], nodes: readonly NodePlan[]): readonly Finding[] {
   if (absent.length === nodes.length) return [];
   return createGroupFinding(absent, (names) =>
@@ -156,7 +156,7 @@ function checkDefaultVersionChanges(input: PlanInput, nodes: readonly NodePlan[]
     input,
     nodes.map((node) => ({ ...node, to })),
   );
-  // Skew can be overridden, because it ends with the run and a half-upgraded cluster already has it.
+  // A version skew can be overridden, because it lasts only during the run and a half-upgraded cluster already has it.
   const skews = changes.filter(({ kind }) => kind === 'skew');
   const others = Map.groupBy(
     changes.filter(({ kind }) => kind !== 'skew'),

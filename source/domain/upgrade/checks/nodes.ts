@@ -21,7 +21,7 @@ function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
     const remedy = 'exclude the node, or find out why it does not report it';
     return makeFinding('blocked', `${question}: ${error.message}`, remedy, { address });
   }
-  // Custom images are indistinguishable. If none counted as the target, each node would be upgraded again and again.
+  // A running custom image cannot be identified, so the node is skipped. Otherwise every plan would upgrade it again.
   const reason = `${question}; not upgraded, because it runs the same version`;
   return makeFinding('warning', reason, 'if it needs the image, upgrade it by hand', { address });
 }

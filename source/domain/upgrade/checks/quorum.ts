@@ -24,7 +24,7 @@ function onlyMemberRemedy(node: NodePlan): string {
   return `an etcd snapshot is taken first, ${drain}, and you confirm by typing its name`;
 }
 
-/** etcd accepts no writes during an election, so the leader is upgraded last and changes only once. */
+/** The etcd leader should be upgraded last, so that only one election happens. etcd accepts no writes during one. */
 function checkLeaderIsLast(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {
   const controlPlanes = getUpgradeTargets(draft).filter(({ role }) => role === 'controlplane');
   if (controlPlanes.length < 2 || !input.etcd.members) return [];

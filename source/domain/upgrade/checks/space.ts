@@ -18,7 +18,7 @@ import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './c
 
 const megabyte = 1_000_000;
 const gigabyte = 1000 * megabyte;
-/** With less free space, an image may not fit. This check has no other free-space limit of its own. */
+/** Below this much free space, the installer image may not fit and the upgrade is blocked. */
 const minFreeBytesForImage = gigabyte;
 /** A boot volume holds the kernel and initramfs of two Talos versions (T#12551, "no space left on device"). */
 const minBootVolumeBytes = 300 * megabyte;
@@ -40,7 +40,7 @@ function formatDecimalSize(bytes: number): string {
 const isNearlyFull = ({ availableBytes: free, totalBytes: total }: FileSystemSpace): boolean =>
   getFullness({ device: '', usedPercent: total === 0 ? 100 : 100 * (1 - free / total) }) !== null;
 
-/** Images, including the installer, are stored on the CRI volume if it exists. */
+/** Says what happens when each volume fills up. Images, including the installer, are on the CRI volume if it exists. */
 const fullVolumeEffects: Readonly<Record<DedicatedVolumeName | 'EPHEMERAL', string>> = {
   EPHEMERAL: 'the kubelet evicts pods and removes images',
   CRI: 'the kubelet removes images',

@@ -101,7 +101,7 @@ export const otherUpgradeCheck: UpgradeCheckRule = (input, draft) => {
     // The `stages` check explains why the node is stuck.
     if (!record || explainStuckBoot(record, input.now) !== null) return [];
     const stage = checkTransitionalStage(node, value.stage);
-    // A machine that is changing its stage also booted recently, so report only one of the two.
+    // A node in a transitional stage is not also reported as recently rebooted, because both have the same cause.
     return stage.length > 0 ? stage : checkRecentReboot(record, node.name, input.now);
   });
   return buildUpgradeCheck(

@@ -83,13 +83,13 @@ export function createConfigurationChecks(
     await watch.noteBefore(node, all.find(({ address }) => address === node.address)?.server, signal);
     if (upgrade)
       return { blocked: await findImageUpgradeBlockers(options, upgrade, { node, all }, report, signal), warnings: [] };
-    // This is only a warning, because the other nodes may need the same change.
+    // This warns but does not block, because the API servers that are down may need this same change to recover.
     const down = listOtherDownApiServers(all, node);
     const restart = `this may restart the API server of ${node.name} while the one on ${formatNameList(down)} is not serving`;
     return { blocked: [], warnings: down.length > 0 ? [restart] : [] };
   }
 
-  /** The node validates in one mode only, because any other mode would end somebody else's trial. */
+  /** The node validates the configuration in one apply mode only, because any other would end somebody else's trial. */
   function validateOnNode({ address }: RunPlanNode, via: RequestOptions): Promise<string | null> {
     return client.checkConfiguration(address, configurations.textFor(address) ?? '', via);
   }
@@ -138,7 +138,7 @@ export function createConfigurationChecks(
       const changes = await findChangesSince(options, baseline, node, via);
       const problems = findNodeProblems(state, node, observation).filter((one) => !baseline?.ailments.includes(one));
       const newProblems = [...new Set([...problems, ...(observation.lacks ?? [])])];
-      // The user is not asked during a Kubernetes upgrade: the node is rechecked until it is healthy or reverts.
+      // A Kubernetes upgrade does not ask the user: the check repeats until the node is healthy or the trial reverts.
       const isUserAsked = getKubeUpgrade(getTaskAt(state.plan, state.at)) === null;
       if (!isUserAsked && newProblems.length > 0) return toBlockedResult(newProblems.join('; '));
       return {

@@ -45,7 +45,7 @@ async function readBootId(
   return { problem: result?.errors.get(address)?.message ?? 'no response' };
 }
 
-/** An upgrade changes the default boot entry without a reboot, which the survey would not notice. */
+/** The default boot entry is reread, as an upgrade can change it without a reboot, which the survey would miss. */
 async function readDefaultVersion(
   { feed, client, surveyStore, now }: HandlerOptions,
   { address }: RunPlanNode,
@@ -59,7 +59,7 @@ async function readDefaultVersion(
   updateSurvey(surveyStore, (survey) => withNodeFact(survey, 'defaultVersion', results, now()));
 }
 
-/** Reads have no side effects, so a timeout pauses the run only if it repeats. */
+/** Reads have no side effects, so a read that times out is tried this many times before the run pauses. */
 const maxReadAttempts = 3;
 
 /** Reads the data needed to check a step. Returns an error message, or null on success. */
@@ -92,7 +92,7 @@ async function readCheckData(
       getNodeSurvey(survey, node.address).configuration.status !== 'loading';
     return waitForKubernetesFacts(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
   }
-  // Repairing an unhealthy node should not wait for the upgrade preflight, which may take a minute.
+  // Actions other than an upgrade may be repairs, so they skip the upgrade preflight, which can take a minute.
   if (action !== 'upgrade') return waitForKubernetesFacts(options, signal);
   report('refreshing the data for the plan');
   const surveyError = await rereadSurvey(options, signal);
@@ -147,7 +147,7 @@ export async function pinCommandToMachine(
   if (found === null || blocked.length > 0) return result;
   const aim = await resolveCommandTarget(options, found.command, node, signal);
   if ('problem' in aim) return { ...result, blocked: [aim.problem] };
-  // The plan may name the node by an address that the node does not keep.
+  // Records that the command targeted the plan's address, which may be replaced here if it can move to another node.
   const isAimed = found.command.node === node.address;
   return { ...result, found: { ...found, command: aim.command, ...(isAimed && { isAimed }) } };
 }

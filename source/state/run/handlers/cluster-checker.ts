@@ -25,7 +25,7 @@ const regressionRemedy = 'repair that and continue, or abort the run and roll th
 
 /** Checks the rest of the cluster before a node goes down, and after the last node. */
 interface ClusterChecker extends Pick<EffectHandlers, 'findRestartBlocker' | 'findRegressions' | 'findNewProblems'> {
-  /** Extends a node's check with how it is drained, what runs on it, and which overrides have ended. */
+  /** Adds to a node's check result how the node will be drained, which workloads run on it, and which overrides ended. */
   readonly completeCheck: (
     run: RunState,
     planned: RunPlanNode,

@@ -62,7 +62,7 @@ async function waitUntilNoneLeft(
   }
 }
 
-/** This comes before the evictions, because they stop the pods that make the backups. */
+/** Backups are awaited before the evictions, which would stop the pods that make them. */
 const waitForBackups = (job: DrainJob): Promise<void> =>
   waitUntilNoneLeft(job, 'backups to finish', async (kubeconfig, limits) =>
     (await job.options.readStorage(kubeconfig, limits))

@@ -62,8 +62,8 @@ async function readMemberStatus(
 }
 
 /**
- * Checks with each other etcd member whether etcd keeps quorum without this node. It is skipped if the user has
- * overridden this check.
+ * Asks the other etcd members whether etcd keeps quorum without this node. The check is skipped if the user has
+ * overridden it.
  */
 export async function checkQuorumWithoutNode(
   options: HandlerOptions,
@@ -134,8 +134,8 @@ function listOtherControlPlanes({ cluster }: HandlerOptions, address: string): r
 }
 
 /**
- * Checks with another control plane whether the member of a machine that is gone is still listed. `before` provides the
- * member ID, because a talos-tui that resumed the run may never have reached the node.
+ * Asks another control plane whether etcd still lists the member of a machine that is gone. The member ID comes
+ * from `before`, because a talos-tui that resumed the run may never have reached the node.
  */
 export async function checkMemberRemoved(
   options: HandlerOptions,

@@ -32,7 +32,7 @@ function findKubeletBlockers(
   return isUnhealthy ? [`the kubelet of ${name} is not healthy: ${remedy}`] : [];
 }
 
-/** The next image is blocked by other unhealthy API servers, an unhealthy kubelet or a failed pull. */
+/** Returns what blocks the next image change: other unhealthy API servers, an unhealthy kubelet or a failed pull. */
 export async function findImageUpgradeBlockers(
   options: HandlerOptions,
   upgrade: KubernetesUpgrade | undefined,

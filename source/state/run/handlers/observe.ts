@@ -14,7 +14,7 @@ import { getCurrentPlanInput } from './read.ts';
 
 /** This is short because the next observation follows soon. */
 const callTimeoutMs = 5000;
-/** Several endpoints are tried, because one may have gone down with the node or before it. */
+/** Several endpoints are tried, because the first may be down, possibly along with the node itself. */
 const maxEndpointAttempts = 3;
 
 interface EndpointReading {
@@ -40,7 +40,7 @@ async function readStatusViaAnyEndpoint(
     const via = { endpoint, timeoutMs: callTimeoutMs, signal };
     const reading = await client.readFact('machineStatus', [address], via);
     if (reading.endpointFailure === null) return { reading, via };
-    // A failure that may be the node's own is accepted unless another endpoint contradicts it.
+    // If the node rather than the endpoint may have failed, this result is used unless another endpoint works.
     if (!reading.endpointFailure.certain) fallback ??= { reading, via };
     endpoints = endpoints.filter((one) => one !== endpoint);
   }

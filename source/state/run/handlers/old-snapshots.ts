@@ -26,8 +26,8 @@ async function toDatedSnapshot(snapshot: RunSnapshot): Promise<DatedSnapshot | n
 
 /**
  * Deletes older run snapshots once the newest is verified, and returns how many were deleted. A failed deletion is
- * retried at the next run. `endedRunSnapshots` must come from this cluster's journals, which proves that they are its
- * own.
+ * retried at the next run. `endedRunSnapshots` must come from this cluster's journals, so that no other cluster's
+ * snapshot is deleted.
  */
 export async function removeOldSnapshots(
   newest: RunSnapshot,

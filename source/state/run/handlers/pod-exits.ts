@@ -43,9 +43,9 @@ export async function listExistingContainers(
 }
 
 /**
- * Explains why static pods have exited since the step started, by pod. The container list works even when the kubelet
- * reports nothing because no API server is left to authorise Talos. Logs of the user's own pods are not read, because
- * they may hold secrets.
+ * Explains, by pod, why static pods have exited since the step started. It uses the container list, because with no
+ * API server left to authorise Talos, the kubelet reports nothing. Logs of the user's own pods are not read,
+ * because they may hold secrets.
  */
 export async function readPodExits(
   options: PodReadOptions,

@@ -18,14 +18,14 @@ import { listExistingContainers, readKubeletFailure, readPodExits } from './pod-
 const causeSearchIntervalMs = 15_000;
 
 interface PodObservation {
-  /** These pods must not restart. */
+  /** These pods must keep running without a restart for the step to succeed. */
   readonly pods: readonly StaticPod[];
   /** This is null if the step does not wait for an API server. */
   readonly server: ApiServerState | null;
   readonly lacks: readonly string[];
 }
 
-/** This carries over between observations. If talos-tui restarts, the wait starts again. */
+/** This state carries over between a step's observations. It is lost if talos-tui restarts, so the wait starts over. */
 interface StepWatchState {
   readonly ticket: number | undefined;
   steady: StablePeriod | null;
@@ -69,7 +69,7 @@ async function observeImageUpgrade(upgrade: KubernetesUpgrade, context: PodWatch
     role === 'worker' ? [] : planes.readPods(address, signal),
     options.feed.ask(address, (one, via) => options.client.readFact('kubernetesVersion', [one], via)),
   ]);
-  // When going back to an older patch, a broken API server is repaired last.
+  // When going back to an older patch, an already broken API server is not awaited, because it is reverted last.
   const isRepairedLater =
     upgrade.part !== 'kube-apiserver' &&
     !before?.wasServing &&
@@ -132,7 +132,7 @@ async function findUnmetTrialConditions(
 ): Promise<Pick<RunNodeObservation, 'lacks' | 'causes'>> {
   const [problems, now] = [listPodProblems(observed), context.options.now()];
   const isHealthy = problems.length === 0;
-  // The time counts from talosctl's exit, because the old pods are still running before that.
+  // The healthy period starts only after talosctl exits, because until then the old pods are still running.
   memory.steady = isHealthy && step?.end ? updateStablePeriod(memory.steady, observed.pods, now) : null;
   const changed = getKubeUpgrade(getTaskAt(plan, at))?.part ?? 'configuration';
   const lacks = isHealthy

@@ -27,8 +27,8 @@ function describePullFailure(survey: PlanSurvey, node: RunPlanNode): string | nu
 }
 
 /**
- * Pulls each node's image and waits for all pulls. An image is pulled again only if it has since disappeared. Returns
- * one sentence per failure.
+ * Pulls each node's image and waits for all pulls. Images that were already pulled are skipped unless `isAgain` is
+ * set. Returns one sentence per failure.
  */
 export async function pullNodeImages(
   { survey, surveyStore }: Pick<HandlerOptions, 'survey' | 'surveyStore'>,

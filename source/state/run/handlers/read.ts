@@ -6,7 +6,7 @@ import { completedSentinel } from '../../preflight/read-live.ts';
 import type { ClusterFactName } from '../../preflight/survey-store.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 
-/** This is the result of an aborted request, and callers must discard it. */
+/** An aborted request returns this message as its error. Callers must discard such a result. */
 export const abortedMessage = 'ended before it was done';
 
 export function getCurrentPlanInput(
@@ -55,8 +55,8 @@ export async function refreshClusterFacts(
 }
 
 /**
- * Waits until Kubernetes has been read once, or times out. Missing data is reported rather than waited for. `isEnough`
- * can require further data.
+ * Waits until Kubernetes has been read once, or until the timeout, after which the checks report the missing data.
+ * `isEnough` can require further data.
  */
 export async function waitForKubernetesFacts(
   { survey, surveyStore }: HandlerOptions,

@@ -21,8 +21,8 @@ function withLastKnownValues(before: ObservedNodeState | undefined, now: Observe
 }
 
 /**
- * A value that disturbs the run keeps its old baseline, so that it is reported until it recovers. Every other value
- * becomes the new baseline. `activeAddress` is the node that the run is working on, or null.
+ * Advances the baseline to the current values, except for those that count as a disturbance. These keep the old
+ * baseline until they recover. `activeAddress` is the node that the run is working on, or null.
  */
 function getNextBaseline(
   baseline: ClusterObservation,
@@ -62,14 +62,14 @@ const debounceMs = 250;
 /** After no node could be reached, evaluation waits this long so that every node has been read again. */
 const reconnectGraceMs = 30_000;
 
-/** This happens if the only endpoint is the active node, and then says nothing about the other nodes. */
+/** This is expected if the run reboots the only endpoint, and then says nothing about the health of the other nodes. */
 function isClusterUnreachable({ nodes, trouble }: ClusterState): boolean {
   return trouble !== null || selectNodes(nodes).every(({ contact }) => contact.state !== 'answering');
 }
 
 /** Returns the node that the run is working on, or null. Changes on that node are never disturbances. */
 function getActiveNodeAddress({ phase, at, plan, action }: RunState): string | null {
-  // A configuration on trial may cut the node off at any time.
+  // The node also counts as active during a trial, because the trial configuration may cut it off at any time.
   const isActive = phase === 'working' || phase === 'failed' || action === 'keep';
   return isActive ? (plan.nodes[at]?.address ?? null) : null;
 }
@@ -90,8 +90,8 @@ function listRunBootMarkers({ plan, nodes }: RunState, address: string): readonl
 }
 
 /**
- * Masks what the run does on purpose. Nodes that it took offline always count as silent, and its own reboots do not
- * count as reboots, even if they are noticed late.
+ * Hides the changes that the run causes on purpose. Nodes that it took offline always appear unresponsive, and the
+ * reboots that it caused are ignored, even if they are noticed late.
  */
 function withoutExpectedChanges(observation: ClusterObservation, run: RunState): ClusterObservation {
   const away = listNodesTakenOffline(run);
@@ -105,9 +105,9 @@ function withoutExpectedChanges(observation: ClusterObservation, run: RunState):
 }
 
 /**
- * Reports each disturbance once, until it has gone away. Changes on the active node do not count, nor does an
- * unreachable cluster during its step. Continuing after a pause accepts the cluster as it is. Returns a function that
- * ends the watch.
+ * Reports each disturbance once, and again only if it clears and returns. Changes on the active node are ignored,
+ * as is an unreachable cluster during that node's step. Continuing after a pause accepts the cluster as it is.
+ * Returns a function that ends the watch.
  */
 export function watchForDisturbances(
   { cluster }: Pick<HandlerOptions, 'cluster'>,

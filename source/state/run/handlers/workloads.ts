@@ -89,7 +89,7 @@ export function createWorkloadWatch(
       .map(({ text }) => `${name}: ${text}`);
   }
 
-  /** The machine is checked only once its workloads are steady, because devices and volumes may take as long. */
+  /** Machine faults are checked only once the workloads are steady, as devices and volumes may need that long too. */
   async function withFaults(
     { address }: RunPlanNode,
     { faults }: WorkloadBaseline,
@@ -147,7 +147,7 @@ export function createWorkloadWatch(
       const verified = run.nodes.flatMap(({ state, before }, index) =>
         state === 'done' && before?.workloads ? [index] : [],
       );
-      // The first node has had the most time to fail, and the last one the least time to be noticed.
+      // Only two nodes are rechecked: the first has had the most time to fail, and the last has been watched the least.
       const sample = new Set([...verified.slice(0, 1), ...verified.slice(-1)]);
       return (await Promise.all([...sample].map((index) => findNodeRegressions(run, index, signal)))).flat();
     },

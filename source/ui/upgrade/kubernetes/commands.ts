@@ -54,7 +54,7 @@ function planPathTo(screen: Screen, goal: string): void {
   else screen.showNote(blocker);
 }
 
-/** Returns false if the selected row is a Talos target. */
+/** Plans or asks for the selected row's Kubernetes version. Returns false and does nothing if the row is for Talos. */
 export function chooseKubernetesTarget(screen: Screen): boolean {
   const { kubernetes } = listTargetRows(screen)[getTargetCursorIndex(screen)] ?? {};
   if (kubernetes === undefined) return false;

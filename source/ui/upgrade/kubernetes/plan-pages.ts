@@ -120,7 +120,7 @@ function headerLines(screen: Screen, { upgrade }: KubernetesPlanState, columns: 
       `Talos reverts an image that is not healthy within ${formatTrialDuration(imageTrialSeconds)}`,
       columns,
     ),
-    // Only an upgrade to a new minor has this option.
+    // `drain` is set only for an upgrade to a new minor version, which cannot be undone.
     ...(upgrade.drain === undefined
       ? []
       : labelledLines('no way back', 'Kubernetes cannot return to an older minor', columns)),
