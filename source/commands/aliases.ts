@@ -33,36 +33,36 @@ const etcdCommandBySynonym: Readonly<Record<string, readonly [name: string, word
   recover: ['etcd restore', 'FILE'],
 };
 
-const pressKeyHint = (key: string): string => `start talos-tui, choose the node and press ${key}`;
-const useTalosctlHint = (command: string): string => `not a talos-tui command; run talosctl ${command}`;
-const useKubectlHint = (command: string): string => `not a talos-tui command; run kubectl ${command}`;
-const runTalosTuiHint = (words: string): string => `run: talos-tui ${words}`;
+const formatPressKeyHint = (key: string): string => `start talos-tui, choose the node and press ${key}`;
+const formatTalosctlHint = (command: string): string => `not a talos-tui command; run talosctl ${command}`;
+const formatKubectlHint = (command: string): string => `not a talos-tui command; run kubectl ${command}`;
+const formatCommandHint = (words: string): string => `run: talos-tui ${words}`;
 
 /** Maps commands that people know from talosctl, kubectl and k9s to advice on what to use instead. */
 const hintByForeignCommand: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
-    Object.entries(etcdCommandBySynonym).map(([name, words]) => [name, runTalosTuiHint(words.join(' '))]),
+    Object.entries(etcdCommandBySynonym).map(([name, words]) => [name, formatCommandHint(words.join(' '))]),
   ),
-  fleet: runTalosTuiHint('--demo=fleet'),
-  aged: runTalosTuiHint('--demo=aged'),
-  storage: runTalosTuiHint('--demo=storage'),
-  bare: runTalosTuiHint('--demo=bare'),
+  fleet: formatCommandHint('--demo=fleet'),
+  aged: formatCommandHint('--demo=aged'),
+  storage: formatCommandHint('--demo=storage'),
+  bare: formatCommandHint('--demo=bare'),
   dashboard: 'run talos-tui without a command',
-  shutdown: pressKeyHint('X'),
-  poweroff: pressKeyHint('X'),
-  rollback: pressKeyHint('Z'),
-  reset: pressKeyHint('W'),
-  wipe: pressKeyHint('W'),
+  shutdown: formatPressKeyHint('X'),
+  poweroff: formatPressKeyHint('X'),
+  rollback: formatPressKeyHint('Z'),
+  reset: formatPressKeyHint('W'),
+  wipe: formatPressKeyHint('W'),
   start: 'start talos-tui, press Tab to go to the services, then U',
   stop: 'start talos-tui, press Tab to go to the services, then x',
-  contexts: runTalosTuiHint('--context NAME'),
+  contexts: formatCommandHint('--context NAME'),
   ...Object.fromEntries(
     [
       ...['apply-config', 'bootstrap', 'cgroups', 'cluster', 'copy', 'cp', 'debug', 'edit', 'gen', 'inject'],
       ...['inspect', 'meta', 'patch', 'pcap', 'read', 'rotate-ca', 'validate'],
-    ].map((command) => [command, useTalosctlHint(command)]),
+    ].map((command) => [command, formatTalosctlHint(command)]),
   ),
-  ...Object.fromEntries(['delete', 'describe', 'exec'].map((command) => [command, useKubectlHint(command)])),
+  ...Object.fromEntries(['delete', 'describe', 'exec'].map((command) => [command, formatKubectlHint(command)])),
 };
 
 const getOwnValue = <T>(table: Readonly<Record<string, T>>, name: string): T | null =>

@@ -61,7 +61,7 @@ function findCommand([name]: readonly string[]): AnyCommand {
 }
 
 /** Throws a usage error for an option that belongs only to other commands. */
-function rejectForeignOptions(command: AnyCommand, values: object): void {
+function rejectOtherCommandsOptions(command: AnyCommand, values: object): void {
   for (const option of Object.keys(values)) {
     const owners = allCommands.filter((one) => Object.hasOwn(one.options, option));
     if (owners.length > 0 && !Object.hasOwn(command.options, option)) {
@@ -135,7 +135,7 @@ function parseCommandLine(argv: readonly string[], page: HelpPage | null): Parse
   }
   const program = toProgramOptions(values, liveViewCommand);
   const command = findCommand(words);
-  rejectForeignOptions(command, values);
+  rejectOtherCommandsOptions(command, values);
   if (values.once) rejectOnceOption(command);
   const request = command.read(values, words.slice(1));
   return { command, page, request, program: { ...program, flags: toConfigFlags(values, command) }, instead };

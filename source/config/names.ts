@@ -64,7 +64,7 @@ export function cleanAddresses(entries: readonly string[], from: string): string
 }
 
 /** @throws AppError `configuration` if talosctl could misread the name. */
-export function checkContextName(name: string, from: string): void {
+export function assertValidContextName(name: string, from: string): void {
   if (contextNamePattern.test(name)) return;
   throw new AppError(
     'configuration',

@@ -10,14 +10,14 @@ import { replaceFileAtomically } from './private-file.ts';
 import { getConfigTrustStatus, trustConfigFile } from './trust.ts';
 
 /** Stores `configPatches` in config.json. The file is read each time, so a change needs no restart. */
-export interface PatchAnswerStore {
+export interface PatchAssignmentStore {
   read(folder: string): Promise<NodesByPatch>;
   /** Returns the path of config.json. @throws AppError if that file is invalid, or a file system error */
   keep(folder: string, answers: NodesByPatch): Promise<string>;
 }
 
 /** `configPath` is the config.json in use, or null if there is none yet. */
-export function createPatchAnswerStore(places: HostEnvironment, configPath: string | null): PatchAnswerStore {
+export function createPatchAssignmentStore(places: HostEnvironment, configPath: string | null): PatchAssignmentStore {
   // Tries the default search first, because only that search marks a file in the working directory as needing trust.
   async function find(): Promise<ConfigFile | null> {
     const defaultFile = await findConfigFile(places, undefined).catch(() => null);

@@ -7,7 +7,7 @@ import { cleanAddresses, findSimilarName, jumpDestinationPattern } from './names
 import { expandPath, expandProgramPath, type HostEnvironment } from './paths.ts';
 import type { Config } from './schema.ts';
 import type { JumpHostSettings, Settings, SettingsFlags } from './settings.ts';
-import { parseContextNames, type RequestedContext, readTalosconfig, type Talosconfig } from './talosconfig.ts';
+import { parseContextNames, parseTalosconfigText, type RequestedContext, type Talosconfig } from './talosconfig.ts';
 
 /** Parses "user@host", "user@host:port" or "user@[::1]:port". An IPv6 address needs brackets to take a port. */
 function parseJumpDestination(jump: string): Pick<JumpHostSettings, 'destination' | 'port'> {
@@ -161,7 +161,7 @@ interface LoadedTalosconfig extends Pick<Settings, 'talosconfig' | 'searched'> {
 
 async function readPracticeTalosconfig(input: ResolveSettingsInput, config: Config): Promise<LoadedTalosconfig> {
   const { file, searched } = await findNamedTalosconfig(input, input.flags.talosconfig);
-  const talosconfig = file && readTalosconfig(file.path, file.text, getRequestedContext(input.flags, config));
+  const talosconfig = file && parseTalosconfigText(file.path, file.text, getRequestedContext(input.flags, config));
   return { talosconfig, searched, jumpHost: null };
 }
 
@@ -178,7 +178,7 @@ async function readUserTalosconfig(input: ResolveSettingsInput, config: Config):
     newFile: input.newTalosconfig,
   });
   if (!file) return { talosconfig: null, searched, jumpHost: resolveJumpHost(flags, config, null) };
-  const talosconfig = readTalosconfig(file.path, file.text, chosen);
+  const talosconfig = parseTalosconfigText(file.path, file.text, chosen);
   const { contextName } = talosconfig;
   // The current context is known only now, and its jump host may have a different talosconfig.
   const current = { name: contextName, by: `the current context in ${sanitizeLine(file.path)}` };
@@ -197,7 +197,7 @@ async function readRemoteTalosconfig(
   const jumpHost = resolveJumpHost(flags, config, context?.name ?? null);
   if (!readRemote || !jumpHost || jumpHost.talosconfig === null || flags.talosconfig !== undefined) return null;
   const { path, text } = await readRemote(jumpHost);
-  return { talosconfig: readTalosconfig(path, text, context), searched: [], jumpHost };
+  return { talosconfig: parseTalosconfigText(path, text, context), searched: [], jumpHost };
 }
 
 function settingsFromConfig({ path, config }: LoadedConfig) {

@@ -29,7 +29,7 @@ function buildSecondsSchema(min: number, max: number, defaultValue: number, desc
   return z.number().min(min).max(max).default(defaultValue).describe(description);
 }
 
-const day = 86_400;
+const secondsPerDay = 86_400;
 
 const talosctlSchema = z.strictObject({
   path: pathSchema.default('talosctl').describe('The talosctl program: a name to find in PATH, or a path.'),
@@ -42,37 +42,37 @@ const talosctlSchema = z.strictObject({
 const pollSchema = z.strictObject({
   machineStatus: buildSecondsSchema(
     1,
-    day,
+    secondsPerDay,
     90,
     'Seconds between refreshes of stage and readiness. A Talos event triggers a refresh at once. While events cannot be received, this interval is a third as long.',
   ),
   services: buildSecondsSchema(
     1,
-    day,
+    secondsPerDay,
     90,
     'Seconds between refreshes of the services. Talos events affect it in the same way.',
   ),
   kubernetes: buildSecondsSchema(
     1,
-    day,
+    secondsPerDay,
     30,
     'Seconds between refreshes of the Ready and cordoned state in Kubernetes. Talos sends no events for these.',
   ),
   etcd: buildSecondsSchema(
     1,
-    day,
+    secondsPerDay,
     30,
     'Seconds between refreshes of etcd status and alarms. The member list is refreshed every tenth time, and when these change.',
   ),
   resources: buildSecondsSchema(
     1,
-    day,
+    secondsPerDay,
     90,
     'Seconds between refreshes of CPU and memory usage. Talos itself updates them every 30 seconds.',
   ),
   inventory: buildSecondsSchema(
     1,
-    day,
+    secondsPerDay,
     600,
     'Seconds between refreshes of versions, extensions and members. A reboot triggers an immediate refresh.',
   ),
@@ -156,7 +156,7 @@ const upgradeSchema = z.strictObject({
     .describe('How many times to retry a failed `gateCommand` before the run is paused.'),
   soak: buildSecondsSchema(
     0,
-    day,
+    secondsPerDay,
     0,
     'Seconds to wait between nodes during upgrades, reboots and rollbacks, before `gateCommand` is run and the next node is checked.',
   ),
@@ -173,7 +173,7 @@ const upgradeSchema = z.strictObject({
   drainTimeout: z
     .int()
     .min(1)
-    .max(day)
+    .max(secondsPerDay)
     .default(300)
     .describe('Seconds allowed for draining a node before it goes down (Talos 1.13 and newer).'),
   releases: z
@@ -218,7 +218,7 @@ const notifySchema = z.strictObject({
     .default(true)
     .describe('Notify when the health of a node or of etcd has changed for more than a few seconds.'),
   questions: z.boolean().default(true).describe('Notify when an upgrade or another run waits for your answer.'),
-  pause: buildSecondsSchema(0, day, 60, 'The minimum number of seconds between health notifications.'),
+  pause: buildSecondsSchema(0, secondsPerDay, 60, 'The minimum number of seconds between health notifications.'),
 });
 
 const doctorSchema = z.strictObject({

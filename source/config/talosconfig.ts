@@ -3,7 +3,7 @@ import { parseDocument } from 'yaml';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { checkContextName, findSimilarName, formatValueForMessage } from './names.ts';
+import { assertValidContextName, findSimilarName, formatValueForMessage } from './names.ts';
 
 interface ClientCertificateInfo {
   /** The subject's organizations are the Talos roles, e.g. `os:admin`. This is null without a readable certificate. */
@@ -121,14 +121,14 @@ function parseContext(value: unknown, keyPath: string) {
  * @throws AppError `configuration` if the file is not YAML, is not a talosconfig, or has no such context. The message
  * quotes nothing from the file except context names.
  */
-export function readTalosconfig(path: string, source: string, choice: RequestedContext | null): Talosconfig {
+export function parseTalosconfigText(path: string, source: string, choice: RequestedContext | null): Talosconfig {
   const { context: current, contexts } = withShapeErrorMessage(path, () =>
     parseTopLevelFields(parseYaml(path, source)),
   );
   const contextNames = [...contexts.keys()];
   const { name, by } = choice ?? { name: current, by: 'its current context' };
   if (!contexts.has(name)) throw unknownContextError(path, contextNames, name, by);
-  checkContextName(name, by);
+  assertValidContextName(name, by);
   const { crt, ...context } = withShapeErrorMessage(path, () => parseContext(contexts.get(name), `contexts.${name}`));
   const { roles, notAfter } = parseClientCertificate(crt);
   return { path, contextName: name, contextNames, ...context, roles, certificateNotAfter: notAfter };

@@ -23,12 +23,12 @@ function splitAddressGroups(host: string): readonly string[] | null {
 
 /** Returns 2 for the same network (/24 or /64), 1 for the same site (/16 or /48), and otherwise 0. */
 export function getAddressProximity(a: string, b: string): 0 | 1 | 2 {
-  return getGroupProximity(splitAddressGroups(a), splitAddressGroups(b));
+  return getSplitAddressProximity(splitAddressGroups(a), splitAddressGroups(b));
 }
 
 type AddressGroups = ReturnType<typeof splitAddressGroups>;
 
-function getGroupProximity(one: AddressGroups, other: AddressGroups): 0 | 1 | 2 {
+function getSplitAddressProximity(one: AddressGroups, other: AddressGroups): 0 | 1 | 2 {
   if (!one || !other || one.length !== other.length) return 0;
   const common = one.findIndex((group, index) => group !== other[index]);
   const length = common < 0 ? one.length : common;
@@ -47,7 +47,7 @@ export function rankAddresses(
     const groups = splitAddressGroups(host);
     return [
       shared.has(host) ? 0 : 1,
-      Math.max(0, ...nearGroups.map((one) => getGroupProximity(groups, one))),
+      Math.max(0, ...nearGroups.map((one) => getSplitAddressProximity(groups, one))),
       etcdHosts.has(host) ? 1 : 0,
     ];
   };

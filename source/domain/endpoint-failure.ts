@@ -17,9 +17,9 @@ const kubernetesPortPattern = /:6443\/*$/;
 /**
  * A load balancer forwards calls to a control plane, which may not be able to reach the balancer's address as a node.
  */
-const setNodesHint = (): string =>
+const formatMissingNodesHint = (): string =>
   `check the endpoint; if it is a load balancer or a virtual IP, set the nodes: --nodes ADDRESS, or permanently \`${talosctlLine('config', 'node', 'ADDRESS…')}\``;
-const checkEndpointHint = (): string =>
+const formatEndpointHint = (): string =>
   `check the endpoint: --endpoints ADDRESS, or permanently \`${talosctlLine('config', 'endpoint', 'ADDRESS…')}\``;
 
 /** Returns false for an endpoint that is used as a node only because no node was named. */
@@ -45,9 +45,9 @@ export function explainEndpointFailure(
   const summary =
     tried.length === 1 ? `endpoint ${tried[0]} not reachable` : `no endpoint reachable (${tried.length} tried)`;
   if (!nodes.some(isExplicitNode)) {
-    return { kind, message: `${summary}, and no nodes are set: ${message}`, hint: setNodesHint() };
+    return { kind, message: `${summary}, and no nodes are set: ${message}`, hint: formatMissingNodesHint() };
   }
-  return { kind, message: `${summary}: ${message}`, hint: hint ?? checkEndpointHint() };
+  return { kind, message: `${summary}: ${message}`, hint: hint ?? formatEndpointHint() };
 }
 
 /**

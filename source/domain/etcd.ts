@@ -75,7 +75,7 @@ export const hasEtcdPartition = (volumes: readonly VolumeStatus[]): boolean =>
  * Returns the talosctl arguments that wipe etcd's data but keep the machine config. Without an ETCD partition, they
  * wipe all of EPHEMERAL.
  */
-export const wipeEtcdCommand = (hasPartition: boolean): readonly string[] => [
+export const buildEtcdWipeArgs = (hasPartition: boolean): readonly string[] => [
   ...['reset', '--graceful=false', '--reboot'],
   `--system-labels-to-wipe=${hasPartition ? 'ETCD' : 'EPHEMERAL'}`,
 ];
@@ -86,7 +86,7 @@ export interface SnapshotToRestore {
   readonly isCopy: boolean;
 }
 
-export const restoreEtcdCommand = ({ file, isCopy }: SnapshotToRestore): readonly string[] => [
+export const buildEtcdRestoreArgs = ({ file, isCopy }: SnapshotToRestore): readonly string[] => [
   ...['bootstrap', `--recover-from=${file}`],
   ...(isCopy ? ['--recover-skip-hash-check'] : []),
 ];
@@ -267,7 +267,7 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
     healthyVoters,
     readVoters,
     quorum: { ...quorum, held: quorum.held || hasLeader },
-    alarms: distinctAlarms(statuses),
+    alarms: listDistinctAlarms(statuses),
     error: null,
   };
 }
@@ -329,7 +329,7 @@ function findLastKnownLeader(nodes: readonly NodeRecord[], fresh: readonly EtcdS
 }
 
 /** Every member reports all alarms it knows, so count each alarm once. */
-function distinctAlarms(statuses: readonly EtcdStatus[]): readonly EtcdAlarm[] {
+function listDistinctAlarms(statuses: readonly EtcdStatus[]): readonly EtcdAlarm[] {
   const all = statuses.flatMap((status) => status.alarms);
   return [...new Map(all.map((alarm) => [`${alarm.memberId} ${alarm.alarm}`, alarm])).values()];
 }

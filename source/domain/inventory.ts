@@ -172,12 +172,12 @@ function hasLeftCluster(
   lists: MembershipLists,
   hints: AddressHints,
 ): boolean {
-  const onlyListed = node.sources.every((source) => listSources.includes(source));
+  const onlyListed = node.sources.every((source) => membershipSources.includes(source));
   if (!onlyListed || node.contact.failures < failureThreshold || !lists.members) return false;
   return !listed.some((entry) => canMatchNode(node, entry) && isSameMachine(node, entry, lists, hints));
 }
 
-const listSources: readonly NodeSource[] = ['members', 'etcd', 'kubernetes'];
+const membershipSources: readonly NodeSource[] = ['members', 'etcd', 'kubernetes'];
 
 /** Kubernetes entries only match rows that came from Kubernetes, as a Node object can outlive its machine. */
 function canMatchNode(node: NodeRecord | undefined, { source }: ListedMachine): boolean {

@@ -40,8 +40,8 @@ export interface RoleRule {
 
 const [admin, operator, reader, backup] = ['os:admin', 'os:operator', 'os:reader', 'os:etcd:backup'];
 
-const changeRule = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: true });
-const readRule = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: false });
+const createChangeRule = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: true });
+const createReadRule = (noun: string, ...roles: readonly string[]): RoleRule => ({ noun, roles, changes: false });
 
 /** The roles are sorted least privileged first (pkg/machinery/role in siderolabs/talos). */
 export const talosRoles = [reader, backup, operator, admin] as const;
@@ -52,30 +52,30 @@ export const talosRoles = [reader, backup, operator, admin] as const;
  * gets. A support bundle simply omits whatever the role may not read.
  */
 export const roleRuleByCommand: Readonly<Record<GuardedCommand, RoleRule>> = {
-  read: readRule('reading what runs, logs and events', reader, operator, admin),
-  'read etcd': readRule('reading etcd status', reader, backup, operator, admin),
-  'read file': readRule('reading a file', admin),
-  'read secrets': readRule('reading the machine configuration', admin),
-  service: changeRule('starting or stopping a service', operator, admin),
-  'etcd defragment': changeRule('defragmenting etcd', operator, admin),
-  'etcd forfeit leadership': changeRule('moving etcd leadership', admin),
-  'etcd disarm': changeRule('disarming etcd alarms', operator, admin),
-  'etcd remove member': changeRule('removing an etcd member', admin),
-  'etcd snapshot': readRule('an etcd snapshot', backup, operator, admin),
-  bootstrap: changeRule('restoring etcd', admin),
-  kubeconfig: readRule('the kubeconfig', admin),
-  reboot: changeRule('a reboot', operator, admin),
-  shutdown: changeRule('a shutdown', operator, admin),
-  rollback: changeRule('a rollback', admin),
-  upgrade: changeRule('an upgrade', admin),
-  reset: changeRule('a reset', admin),
-  apply: changeRule('applying a configuration', admin),
-  'new talosconfig': readRule('a new talosconfig', admin),
-  support: readRule('a support bundle', reader, operator, admin),
-  'delete node': changeRule('deleting a Node object', admin),
-  cordon: changeRule('cordoning a node', admin),
-  drain: changeRule('draining a node', admin),
-  uncordon: changeRule('uncordoning a node', admin),
+  read: createReadRule('reading what runs, logs and events', reader, operator, admin),
+  'read etcd': createReadRule('reading etcd status', reader, backup, operator, admin),
+  'read file': createReadRule('reading a file', admin),
+  'read secrets': createReadRule('reading the machine configuration', admin),
+  service: createChangeRule('starting or stopping a service', operator, admin),
+  'etcd defragment': createChangeRule('defragmenting etcd', operator, admin),
+  'etcd forfeit leadership': createChangeRule('moving etcd leadership', admin),
+  'etcd disarm': createChangeRule('disarming etcd alarms', operator, admin),
+  'etcd remove member': createChangeRule('removing an etcd member', admin),
+  'etcd snapshot': createReadRule('an etcd snapshot', backup, operator, admin),
+  bootstrap: createChangeRule('restoring etcd', admin),
+  kubeconfig: createReadRule('the kubeconfig', admin),
+  reboot: createChangeRule('a reboot', operator, admin),
+  shutdown: createChangeRule('a shutdown', operator, admin),
+  rollback: createChangeRule('a rollback', admin),
+  upgrade: createChangeRule('an upgrade', admin),
+  reset: createChangeRule('a reset', admin),
+  apply: createChangeRule('applying a configuration', admin),
+  'new talosconfig': createReadRule('a new talosconfig', admin),
+  support: createReadRule('a support bundle', reader, operator, admin),
+  'delete node': createChangeRule('deleting a Node object', admin),
+  cordon: createChangeRule('cordoning a node', admin),
+  drain: createChangeRule('draining a node', admin),
+  uncordon: createChangeRule('uncordoning a node', admin),
 };
 
 /** Returns e.g. "the talosconfig has os:reader, a reboot needs os:operator or os:admin", or null if allowed. */

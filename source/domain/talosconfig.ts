@@ -26,7 +26,7 @@ export function formatConfigNewCommand(role: string, controlPlane: string | null
 export const formatTalosconfigCommand = (): string => talosTuiLine('talosconfig');
 
 /** Once the client certificate has expired, a new talosconfig can be created only from the cluster's secrets. */
-export const expiredTalosconfigRemedy = (): string =>
+export const formatExpiredCertRemedy = (): string =>
   `create a new talosconfig from the cluster’s secrets: ${formatTalosconfigCommand()}`;
 
 export interface SecretsFile {

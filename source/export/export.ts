@@ -4,7 +4,13 @@ import { expandPath, getStateFolder, type HostEnvironment } from '../config/path
 import { createFileAtomically, makePrivateFolder, pathExists, replaceFileAtomically } from '../config/private-file.ts';
 import { buildClipboardSequence } from '../terminal/clipboard.ts';
 import { describeFileError, formatDisplayPath } from '../text/file-text.ts';
-import { createOpener, type ExportedLines, type OpenerOptions, type ProgramKind, writeLines } from './open-lines.ts';
+import {
+  createPagerEditorOpener,
+  type ExportedLines,
+  type OpenerOptions,
+  type ProgramKind,
+  writeLines,
+} from './open-lines.ts';
 
 const formatLineCount = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
 
@@ -105,7 +111,7 @@ interface ExporterOptions extends OpenerOptions {
 
 export function createExporter(options: ExporterOptions): Exporter {
   const { places, write } = options;
-  const opener = createOpener(options);
+  const opener = createPagerEditorOpener(options);
   return {
     folder: formatDisplayPath(places.workingDirectory, places.homeDirectory),
     copy: (text, label) => copyText(places, text, write, label),

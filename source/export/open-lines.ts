@@ -98,7 +98,7 @@ const maxTitleLength = 60;
 const busyMessage = 'another program is already opening';
 
 /** Opens lines in the user's pager or editor through a temporary file. Only one program runs at a time. */
-export function createOpener({ places, temporaryFolder, handOver, start }: OpenerOptions): Opener {
+export function createPagerEditorOpener({ places, temporaryFolder, handOver, start }: OpenerOptions): Opener {
   let isOpening = false;
   let isClosed = false;
   let folder: string | null = null;

@@ -30,7 +30,7 @@ interface ClusterValuesResult {
   readonly mistakes: readonly FolderFileError[];
 }
 
-export function readClusterValues(files: readonly FileReadResult[]): ClusterValuesResult {
+export function parseClusterValues(files: readonly FileReadResult[]): ClusterValuesResult {
   const file = files.find((one) => one.file === clusterValuesFileName);
   if (!file) return { file: null, values: {}, mistakes: [] };
   if (!isParsedFile(file)) return { file: null, values: {}, mistakes: [file.mistake] };

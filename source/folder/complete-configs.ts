@@ -18,7 +18,7 @@ import { withPatchLayers } from '../domain/drift/merge-patches.ts';
 import type { ParsedFile } from './list-files.ts';
 import { guessPatchTarget, mayHavePatches, type PatchTarget, parsePatchTarget } from './patches.ts';
 import { type FileReadResult, isParsedFile, type UnreadableFile } from './read-files.ts';
-import { hasRunningNodeName } from './running-cluster.ts';
+import { matchesNodeNameOrAddress } from './running-cluster.ts';
 import { hasSopsMetadata, withoutSopsMetadata } from './sops.ts';
 
 type LocatableDocuments = Pick<ParsedFile, 'documents' | 'lineOf'>;
@@ -98,15 +98,15 @@ export const formatFolderError = ({ file, line, reason }: FolderFileError): stri
 export const correctFileRemedy = 'Correct it there.';
 
 /** Says how to retry once a cause outside the folder is fixed. It suits both the UI and CLI commands. */
-export const refreshHint = (): string => `press ${actionKeyLabel('refresh', 'r')}, or run the command again.`;
+export const formatRefreshHint = (): string => `press ${actionKeyLabel('refresh', 'r')}, or run the command again.`;
 
 /** Names the keys that lead to the prompt for allowing the folder's program. */
-export const allowKeysText = (): string => `${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('allow', 't')}`;
+export const formatAllowKeys = (): string => `${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('allow', 't')}`;
 
-export const allowProgramRemedy = (program: string): string =>
-  `Allow ${program}: press ${allowKeysText()}, or run ${talosTuiLine('trust', '--folder')}.`;
+export const formatAllowProgramRemedy = (program: string): string =>
+  `Allow ${program}: press ${formatAllowKeys()}, or run ${talosTuiLine('trust', '--folder')}.`;
 
-export const errorToMissingPart = (mistake: FolderFileError): PartialReadReason => ({
+export const toPartialReadReason = (mistake: FolderFileError): PartialReadReason => ({
   reason: formatFolderError(mistake),
   next: mistake.next ?? correctFileRemedy,
   reportedAt: mistake.file,
@@ -146,7 +146,7 @@ export const isTalosDocument = ({ value }: ConfigurationDocument): boolean =>
   ('cluster' in value && Object.keys(value).every((name) => otherMainDocumentKeys.includes(name)));
 
 /** Marks a file with an invalid `machine.type` as broken, but only if it otherwise looks like a Talos configuration. */
-function checkMachineType(file: FileReadResult): FileReadResult {
+function rejectInvalidMachineType(file: FileReadResult): FileReadResult {
   if (!isParsedFile(file) || getConfigurationFacts(file.documents).role !== null) return file;
   const [type, version, cluster] = [['machine', 'type'], ['version'], ['cluster']].map((path) =>
     getDocumentValue(file.documents, mainDocumentId.kind, ...path),
@@ -182,7 +182,7 @@ const isGenConfigOutput = ({ documents }: ParsedFile): boolean =>
 
 export function findCompleteConfigs(allFiles: readonly FileReadResult[]): FolderEntries {
   let isEncrypted = false;
-  const files = allFiles.map(checkMachineType);
+  const files = allFiles.map(rejectInvalidMachineType);
   const isPatch = ({ file }: FileReadResult): boolean => parsePatchTarget(file) !== undefined;
   const broken = files.filter(
     (file): file is UnreadableFile => !isParsedFile(file) && (file.isLikely || isPatch(file)),
@@ -212,7 +212,7 @@ function canPatchApply(target: PatchTarget | null, { file, hostname, role, addre
   const name = hostname ?? path.parse(file).name;
   const isShared = /^(?:controlplane|worker)$/.test(name);
   const [address = ''] = addresses;
-  return target === null || isShared || hasRunningNodeName({ hostname: name, address, role }, target.node);
+  return target === null || isShared || matchesNodeNameOrAddress({ hostname: name, address, role }, target.node);
 }
 
 /**
@@ -251,7 +251,7 @@ export function withAdjacentPatches(
       ...entry,
       layers: [entry.documents, ...parsed.map(({ documents }) => withoutSopsMetadata(documents))],
       missing: mistake
-        ? errorToMissingPart(mistake)
+        ? toPartialReadReason(mistake)
         : {
             reason: `${entry.file} does not have what ${first?.file} says`,
             next: 'Write it into that file, too, or set a command that prints the merged configuration: configCommand in config.json.',

@@ -16,8 +16,8 @@ import {
   buildControlPlanePatch,
   buildMachinePatch,
   type DeployFile,
-  hasAllDocumentKinds,
   readmeText,
+  supportsAllDocumentKinds,
 } from '../domain/deploy/patches.ts';
 import { isAtLeastMinor } from '../domain/minor-versions.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
@@ -60,7 +60,7 @@ export function readNodePatches(folder: string): readonly MachinePatchFile[] {
 }
 
 /** Reads the Talos version that the folder's configurations are generated for, if any. File system errors are thrown. */
-export async function readFolderContract(folder: string): Promise<string | null> {
+export async function readFolderTalosVersion(folder: string): Promise<string | null> {
   const text = await readTextIfExists(path.join(folder, clusterValuesFileName));
   const talosVersion = text === null ? null : /^talosVersion:\s*["']?(v?[\d.]+)/m.exec(text)?.[1];
   return talosVersion ?? null;
@@ -125,7 +125,7 @@ async function planSharedPatches(
   );
   const [lost] = shared.lost;
   if (lost !== undefined && (await readTextIfExists(path.join(folder, controlPlanePatchPath))) === null) {
-    const other = hasAllDocumentKinds(contract) ? 'v1.13' : 'v1.14';
+    const other = supportsAllDocumentKinds(contract) ? 'v1.13' : 'v1.14';
     throw new AppError(
       'configuration',
       `your cluster sets ${lost}, which configurations for Talos ${contract} do not have`,

@@ -12,7 +12,7 @@ import type { DiscoveryMember } from '../domain/kubernetes-nodes.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { RequestOptions } from '../talosctl/reading.ts';
-import { readFolderContract } from './deploy-files.ts';
+import { readFolderTalosVersion } from './deploy-files.ts';
 import { getGenConfigInputs } from './gen-config-inputs.ts';
 import { getConfiguredClusterId } from './joining-secrets.ts';
 
@@ -75,7 +75,7 @@ async function readClusterInfo(
   const given = getGenConfigInputs({ documents, talos: talos ?? null, kubernetes: null });
   if (!talos || !members || 'missing' in given) return null;
   // Patches must have the same form as the configuration that they are merged into.
-  const contract = (await readFolderContract(folder)) ?? given.talosVersion;
+  const contract = (await readFolderTalosVersion(folder)) ?? given.talosVersion;
   return {
     name: given.clusterName,
     endpoint: given.endpoint,

@@ -10,7 +10,7 @@ import type { ClusterValues, GenConfigInputs, NodeConfigReport } from './running
 
 type Documents = readonly ConfigurationDocument[];
 
-const hasFeature =
+const createFeatureTest =
   (...path: readonly string[]) =>
   (documents: Documents): boolean =>
     getDocumentValue(documents, 'v1alpha1', 'machine', 'features', ...path) !== undefined;
@@ -21,13 +21,13 @@ const hasFeature =
  */
 const contractMarkers: readonly (readonly [minor: number, isWritten: (documents: Documents) => boolean])[] = [
   [14, (documents) => documents.some(({ kind }) => kind === 'KubeClusterConfig')],
-  [12, (documents) => !hasFeature('rbac')(documents)],
-  [8, hasFeature('hostDNS', 'forwardKubeDNSToHost')],
-  [7, hasFeature('hostDNS')],
-  [6, hasFeature('kubePrism')],
-  [5, hasFeature('diskQuotaSupport')],
-  [3, hasFeature('apidCheckExtKeyUsage')],
-  [2, hasFeature('stableHostname')],
+  [12, (documents) => !createFeatureTest('rbac')(documents)],
+  [8, createFeatureTest('hostDNS', 'forwardKubeDNSToHost')],
+  [7, createFeatureTest('hostDNS')],
+  [6, createFeatureTest('kubePrism')],
+  [5, createFeatureTest('diskQuotaSupport')],
+  [3, createFeatureTest('apidCheckExtKeyUsage')],
+  [2, createFeatureTest('stableHostname')],
 ];
 const oldestContractMinor = 1;
 
@@ -36,7 +36,7 @@ const oldestContractMinor = 1;
  * does not change this version.
  * @param running - the node's version, which is returned if it has the same defaults
  */
-export function detectContract(documents: Documents, running: string | null): string {
+export function detectContractVersion(documents: Documents, running: string | null): string {
   const at = contractMarkers.findIndex(([, isWritten]) => isWritten(documents));
   const first = contractMarkers[at]?.[0] ?? oldestContractMinor;
   const next = (at === -1 ? contractMarkers.at(-1) : contractMarkers[at - 1])?.[0] ?? Number.POSITIVE_INFINITY;
@@ -46,12 +46,12 @@ export function detectContract(documents: Documents, running: string | null): st
 }
 
 /** Warns if the version in `cluster.yaml` is newer than the cluster's, as `gen config` would use other defaults. */
-export function newerContractNotes(
+export function listNewerContractNotes(
   { written: { talosVersion }, valuesFile }: Pick<PatchFolder, 'written' | 'valuesFile'>,
   onNode: Documents,
 ): readonly FolderNote[] {
   if (!talosVersion || !valuesFile) return [];
-  const contract = detectContract(onNode, null);
+  const contract = detectContractVersion(onNode, null);
   const minor = (version: string): number => Number(/^v?1\.(\d+)/.exec(version)?.[1]);
   if (!(minor(talosVersion) > minor(contract))) return [];
   return [
@@ -85,7 +85,7 @@ export function getGenConfigInputs({
   const values = {
     clusterName: getClusterName(documents),
     endpoint: getClusterEndpoint(documents),
-    talosVersion: detectContract(documents, talos),
+    talosVersion: detectContractVersion(documents, talos),
     kubernetesVersion: (kubeletImage === null ? null : parseImage(kubeletImage)?.tag) ?? kubernetes,
     // This is only a placeholder, because each node keeps its own installer image.
     installImage: installImage ?? 'installer',

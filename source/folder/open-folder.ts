@@ -1,4 +1,4 @@
-import type { PatchAnswerStore } from '../config/patch-answers.ts';
+import type { PatchAssignmentStore } from '../config/patch-answers.ts';
 import { readTextFile } from '../config/read-file.ts';
 import { pluralize } from '../domain/count-text.ts';
 import type { NodesByPatch } from '../domain/drift/assignment.ts';
@@ -43,7 +43,7 @@ export interface FolderOptions {
   readonly command: readonly string[] | null;
   readonly trust: TrustedCommandStore;
   /** This stores which nodes get which patch. A practice cluster has no store. */
-  readonly answers?: PatchAnswerStore;
+  readonly answers?: PatchAssignmentStore;
   /** This is the talosctl on this computer. */
   readonly talosctl: TalosctlExecutable;
   readonly run: ProgramRunner;
@@ -77,7 +77,7 @@ export interface ConfigFolder {
   trust(untrusted: UntrustedCommand): Promise<void>;
 }
 
-const emptyAnswerStore: PatchAnswerStore = {
+const emptyAnswerStore: PatchAssignmentStore = {
   read: async () => ({}),
   keep: () => Promise.reject(new AppError('configuration', 'a practice cluster does not use config.json')),
 };
@@ -100,7 +100,7 @@ function describeFolderError(error: NodeJS.ErrnoException): string {
   return error.code === 'ENOTDIR' ? 'it is not a folder' : explainError(error);
 }
 
-const failedFolderReading = (path: string, message: string, hint: string | null = null): FolderReading => ({
+const createFailedFolderReading = (path: string, message: string, hint: string | null = null): FolderReading => ({
   kind: 'failed',
   path,
   error: { kind: 'configuration', message, hint },
@@ -142,7 +142,7 @@ async function searchForFolder(
 }
 
 /** Complete configurations next to patches are usually old output of `gen config`. */
-function staleOutputNotes({ entries }: FolderEntries): readonly FolderNote[] {
+function listStaleOutputNotes({ entries }: FolderEntries): readonly FolderNote[] {
   const [first, ...others] = entries.filter(
     ({ file, problem }) => problem === undefined && parsePatchTarget(file) === undefined,
   );
@@ -191,7 +191,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
 
   async function readFilesOf(path: string, cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading> {
     const list = await listFiles(path, yamlFilePattern, signal);
-    if ('problem' in list) return failedFolderReading(path, `the folder cannot be read: ${list.problem}`);
+    if ('problem' in list) return createFailedFolderReading(path, `the folder cannot be read: ${list.problem}`);
     const files = await readFiles(list.files, signal);
     const whole = findCompleteConfigs(files);
     const known = { ...cluster, answers: await (options.answers ?? emptyAnswerStore).read(path) };
@@ -200,9 +200,9 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
     values = rendered?.values ?? null;
     const { entries, mistakes, given } =
       rendered ?? (await applyAdjacentPatches(path, whole, files, list.mistakes, known, signal));
-    if (entries.length === 0 && !plain?.assignments) return failedFolderReading(path, ...explainNoConfigs(files));
+    if (entries.length === 0 && !plain?.assignments) return createFailedFolderReading(path, ...explainNoConfigs(files));
     written = createFileSourceLocator(path, plain, entries, cluster.nodes);
-    const notes = rendered ? [...rendered.notes, ...staleOutputNotes(whole)] : [];
+    const notes = rendered ? [...rendered.notes, ...listStaleOutputNotes(whole)] : [];
     return {
       kind: 'read',
       path,
@@ -238,7 +238,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
       } catch (error) {
         const cause = error as NodeJS.ErrnoException;
         if (isPractice && cause.code === 'ENOENT') return { kind: 'none' };
-        return failedFolderReading(path, `the folder cannot be read: ${describeFolderError(cause)}`);
+        return createFailedFolderReading(path, `the folder cannot be read: ${describeFolderError(cause)}`);
       }
     },
     again() {

@@ -2,17 +2,17 @@ import type { ConfigurationDocument } from '../domain/drift/difference.ts';
 import type { FolderFileError, FolderNote, PartialReadReason } from '../domain/drift/drift-state.ts';
 import type { ProgramRunner } from '../talosctl/child-process.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
-import { type FolderSecretsFile, type PatchFolder, readClusterValues } from './cluster-values.ts';
+import { type FolderSecretsFile, type PatchFolder, parseClusterValues } from './cluster-values.ts';
 import {
-  allowProgramRemedy,
   correctFileRemedy,
-  errorToMissingPart,
+  formatAllowProgramRemedy,
   formatFolderError,
+  formatRefreshHint,
   isTalosDocument,
-  refreshHint,
+  toPartialReadReason,
 } from './complete-configs.ts';
 import type { ParsedFile } from './list-files.ts';
-import { mayHavePatches, type PatchFile, parsePatchTarget, unknownTargetError } from './patches.ts';
+import { createUnknownTargetError, mayHavePatches, type PatchFile, parsePatchTarget } from './patches.ts';
 import { type FileReadResult, isParsedFile } from './read-files.ts';
 import type { Renderer } from './renderer.ts';
 import type { GenConfigInputs } from './running-cluster.ts';
@@ -57,13 +57,13 @@ export function parsePatchFolder(
     if (target) patches.push({ ...toFileWithProblem(file), target });
     else if (target === null && !isParsedFile(file)) lost.push(file.mistake);
     else if (target === null && isParsedFile(file) && file.documents.some(isTalosDocument))
-      lost.push(unknownTargetError(file.file));
+      lost.push(createUnknownTargetError(file.file));
   }
   const secrets =
     files.filter(isSecretsBundle).find(({ file }) => !/[\\/]/.test(file)) ??
     (patches.length > 0 ? findUnreadableSecrets(files) : undefined);
   if (!secrets) return null;
-  const { file: valuesFile, values: written, mistakes: valueErrors } = readClusterValues(files);
+  const { file: valuesFile, values: written, mistakes: valueErrors } = parseClusterValues(files);
   const broken = files.flatMap((file) => (parsePatchTarget(file.file) && !isParsedFile(file) ? file.mistake : []));
   const mistakes = [...valueErrors, ...broken, ...lost.filter((one) => !unlisted.includes(one))];
   const own = isParsedFile(secrets) ? secrets : { ...toFileWithProblem(secrets), problem: secrets.mistake.reason };
@@ -72,7 +72,7 @@ export function parsePatchFolder(
 
 /** Returns the first unreadable patch that may apply to a node, or null. `own` holds the node's patches. */
 export function findUnreadablePatch({ lost }: PatchFolder, own: readonly PatchFile[]): PartialReadReason | null {
-  if (lost) return errorToMissingPart(lost);
+  if (lost) return toPartialReadReason(lost);
   const broken = own.find(({ problem }) => problem !== undefined);
   return broken ? { reason: broken.problem ?? '', next: correctFileRemedy, reportedAt: broken.file } : null;
 }
@@ -138,7 +138,7 @@ export function buildSopsCommand({ secrets, patches }: PatchFolder): readonly st
 }
 
 function createDecryptionFailure(file: string, reason: string, next?: string): DecryptionFailure {
-  const advice = next ?? `Check that \`sops --decrypt ${file}\` works in this folder, then ${refreshHint()}`;
+  const advice = next ?? `Check that \`sops --decrypt ${file}\` works in this folder, then ${formatRefreshHint()}`;
   return {
     note: { file, line: null, reason: `${reason}: its values are not compared`, next: advice },
     missing: { reason: `${file}: ${reason}`, next: advice, reportedAt: file },
@@ -156,13 +156,13 @@ async function decryptFile(
     return createDecryptionFailure(
       file,
       'encrypted, and sops is not installed here',
-      `Install sops, then ${refreshHint()}`,
+      `Install sops, then ${formatRefreshHint()}`,
     );
   }
   if (!(await isTrusted(folder.path, ['sops', '--decrypt', file]))) {
     return {
       asks: buildSopsCommand(folder),
-      missing: { reason: `${file} is encrypted`, next: allowProgramRemedy('sops') },
+      missing: { reason: `${file} is encrypted`, next: formatAllowProgramRemedy('sops') },
     };
   }
   const task = {
@@ -188,11 +188,15 @@ export async function decryptFolderSecrets(
     return {
       missing: {
         reason: 'the folder has no secrets, and no control plane reported them',
-        next: `Check the control planes, then ${refreshHint()}`,
+        next: `Check the control planes, then ${formatRefreshHint()}`,
       },
     };
   if (problem !== undefined) {
-    return createDecryptionFailure(file, problem, `Restore it, or unlock it if it is encrypted; then ${refreshHint()}`);
+    return createDecryptionFailure(
+      file,
+      problem,
+      `Restore it, or unlock it if it is encrypted; then ${formatRefreshHint()}`,
+    );
   }
   return hasEncryptedSecrets(folder) ? decryptFile(folder, folder.secrets, tools, signal) : { documents, text: null };
 }

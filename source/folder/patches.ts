@@ -6,7 +6,7 @@ import type { FolderFileError, PartialReadReason } from '../domain/drift/drift-s
 import { isPlainObject, type PlainObject } from '../domain/plain-object.ts';
 import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
 import type { ParsedFile } from './list-files.ts';
-import { hasRunningNodeName, type RunningNode } from './running-cluster.ts';
+import { matchesNodeNameOrAddress, type RunningNode } from './running-cluster.ts';
 
 export type PatchTarget = 'all' | 'controlplane' | 'worker' | { readonly node: string };
 
@@ -50,7 +50,7 @@ export function guessPatchTarget(file: string): PatchTarget | null {
 /** Returns true if a path that could not be listed may contain patches. */
 export const mayHavePatches = ({ file }: FolderFileError): boolean => parsePatchTarget(`${file}/any`) !== undefined;
 
-export const unknownTargetError = (file: string): FolderFileError => ({
+export const createUnknownTargetError = (file: string): FolderFileError => ({
   file,
   line: null,
   reason:
@@ -59,7 +59,7 @@ export const unknownTargetError = (file: string): FolderFileError => ({
 });
 
 const isForNode = ({ target }: PatchFile, node: RunningNode): boolean =>
-  typeof target === 'object' && hasRunningNodeName(node, target.node);
+  typeof target === 'object' && matchesNodeNameOrAddress(node, target.node);
 
 /** Returns the node's patches in the order applied: those for all nodes, those for its role, then its own. */
 export function listPatchesForNode(patches: readonly PatchFile[], node: RunningNode): readonly PatchFile[] {
@@ -138,7 +138,7 @@ export function buildPatchForNode(
   return { text: stringify(fix, { lineWidth: 0 }) };
 }
 
-const openFileHint = (): string => `${actionKeyLabel('open-file', 'o')} opens the file`;
+const formatOpenFileHint = (): string => `${actionKeyLabel('open-file', 'o')} opens the file`;
 
 /** Returns the YAML patch that gives the folder a node's value, or the reason why there is none. */
 export function buildPatchForFolder(
@@ -148,9 +148,11 @@ export function buildPatchForFolder(
   if (kind === 'running')
     return { problem: `this is a version: ${actionKeyLabel('write-versions', 'v')} writes it into the folder` };
   if (isSecret) return { problem: 'this is a secret: it is not copied' };
-  if (node === undefined) return { problem: `the node does not have it: ${openFileHint()}, to remove it there` };
+  if (node === undefined) return { problem: `the node does not have it: ${formatOpenFileHint()}, to remove it there` };
   const patch = buildPatchForNode({ ...difference, folder: node, node: folder });
-  return 'problem' in patch ? { problem: `a patch appends to lists: ${openFileHint()}, to change it there` } : patch;
+  return 'problem' in patch
+    ? { problem: `a patch appends to lists: ${formatOpenFileHint()}, to change it there` }
+    : patch;
 }
 
 /**
@@ -193,7 +195,11 @@ function suggestPatchRemedy(message: string, unknownField: string | null): strin
 }
 
 /** @param reason - talosctl's error message */
-export function refusedPatchError(patch: PatchFile, reason: string, unknownField: string | null): FolderFileError {
+export function createRefusedPatchError(
+  patch: PatchFile,
+  reason: string,
+  unknownField: string | null,
+): FolderFileError {
   const message = reason.replace(/^error parsing config JSON patch: /, '');
   const next = suggestPatchRemedy(message, unknownField);
   return {

@@ -19,16 +19,16 @@ import type { PatchFolder } from './cluster-values.ts';
 import {
   correctFileRemedy,
   createEmptyEntry,
-  errorToMissingPart,
   type FolderEntries,
   locateInPatches,
+  toPartialReadReason,
 } from './complete-configs.ts';
 import { findToolSetting, resolveDesiredVersions, type ToolSetting, withVersionPrefix } from './forms/layer.ts';
 import {
   describeInferredInputs,
-  detectContract,
+  detectContractVersion,
   getGenConfigInputs,
-  newerContractNotes,
+  listNewerContractNotes,
   withFolderValues,
 } from './gen-config-inputs.ts';
 import { fillBundlePlaceholders, toSecretsBundle, withBundleSecrets } from './joining-secrets.ts';
@@ -41,11 +41,11 @@ import {
   type SecretsResult,
 } from './patch-folder.ts';
 import {
+  createRefusedPatchError,
   findOrphanedPatches,
   findRefusedPatch,
   listPatchesForNode,
   type PatchFile,
-  refusedPatchError,
 } from './patches.ts';
 import { generateSecrets } from './render-machine.ts';
 import { getRendererError, type RenderOutcome } from './renderer.ts';
@@ -212,7 +212,7 @@ async function readClusterInputs(folder: PatchFolder, cluster: RunningCluster, s
   const isKnown = 'documents' in response;
   return {
     given: withFolderValues(isKnown ? getGenConfigInputs(response) : { missing: response.problem }, folder.written),
-    notes: isKnown ? newerContractNotes(folder, response.documents) : [],
+    notes: isKnown ? listNewerContractNotes(folder, response.documents) : [],
     documents: isKnown ? response.documents : [],
   };
 }
@@ -230,7 +230,8 @@ async function extractClusterSecrets(
   const running = stringifyDocuments(documents.map(({ value }) => value));
   const task = {
     key: `secrets of the cluster: ${createHash('sha256').update(running).digest('hex')}`,
-    make: () => generateSecrets(detectContract(documents, null), running, { run, talosctl, signal }).catch(() => null),
+    make: () =>
+      generateSecrets(detectContractVersion(documents, null), running, { run, talosctl, signal }).catch(() => null),
     hasFailed: (made: string | null) => made === null,
   };
   const text = await renderer.keep(task, signal);
@@ -288,8 +289,8 @@ export async function renderPatchFolder(
     const patch = rendered.isRefusal ? await findRefusedPatch(own, isRefused) : null;
     if (!patch) return fail(rendered.reason);
     const others = own.filter((one) => one !== patch);
-    const refused = refusedPatchError(patch, rendered.reason, rendered.unknownField ?? null);
-    return { entry: toPartial(others, errorToMissingPart(refused), patch), refused };
+    const refused = createRefusedPatchError(patch, rendered.reason, rendered.unknownField ?? null);
+    return { entry: toPartial(others, toPartialReadReason(refused), patch), refused };
   }
 
   async function renderNode(node: RunningNode): Promise<NodeRenderResult | null> {

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import pLimit from 'p-limit';
 import type { ConfigurationDocument } from '../domain/drift/difference.ts';
-import { isSecretText } from '../domain/tabs/resources.ts';
+import { containsSecret } from '../domain/tabs/resources.ts';
 import type { LocalProgram, ProgramRunner } from '../talosctl/child-process.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFolder } from '../talosctl/private-file.ts';
@@ -187,7 +187,7 @@ function extractSafeErrorLine(stderr: string, secrets: readonly string[] = []): 
       const field = parseUnknownField(text);
       return field === null ? words : `unknown field ${field}`;
     });
-  return isSecretText(hidden)
+  return containsSecret(hidden)
     ? 'its message has a secret in it: run it yourself to read it'
     : truncate(hidden, maxErrorLength);
 }

@@ -32,7 +32,7 @@ export const getShortNodeName = ({ hostname, address }: RunningNode): string =>
   hostname === null ? address : getShortHostname(hostname);
 
 /** Returns true if a file or patch with this name is for the node. */
-export const hasRunningNodeName = ({ hostname, address }: RunningNode, name: string): boolean =>
+export const matchesNodeNameOrAddress = ({ hostname, address }: RunningNode, name: string): boolean =>
   name === address || (hostname !== null && [getShortHostname(hostname), hostname].includes(name.toLowerCase()));
 
 /** `talosctl gen config` needs these values besides secrets and patches, because its defaults only suit a new cluster. */

@@ -39,7 +39,7 @@ const commonSshOptions = [
 const toOptionArguments = (options: readonly string[]): readonly string[] =>
   options.flatMap((option) => ['-o', option]);
 
-const destinationArguments = ({ destination, port }: SshTarget['host']): readonly string[] => [
+const buildDestinationArgs = ({ destination, port }: SshTarget['host']): readonly string[] => [
   ...(port === null ? [] : ['-p', String(port)]),
   '--',
   destination,
@@ -49,28 +49,28 @@ const destinationArguments = ({ destination, port }: SshTarget['host']): readonl
  * These settings of a tunnel-only ssh Host would keep our commands from running. Each entry pairs the setting, as `ssh
  * -G` prints it, with the option that undoes it.
  */
-const tunnelSettings = [
+const tunnelSettingOverrides = [
   [/^sessiontype (?!default$)/m, 'SessionType=default'],
   [/^stdinnull yes$/m, 'StdinNull=no'],
   [/^forkafterauthentication yes$/m, 'ForkAfterAuthentication=no'],
 ] as const;
 
 /** `ssh -G` connects to nothing, but needs a timeout because it runs the user's `Match exec` commands. */
-const configurationTimeoutMs = 5000;
+const sshConfigQueryTimeoutMs = 5000;
 
 /** OpenSSH before 8.7 rejects these options, so each is passed only if the user's configuration needs it. */
 export function findSshOverrides(host: SshTarget['host']): readonly string[] {
-  const { stdout } = spawnSync('ssh', ['-G', ...destinationArguments(host)], {
+  const { stdout } = spawnSync('ssh', ['-G', ...buildDestinationArgs(host)], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'ignore'],
-    timeout: configurationTimeoutMs,
+    timeout: sshConfigQueryTimeoutMs,
   });
   // If ssh is not installed, there is no output. The first connection attempt reports that problem.
-  return tunnelSettings.filter(([pattern]) => pattern.test(stdout ?? '')).map(([, option]) => option);
+  return tunnelSettingOverrides.filter(([pattern]) => pattern.test(stdout ?? '')).map(([, option]) => option);
 }
 
 /** `-N` and `-W` set the session type themselves, and ssh refuses a second one. */
-const withoutSession = (overrides: readonly string[]): readonly string[] =>
+const withoutSessionType = (overrides: readonly string[]): readonly string[] =>
   overrides.filter((option) => !option.startsWith('SessionType='));
 
 /**
@@ -91,7 +91,7 @@ export function buildMasterArgs(
       'ControlPersist=no',
       `ControlPath=${controlPath}`,
     ]),
-    ...destinationArguments(host),
+    ...buildDestinationArgs(host),
   ];
 }
 
@@ -106,15 +106,15 @@ export function buildForwardOnlyArgs(
   const own = isInteractive ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
   const shared = ['ControlMaster=yes', `ControlPersist=${idleTimeoutSeconds}`, `ControlPath=${controlPath}`];
   return [
-    ...toOptionArguments([...commonSshOptions, ...withoutSession(overrides), ...own, ...shared]),
+    ...toOptionArguments([...commonSshOptions, ...withoutSessionType(overrides), ...own, ...shared]),
     '-N',
-    ...destinationArguments(host),
+    ...buildDestinationArgs(host),
   ];
 }
 
 /** `exit` ends the background connection at once, while `stop` ends it when nobody uses it any more. */
 export function buildControlArgs({ host, controlPath }: SshTarget, order: 'exit' | 'stop'): readonly string[] {
-  return [...toOptionArguments([`ControlPath=${controlPath}`]), '-O', order, ...destinationArguments(host)];
+  return [...toOptionArguments([`ControlPath=${controlPath}`]), '-O', order, ...buildDestinationArgs(host)];
 }
 
 /** The caller appends a command line. The session opens its own connection if the shared one is gone. */
@@ -126,7 +126,7 @@ export function buildSessionArgs({
 }: SshTarget): readonly string[] {
   const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
   const noOther = isOnlyShared ? ['ProxyCommand=false'] : [];
-  return [...toOptionArguments([...commonSshOptions, ...overrides, ...own, ...noOther]), ...destinationArguments(host)];
+  return [...toOptionArguments([...commonSshOptions, ...overrides, ...own, ...noOther]), ...buildDestinationArgs(host)];
 }
 
 /** Returns the arguments that connect stdin and stdout to `to` ("host:port") through the jump host. */
@@ -135,10 +135,10 @@ export function buildTunnelArgs({ host, controlPath, overrides = [] }: SshTarget
   // `-W` is itself a forwarding, so ClearAllForwardings must be left out.
   const options = commonSshOptions.filter((option) => !option.startsWith('ClearAllForwardings'));
   return [
-    ...toOptionArguments([...options, ...withoutSession(overrides), ...own]),
+    ...toOptionArguments([...options, ...withoutSessionType(overrides), ...own]),
     '-W',
     to,
-    ...destinationArguments(host),
+    ...buildDestinationArgs(host),
   ];
 }
 

@@ -3,7 +3,7 @@ import { createWriteStream } from 'node:fs';
 import pLimit from 'p-limit';
 import type { Failure } from '../domain/failure.ts';
 import { isMutatingCommand } from '../talosctl/commands.ts';
-import { privateFileArgument } from '../talosctl/private-file.ts';
+import { privateFileChildPath } from '../talosctl/private-file.ts';
 import type { CallResult, RunnerCall, StreamCall, TalosctlRunner } from '../talosctl/runner.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { classifySshFailure } from './failures.ts';
@@ -42,7 +42,7 @@ export const remoteTalosctlMissingFailure: Failure = {
 };
 const notRunResult = { stderr: '', exitCode: null, durationMs: 0 } as const;
 
-const createFetchFailure = (stderr: string): Failure => {
+const createDownloadFailure = (stderr: string): Failure => {
   const reason = sanitizeLine(stderr.trim().split('\n').at(-1) ?? '');
   const message = `the file could not be copied from the jump host${reason === '' ? '' : `: ${reason}`}`;
   return { ...connectionLostFailure, message };
@@ -52,7 +52,7 @@ const createFetchFailure = (stderr: string): Failure => {
 async function fetchFile({ sshTarget }: SshLink, from: string, to: string): Promise<Failure | null> {
   const into = createWriteStream(to, { mode: 0o600 });
   const { exitCode, stderr } = await runRemoteCommand(sshTarget, buildFetchFileCommand(from), { into });
-  return exitCode === 0 ? null : createFetchFailure(stderr);
+  return exitCode === 0 ? null : createDownloadFailure(stderr);
 }
 
 /** Replaces the local file in a call's arguments with a path on the jump host. */
@@ -150,12 +150,12 @@ export function withFileTransfer(runner: TalosctlRunner, link: SshLink): Talosct
   /** Fetches output that must not be stored locally. The output is briefly kept in the private remote folder. */
   async function runAndFetchText({ file: _, ...call }: RunnerCall): Promise<CallResult> {
     const remotePath = newRemotePath();
-    const response = await runner.run(withRemotePath(call, privateFileArgument, remotePath));
+    const response = await runner.run(withRemotePath(call, privateFileChildPath, remotePath));
     if (response.exitCode !== 0) return response;
     const { exitCode, stdout, stderr } = await runRemoteCommand(link.sshTarget, buildFetchFileCommand(remotePath));
     return exitCode === 0
       ? { ...response, file: stdout }
-      : { ...response, exitCode: null, failure: createFetchFailure(stderr) };
+      : { ...response, exitCode: null, failure: createDownloadFailure(stderr) };
   }
 
   /** The command's input is briefly kept in the private remote folder. */
@@ -169,7 +169,7 @@ export function withFileTransfer(runner: TalosctlRunner, link: SshLink): Talosct
       return { ...notRunResult, stdout: '', failure: { ...connectionLostFailure, message } };
     }
     try {
-      return await runner.run(withRemotePath(call, privateFileArgument, remotePath));
+      return await runner.run(withRemotePath(call, privateFileChildPath, remotePath));
     } finally {
       await runRemoteCommand(link.sshTarget, buildRemoveFileCommand(remotePath));
     }

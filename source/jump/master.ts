@@ -4,7 +4,7 @@ import path from 'node:path';
 import { refusedSessionPattern, type SshFailureCause } from './failures.ts';
 import { buildControlArgs, buildForwardOnlyArgs, buildMasterArgs, type SshTarget } from './jump-host.ts';
 import {
-  buildKeeperCommand,
+  buildFolderKeeperCommand,
   encodeFileLines,
   getOutputAfterMarker,
   noSpaceExitCode,
@@ -43,7 +43,7 @@ export function startSshMaster(
   isInteractive: boolean,
   { onAnswer, onEnd }: SshMasterEvents,
 ): SshMaster {
-  const ssh = spawn('ssh', [...buildMasterArgs(sshTarget, isInteractive), buildKeeperCommand(folder)], {
+  const ssh = spawn('ssh', [...buildMasterArgs(sshTarget, isInteractive), buildFolderKeeperCommand(folder)], {
     stdio: ['pipe', 'pipe', 'pipe'],
     // A detached ssh has no terminal, so it cannot prompt and does not receive Ctrl+C.
     detached: !isInteractive,

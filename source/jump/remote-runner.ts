@@ -18,7 +18,7 @@ const sshFailureExitCode = 255;
 /** An interrupted remote program gets one second to exit. The rest is time for the response to arrive. */
 const interruptTimeoutMs = 3000;
 
-const cancelledStreamEnd: StreamResult = { stderr: '', exitCode: null, durationMs: 0, failure: cancelledFailure };
+const cancelledStreamResult: StreamResult = { stderr: '', exitCode: null, durationMs: 0, failure: cancelledFailure };
 
 /** Decodes chunks of bytes into text, and keeps only the last `maxLength` characters. */
 function createTextCollector(maxLength: number) {
@@ -66,9 +66,9 @@ export function createRemoteRunner(
     const args = buildArgs(call);
     const abortSignal = AbortSignal.any([stopping.signal, ...(call.signal ? [call.signal] : [])]);
     const worker = await take(abortSignal);
-    if (worker === null) return cancelledStreamEnd;
+    if (worker === null) return cancelledStreamResult;
     if ('said' in worker)
-      return { ...cancelledStreamEnd, stderr: worker.said, exitCode: sshFailureExitCode, failure: null };
+      return { ...cancelledStreamResult, stderr: worker.said, exitCode: sshFailureExitCode, failure: null };
     const startedAt = performance.now();
     let ending: TerminationReason | null = null;
     const timers: NodeJS.Timeout[] = [];

@@ -89,7 +89,7 @@ done
 tidy`;
 
 /** @param folder - a path on the jump host, with a name that cannot be guessed */
-export const buildKeeperCommand = (folder: string): string => buildScriptCommand(folderKeeperScript, [folder]);
+export const buildFolderKeeperCommand = (folder: string): string => buildScriptCommand(folderKeeperScript, [folder]);
 
 /**
  * This script runs programs one after another, so that the login shell only has to start once. A request line holds a

@@ -129,7 +129,7 @@ const upgradePlanSchema = z
     ];
   });
 
-async function readUpgraders(read: ResourceReader): Promise<readonly UpgradeControllerObject[]> {
+async function readUpgradeControllers(read: ResourceReader): Promise<readonly UpgradeControllerObject[]> {
   const tuppr = 'tuppr.home-operations.com/v1alpha1';
   const upgraders = await Promise.all([
     read(tuppr, 'talosupgrades', createTupprSchema('Talos')),
@@ -167,7 +167,7 @@ export async function readAddOns(groups: VersionsByApiGroup, readList: ListReade
   const [drivers, instances, upgraders] = await Promise.all([
     readCsiDrivers(read).catch(noteUnread('drivers')),
     readVmInstances(read).catch(noteUnread('virtualMachines')),
-    readUpgraders(read).catch(noteUnread('upgraders')),
+    readUpgradeControllers(read).catch(noteUnread('upgraders')),
   ]);
   return { drivers, instances, upgraders, unread };
 }

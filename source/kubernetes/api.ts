@@ -8,7 +8,7 @@ import {
   toHttpStatusError,
   unreadableResponseError,
 } from './failures.ts';
-import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
+import { type ApiConnection, parseApiConnection } from './kubeconfig.ts';
 import { type ApiRequester, type ApiRequestOptions, type ApiResponse, createRequester } from './requests.ts';
 import { getStatusCauseMessage, getStatusMessage, isAdmissionDenial, parseJsonOrUndefined } from './status.ts';
 
@@ -138,7 +138,7 @@ export async function withKubernetesClient<T>(
   limits: ApiRequestOptions,
   work: (api: KubernetesClient) => Promise<T>,
 ): Promise<T> {
-  const connection = readKubeconfig(kubeconfig);
+  const connection = parseApiConnection(kubeconfig);
   const controller = new AbortController();
   const signal = AbortSignal.any([limits.signal, controller.signal]);
   const requests = createRequester(connection, { ...limits, signal });

@@ -28,18 +28,18 @@ interface ConnectionErrorRule {
   readonly hint: string;
 }
 
-const reachabilityHint = (): string =>
+const getReachabilityHint = (): string =>
   `check that this machine reaches it, e.g. with \`${kubectlLine('version')}\`; a jump host often reaches port 50000 but not 6443`;
 const wrongServerHint = 'check the cluster endpoint in the machine configuration, and any proxy in between';
 
 /** The rules match the error codes of Node.js and OpenSSL, and are tried in order. */
-const connectionErrorRules = (): readonly ConnectionErrorRule[] => [
-  { pattern: /^ECONNREFUSED$/, kind: 'refused', what: 'refused the connection', hint: reachabilityHint() },
+const getConnectionErrorRules = (): readonly ConnectionErrorRule[] => [
+  { pattern: /^ECONNREFUSED$/, kind: 'refused', what: 'refused the connection', hint: getReachabilityHint() },
   {
     pattern: /^(EHOSTUNREACH|ENETUNREACH|EHOSTDOWN|EADDRNOTAVAIL)$/,
     kind: 'no-route',
     what: 'cannot be reached: no route to it',
-    hint: reachabilityHint(),
+    hint: getReachabilityHint(),
   },
   {
     pattern: /^(ENOTFOUND|EAI_AGAIN)$/,
@@ -51,7 +51,7 @@ const connectionErrorRules = (): readonly ConnectionErrorRule[] => [
     pattern: /^ETIMEDOUT$/,
     kind: 'timeout',
     what: 'cannot be reached: the connection timed out',
-    hint: reachabilityHint(),
+    hint: getReachabilityHint(),
   },
   {
     pattern: /^CERT_HAS_EXPIRED$/,
@@ -104,7 +104,7 @@ export function toConnectionError(connection: ApiConnection, error: unknown): Ap
   const { kind, what, hint } =
     (isEnded && isClientCertExpired(connection) ? expiredCertificateFailure : undefined) ??
     (isEnded && code.includes('ALERT') ? refusedCertificateFailure : undefined) ??
-    connectionErrorRules().find(({ pattern }) => pattern.test(code)) ??
+    getConnectionErrorRules().find(({ pattern }) => pattern.test(code)) ??
     brokenConnectionFailure;
   return createApiError(connection, kind, what, hint);
 }
@@ -122,7 +122,7 @@ const brokenConnectionFailure = {
 } as const;
 
 /** Returns a colon followed by the server's message, or "" if there is no message. */
-function serverMessageSuffix(connection: ApiConnection, serverMessage: string): string {
+function formatServerMessageSuffix(connection: ApiConnection, serverMessage: string): string {
   const clipped = [...sanitizeAndRedactToken(connection, serverMessage)].slice(0, maxServerMessageLength).join('');
   return clipped === '' ? '' : `: ${clipped}`;
 }
@@ -134,7 +134,7 @@ export function toChangeRequestError(
   status: number,
   serverMessage: string,
 ): AppError {
-  const suffix = serverMessageSuffix(connection, serverMessage);
+  const suffix = formatServerMessageSuffix(connection, serverMessage);
   if (status === 403) {
     const hint =
       'the kubeconfig needs a Kubernetes role that may change nodes; the one that Talos gives os:admin has it';
@@ -154,7 +154,7 @@ export function toHttpStatusError(
   status: number,
   serverMessage: string,
 ): AppError {
-  const suffix = serverMessageSuffix(connection, serverMessage);
+  const suffix = formatServerMessageSuffix(connection, serverMessage);
   const failure = (kind: FailureKind, what: string, hint: string) => createApiError(connection, kind, what, hint);
   if (status === 401) {
     if (isClientCertExpired(connection))

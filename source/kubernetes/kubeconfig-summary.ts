@@ -4,7 +4,7 @@ import * as z from 'zod';
 import type { AdminKubeconfigInfo, KubeconfigSummary } from '../domain/kubeconfig/types.ts';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
-import { readKubeconfig } from './kubeconfig.ts';
+import { parseApiConnection } from './kubeconfig.ts';
 
 /** Only `offered` may be shown to the user. The other fields contain secrets. */
 export interface ClusterKubeconfig {
@@ -52,7 +52,7 @@ export function unusableKubeconfigError(problem: string): AppError {
 
 /** Reads the kubeconfig that the cluster issued. Throws an AppError `configuration` that never quotes its content. */
 export function readClusterKubeconfig(text: string): ClusterKubeconfig {
-  const { certificateNotAfter } = readKubeconfig(text);
+  const { certificateNotAfter } = parseApiConnection(text);
   const file = clusterKubeconfigSchema.parse(parseDocument(text, { prettyErrors: false, logLevel: 'silent' }).toJS());
   const current = file.contexts.find(({ name }) => name === file['current-context']);
   const cluster = file.clusters.find(({ name }) => name === current?.context.cluster);

@@ -58,7 +58,7 @@ const maxKubeconfigLength = 1024 * 1024;
  * @throws AppError `configuration` if the text is not a kubeconfig, or names a server that must not receive
  * credentials. The message never includes the kubeconfig's content.
  */
-export function readKubeconfig(text: string): ApiConnection {
+export function parseApiConnection(text: string): ApiConnection {
   const { cluster, user } = resolveCurrentContext(parseKubeconfigText(text));
   const url = parseServerUrl(cluster);
   const token = getValidToken(user);

@@ -10,7 +10,7 @@ import { readAddOns } from './add-ons.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { responseTooLargeError, unreadableResponseError } from './failures.ts';
 import { budgetSchema, machineSchema, nodeSchema, podSchema } from './schemas.ts';
-import { discoverApiGroups, readDeclaredSystems, toDiscoveryFailure } from './storage-systems.ts';
+import { discoverApiGroups, readKnownStorageSystems, toDiscoveryFailure } from './storage-systems.ts';
 
 interface ListRequest<T extends z.ZodType> {
   /** The path has the form "/api/v1/pods". */
@@ -114,7 +114,7 @@ export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptio
     ]);
     const core = { nodes: nodeItems, pods: running, budgets: budgetItems, now: api.now() };
     const [storage, { drivers, instances, upgraders, unread }] = await Promise.all([
-      readDeclaredSystems(discovery, { list: (list) => readResourceList(api, list), core: async () => core }),
+      readKnownStorageSystems(discovery, { list: (list) => readResourceList(api, list), core: async () => core }),
       readAddOns('groups' in discovery ? discovery.groups : null, (list) => readResourceList(api, list)),
     ]);
     const unchecked = findUncheckedStorage(
@@ -147,7 +147,7 @@ export function readStorageSystems(kubeconfig: string, limits: ApiRequestOptions
       ]);
       return { nodes, budgets: budgetItems };
     };
-    return readDeclaredSystems(await discoverApiGroups(api), {
+    return readKnownStorageSystems(await discoverApiGroups(api), {
       list: (list) => readResourceList(api, list),
       async core(labelSelector) {
         shared ??= readShared();

@@ -5,7 +5,7 @@ import type { ReadyzResult } from '../domain/upgrade-k8s/serving.ts';
 import { AppError } from '../text/errors.ts';
 import type { ApiRequestOptions } from './api.ts';
 import { createApiError, toConnectionError, toHttpStatusError } from './failures.ts';
-import { type ApiConnection, readKubeconfig } from './kubeconfig.ts';
+import { type ApiConnection, parseApiConnection } from './kubeconfig.ts';
 import { getBareHostname, getUrlPort } from './proxy.ts';
 import { getTunnelFactory } from './requests.ts';
 
@@ -15,7 +15,7 @@ const tlsServerName = 'kubernetes';
 /** This is ample, because a response that lists all checks is only about 2,000 characters long. */
 const maxResponseLength = 64 * 1024;
 
-interface ReadyzLimits extends ApiRequestOptions {
+interface ReadyzRequestOptions extends ApiRequestOptions {
   /** This timeout covers only establishing the connection, and is shorter than `timeoutMs`. */
   readonly connectMs?: number;
 }
@@ -63,7 +63,11 @@ async function readResponse(sent: http.ClientRequest): Promise<{ readonly status
 const parseFailedChecks = (text: string): readonly string[] =>
   [...text.matchAll(/^\[-\]([\w./-]{1,100}) failed/gm)].flatMap(([, name]) => name ?? []);
 
-async function requestReadyz(connection: ApiConnection, serverUrl: URL, limits: ReadyzLimits): Promise<ReadyzResult> {
+async function requestReadyz(
+  connection: ApiConnection,
+  serverUrl: URL,
+  limits: ReadyzRequestOptions,
+): Promise<ReadyzResult> {
   const named = { ...connection, url: serverUrl };
   const controller = new AbortController();
   const giveUpAfter = (ms: number) => setTimeout(() => controller.abort(ms), ms);
@@ -97,12 +101,12 @@ async function requestReadyz(connection: ApiConnection, serverUrl: URL, limits: 
 export async function checkReadyz(
   kubeconfig: string,
   { host, port }: { readonly host: string; readonly port: number },
-  limits: ReadyzLimits,
+  limits: ReadyzRequestOptions,
 ): Promise<ReadyzResult> {
   const serverUrl = URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
   if (serverUrl === null) return { kind: 'unasked', problem: 'its address is not valid' };
   try {
-    return await requestReadyz(readKubeconfig(kubeconfig), serverUrl, limits);
+    return await requestReadyz(parseApiConnection(kubeconfig), serverUrl, limits);
   } catch (error) {
     if (error instanceof AppError) return { kind: 'unasked', problem: error.message };
     throw error;

@@ -110,7 +110,7 @@ function sanitizeDeep(value: unknown): unknown {
 }
 
 /** Throws an AppError only if cancelled. */
-export async function readDeclaredSystems(
+export async function readKnownStorageSystems(
   discovery: ApiDiscoveryResult,
   sources: ObjectReaders,
 ): Promise<readonly StorageReading[]> {

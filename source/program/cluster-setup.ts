@@ -92,7 +92,7 @@ export interface MissingPrerequisite extends Failure {
   readonly searched: readonly SearchedLocation[];
 }
 
-export const practiceHint = 'No cluster yet? `talos-tui --demo` starts a practice cluster.';
+export const practiceClusterHint = 'No cluster yet? `talos-tui --demo` starts a practice cluster.';
 
 /**
  * Sets up the configured cluster, or the practice cluster if `demo` is set.
@@ -224,7 +224,7 @@ export function checkTalosctlInstalled(file: string): MissingPrerequisite | null
   };
 }
 
-export function missingPrerequisiteLines({ message, hint, searched }: MissingPrerequisite): readonly string[] {
+export function formatMissingPrerequisite({ message, hint, searched }: MissingPrerequisite): readonly string[] {
   const places = searched.map((search) => `- ${formatSearchedLocation(search)}`);
   const lines = [message, 'Searched, in this order:', ...places, ...(hint === null ? [] : [hint])];
   return lines.map(sanitizeLine);

@@ -31,11 +31,11 @@ const formatKubectlCommand = (context: string, words: ShellWords): string =>
   quoteForShell(['kubectl', ...withFlags(words, [['--context', context]])]);
 
 /** Prefers the original file, because the copy on a jump host is deleted when the program exits. */
-const getPermanentTalosconfig = ({ talosconfig, jump }: TalosctlIdentity): string => jump?.sentFrom ?? talosconfig;
+const getLastingTalosconfigPath = ({ talosconfig, jump }: TalosctlIdentity): string => jump?.sentFrom ?? talosconfig;
 
 /** Returns null for a talosconfig on the jump host, because --talosconfig only accepts local files. */
-const getLocalTalosconfig = (identity: TalosctlIdentity): string | null =>
-  identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined ? null : getPermanentTalosconfig(identity);
+const getLocalTalosconfigPath = (identity: TalosctlIdentity): string | null =>
+  identity.jump?.mode === 'remote' && identity.jump.sentFrom === undefined ? null : getLastingTalosconfigPath(identity);
 
 const socksPort = 1080;
 
@@ -70,12 +70,12 @@ export function getPlannedCommandWords(
   const { context } = identity;
   if (program === talosTuiProgramName) {
     const named = withFlags(command, [
-      ['--talosconfig', getLocalTalosconfig(identity)],
+      ['--talosconfig', getLocalTalosconfigPath(identity)],
       ['--context', context],
     ]);
     return [program, ...withFlags(named, talosTuiFlags)];
   }
-  const permanent = { talosconfig: getPermanentTalosconfig(identity), context };
+  const permanent = { talosconfig: getLastingTalosconfigPath(identity), context };
   return [program, ...buildTalosctlArguments(command, { endpoint, nodes: [node] }, permanent)];
 }
 
@@ -86,7 +86,7 @@ export function formatPlannedCommand(command: PlannedCommand, identity: Talosctl
 }
 
 /** Returns the file that talosctl uses when no flag is given. */
-function getDefaultTalosconfig(locations: HostEnvironment): string {
+function getImplicitTalosconfigPath(locations: HostEnvironment): string {
   const named = getEnvVariable(locations, 'TALOSCONFIG');
   return named
     ? expandPath(named, locations.workingDirectory, locations.homeDirectory)
@@ -123,14 +123,14 @@ export function configureCommandLines(cluster: CommandLineContext | null): void 
   }
   const { settings, identity, flags, places: locations } = cluster;
   const { contextName, contextNames, nodes, endpoints: listed } = cluster.settings.talosconfig;
-  const file = getPermanentTalosconfig(identity);
+  const file = getLastingTalosconfigPath(identity);
   const isRemote = identity.jump?.mode === 'remote';
-  const isDefault = file === getDefaultTalosconfig(locations);
+  const isDefault = file === getImplicitTalosconfigPath(locations);
   const context: FlagEntry = ['--context', contextNames.length > 1 ? identity.context : null];
   const isListed = settings.endpoints.some((one) => listed.includes(one));
   const endpoints: FlagEntry = ['--endpoints', isListed ? null : settings.endpoints.join(',')];
   talosTuiFlags = [
-    ['--talosconfig', isDefault && !flags.talosconfig ? null : getLocalTalosconfig(identity)],
+    ['--talosconfig', isDefault && !flags.talosconfig ? null : getLocalTalosconfigPath(identity)],
     context,
     endpoints,
     ['--jump', flags.jump],

@@ -21,7 +21,7 @@ import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../state/talosc
 import type { AuditedCall } from '../talosctl/audited-runner.ts';
 import { getMaxCpuWaitMs } from '../talosctl/child-process.ts';
 import type { TalosClient } from '../talosctl/client.ts';
-import type { ContainerName } from '../talosctl/parse/containers.ts';
+import type { ContainerLogSource } from '../talosctl/parse/containers.ts';
 import type { NodeFailure } from '../talosctl/reading.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -53,7 +53,7 @@ export interface Engine {
   readonly archive: LogArchive;
   readonly logTail: LogTailer;
   /** Lists a node's Kubernetes containers, whose logs can be shown. */
-  readonly readContainers: (address: string) => Promise<readonly ContainerName[] | NodeFailure>;
+  readonly readContainers: (address: string) => Promise<readonly ContainerLogSource[] | NodeFailure>;
   /** The survey reads the extra data that an upgrade plan needs, but only between its `start` and `stop`. */
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;

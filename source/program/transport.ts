@@ -7,7 +7,7 @@ import type { StepCommand } from '../run-step/step-state.ts';
 import { buildTalosctlArguments, type TalosctlExecutable, type TalosctlIdentity } from '../talosctl/commands.ts';
 import { rawOutputEnvironment } from '../talosctl/early-child.ts';
 import { createOmniRunner, noBrowserEnvironment } from '../talosctl/omni-runner.ts';
-import { privateFileArgument } from '../talosctl/private-file.ts';
+import { privateFileChildPath } from '../talosctl/private-file.ts';
 import { createProcessRunner } from '../talosctl/process-runner.ts';
 import type { CallTarget, TalosctlRunner } from '../talosctl/runner.ts';
 
@@ -44,7 +44,7 @@ export const withOmniSignIn = ({ talosconfig }: Settings, transport: Transport):
 
 /** Sets `hasInput` if the step reads an unnamed file. */
 export const getStepInputOption = (command: readonly string[]): Pick<StepCommand, 'hasInput'> =>
-  command.includes(privateFileArgument) ? { hasInput: true } : {};
+  command.includes(privateFileChildPath) ? { hasInput: true } : {};
 
 /** @param program - is started for the configured talosctl; for a practice cluster it is the simulator */
 export function createLocalTransport(settings: Settings, program: TalosctlExecutable): Transport {

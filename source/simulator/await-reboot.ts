@@ -1,9 +1,9 @@
 import type { RebootAction, RebootOutcome } from './actions.ts';
 import { type ProgressTracker, startProgressTracker } from './await-down.ts';
-import { bootLines } from './boot-lines.ts';
+import { buildBootOutputGroups } from './boot-lines.ts';
 import { connectToNode, dialEndpoint, pauseScaled, type TalosctlCall, withCurrentWorld } from './call.ts';
 import { isFaultActive } from './faults.ts';
-import { rebootSequenceLines } from './shutdown-lines.ts';
+import { buildRebootSequenceLines } from './shutdown-lines.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** These delays are measured from the request. An upgrade takes longer, as the node first drains and installs. */
@@ -67,7 +67,7 @@ export async function waitForReboot(
   options: { readonly upgrades: boolean; readonly powerCycle?: boolean },
 ): Promise<'back' | 'not back' | 'ended'> {
   const { say: print, over, ended } = startProgressTracker(call, target, reboot.at);
-  const down = rebootSequenceLines(call.world.scenario, options);
+  const down = buildRebootSequenceLines(call.world.scenario, options);
   for (const lines of down) {
     print(lines);
     if (!(await call.pause(Math.ceil(reboot.away / down.length)))) return ended();
@@ -94,7 +94,7 @@ async function waitForBoot(call: TalosctlCall, { target, reboot, say: print, ove
   const { world } = withCurrentWorld(call);
   const state = connectToNode(world, target);
   const isHealthy = reboot.reboot !== 'not ready';
-  const lines = 'error' in state ? [] : bootLines(world, state, isHealthy);
+  const lines = 'error' in state ? [] : buildBootOutputGroups(world, state, isHealthy);
   for (const group of lines) {
     print(group);
     if (!(await call.pause(Math.round((reboot.running - reboot.booting) / lines.length)))) return ended();

@@ -1,5 +1,5 @@
 import { isTalosctlAtLeast } from './scenario.ts';
-import { type SequenceTask, taskStartLines, taskStopLines } from './shutdown-lines.ts';
+import { buildTaskStartLines, buildTaskStopLines, type SequenceTask } from './shutdown-lines.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 const formatServiceEvent = (id: string, text: string, healthy = false) =>
@@ -78,7 +78,11 @@ const kubeletRefusedMessage =
   'Health check failed: Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
 
 /** Returns the boot output in groups of lines. The last group shows whether the machine becomes ready. */
-export function bootLines(world: World, state: SimulatedNodeState, isHealthy: boolean): readonly (readonly string[])[] {
+export function buildBootOutputGroups(
+  world: World,
+  state: SimulatedNodeState,
+  isHealthy: boolean,
+): readonly (readonly string[])[] {
   const isControlPlane = state.node.role === 'controlplane';
   const runsHere = (id: string) => isControlPlane || !isControlPlaneService(id);
   const stage = createStageFormatter(world, state);
@@ -113,24 +117,24 @@ export function bootLines(world: World, state: SimulatedNodeState, isHealthy: bo
   return [
     [
       'sequence: initialize action: START',
-      ...taskStartLines(['systemRequirements', 'enforceKSPPRequirements']),
-      ...taskStopLines(['systemRequirements', 'enforceKSPPRequirements']),
-      ...taskStartLines(['earlyServices', 'startUdevd']),
+      ...buildTaskStartLines(['systemRequirements', 'enforceKSPPRequirements']),
+      ...buildTaskStopLines(['systemRequirements', 'enforceKSPPRequirements']),
+      ...buildTaskStartLines(['earlyServices', 'startUdevd']),
       ...earlyServices.flatMap(start),
-      ...taskStopLines(['earlyServices', 'startUdevd']),
+      ...buildTaskStopLines(['earlyServices', 'startUdevd']),
     ],
     initializeTasks.flatMap((task) => [
-      ...taskStartLines(task),
+      ...buildTaskStartLines(task),
       ...(task[1] === 'startDashboard' ? dashboard : []),
-      ...taskStopLines(task),
+      ...buildTaskStopLines(task),
     ]),
     ['sequence: initialize action: STOP', 'sequence: boot action: START'],
-    bootTasks.flatMap((task) => [...taskStartLines(task), ...taskStopLines(task)]),
-    taskStartLines(['startEverything', 'startAllServices']),
+    bootTasks.flatMap((task) => [...buildTaskStartLines(task), ...buildTaskStopLines(task)]),
+    buildTaskStartLines(['startEverything', 'startAllServices']),
     ...lateServices.filter(({ id }) => runsHere(id)).map(start),
     [
       ...(isHealthy ? [stage('BOOTING', '', false)] : []),
-      ...taskStopLines(['startEverything', 'startAllServices']),
+      ...buildTaskStopLines(['startEverything', 'startAllServices']),
       'sequence: boot action: STOP',
       stage('RUNNING', problem, !isHealthy),
     ],

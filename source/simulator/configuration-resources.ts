@@ -1,7 +1,7 @@
 import {
+  buildUnchangedResource,
   findActiveConfigChange,
   type ResourceBuildersByType,
-  resourceSinceBoot,
   type SimulatedResource,
 } from './resource-specs.ts';
 import { buildStaticPodResources } from './static-pods.ts';
@@ -60,7 +60,7 @@ const listNodeLabelSpecs = (state: SimulatedNodeState): readonly SimulatedResour
 
 /** A status holds only the file's version, never its content. */
 function listEtcFileStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
-  const others = ['machine-id', 'resolv.conf'].map((id) => resourceSinceBoot(state, id, { specVersion: '1' }));
+  const others = ['machine-id', 'resolv.conf'].map((id) => buildUnchangedResource(state, id, { specVersion: '1' }));
   const change = findActiveConfigChange(state, ({ hostname }) => hostname);
   return [{ id: 'hosts', change, spec: { specVersion: String(change.version) } }, ...others];
 }

@@ -81,7 +81,7 @@ const webPodTemplate: PodTemplate = {
 };
 
 /** kube-apiserver 1.34.3 logs this last if it cannot reach etcd. */
-const apiServerCrashLog: LogGenerator = {
+const apiServerCrashLogGenerator: LogGenerator = {
   ...createKlogGenerator(''),
   text: (_, at) => formatKlogLine('E', at, 1, 'run.go:72', '"command failed" err="context deadline exceeded"'),
 };
@@ -115,6 +115,6 @@ export function listSimulatedContainers(world: World, state: SimulatedNodeState)
   const exits = countApiServerExits(state, world);
   const server = all.find(({ pod }) => pod.startsWith('kube-system/kube-apiserver-'));
   const exited = exits && server && { ...server, id: `${server.id.slice(0, -12)}${String(exits).padStart(12, 'c')}` };
-  const dead = exited ? [{ ...exited, prompter: apiServerCrashLog, hasExited: true }] : [];
+  const dead = exited ? [{ ...exited, prompter: apiServerCrashLogGenerator, hasExited: true }] : [];
   return [...all, ...dead].toSorted((a, b) => Number(a.pod > b.pod) - Number(a.pod < b.pod));
 }

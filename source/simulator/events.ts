@@ -2,7 +2,7 @@ import { findFaultIntervals, subtractIntervals } from './periods.ts';
 import { seededRandom } from './seeded-random.ts';
 import { restartDelaysMs } from './service-restarts.ts';
 import {
-  healthyMessage,
+  healthCheckPassedMessage,
   listAutoRestartEvents,
   listKubeletCrashEvents,
   listKubeletRecoveryEvents,
@@ -160,7 +160,7 @@ function listServiceCommandEvents(sequence: ServiceTransition): readonly EventWi
   const { service, at, settledAt, phase, events, coming } = sequence;
   const [first, ...rest] = [...events, ...coming].map((event) => createServiceEvent(service, event));
   if (!first) return [];
-  const isHealthy = phase === 'runs' || coming.some(({ message }) => message === healthyMessage);
+  const isHealthy = phase === 'runs' || coming.some(({ message }) => message === healthCheckPassedMessage);
   const unready = createStatusEvent('RUNNING', ['services'], at);
   return [first, unready, ...rest, ...(isHealthy ? [createStatusEvent('RUNNING', [], settledAt)] : [])];
 }
@@ -199,7 +199,11 @@ function listEventsWhileRunning(world: World, state: SimulatedNodeState): readon
   const commanded = state.serviceTransitions.flatMap(listServiceCommandEvents);
   const quorumChanges = listQuorumEvents(state).flatMap((event) => [
     createServiceEvent('etcd', event),
-    createStatusEvent('RUNNING', event.message === healthyMessage ? [] : ['services', 'staticPods'], event.at),
+    createStatusEvent(
+      'RUNNING',
+      event.message === healthCheckPassedMessage ? [] : ['services', 'staticPods'],
+      event.at,
+    ),
   ]);
   const stopped = listShutdowns(world, address).flatMap((shutdownInfo) => listShutdownEvents(state, shutdownInfo));
   return [...failures, ...completed, ...commanded, ...quorumChanges, ...stopped];

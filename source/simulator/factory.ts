@@ -1,5 +1,5 @@
 import { appendAction } from './practice-folder.ts';
-import { hashSchematic, practiceFactoryExtensions } from './schematics.ts';
+import { factoryExtensionCatalogue, hashSchematic } from './schematics.ts';
 
 /** Responds like an Image Factory, without a network. The nodes can then install any posted schematic. */
 export function simulateImageFactory(
@@ -8,7 +8,7 @@ export function simulateImageFactory(
   body?: string,
 ): { readonly text: string } | { readonly problem: string } {
   if (url.endsWith('/extensions/official')) {
-    const list = practiceFactoryExtensions.map(({ name, description }) => ({
+    const list = factoryExtensionCatalogue.map(({ name, description }) => ({
       name: `siderolabs/${name}`,
       description,
     }));

@@ -27,7 +27,7 @@ export function createDmesgLine(
 }
 
 /** The kernel logs these lines when the web server reaches its memory limit (mm/oom_kill.c). */
-export function oomKillLogLines(world: World, state: SimulatedNodeState): readonly SimulatedLogLine[] {
+export function buildOomKillLogLines(world: World, state: SimulatedNodeState): readonly SimulatedLogLine[] {
   const at = state.node.memoryKillAt;
   if (at === undefined) return [];
   const web = listSimulatedContainers(world, { ...state, drained: false }).find(({ pod }) =>

@@ -1,5 +1,5 @@
 import type { FaultName } from './fault-catalogue.ts';
-import { createDmesgLine, oomKillLogLines, type SimulatedLogLine } from './kernel-lines.ts';
+import { buildOomKillLogLines, createDmesgLine, type SimulatedLogLine } from './kernel-lines.ts';
 import { getSimulatedKernelLog } from './logs.ts';
 import { findFaultIntervals } from './periods.ts';
 import { getMachineReleases } from './releases.ts';
@@ -53,7 +53,7 @@ function listBootsDuringScenario({ history, actions }: World, node: SimulatedNod
   });
 }
 
-function shutdownLogLines({ way: cause, at }: NonNullable<BootRecord['after']>): readonly SimulatedLogLine[] {
+function buildShutdownLogLines({ way: cause, at }: NonNullable<BootRecord['after']>): readonly SimulatedLogLine[] {
   if (cause === 'crash') return [createDmesgLine(at, 'kern: info', 'cni0: port 3(veth1a2b) entered forwarding state')];
   const request = cause === 'reset' ? 'reset request received. actorID' : `${cause} via API received. actor id`;
   return [
@@ -74,7 +74,7 @@ export function buildKernelLogFile(world: World, state: SimulatedNodeState): str
   const isNew = scenario.bare !== undefined;
   const scenarioBoots = listBootsDuringScenario(world, node).filter(({ at }) => !isNew || at > node.bootedAt);
   const boots = [...listBootsBeforeScenario(node, isNew), ...scenarioBoots];
-  const kills = oomKillLogLines(world, state);
+  const kills = buildOomKillLogLines(world, state);
   const lines = boots.flatMap(({ at, version }, index) => {
     const end = boots[index + 1]?.after;
     const until = end?.at ?? now;
@@ -85,7 +85,7 @@ export function buildKernelLogFile(world: World, state: SimulatedNodeState): str
       createDmesgLine(at, 'talos', `[initramfs] booting Talos ${version}`),
       ...earlier,
       ...routine,
-      ...(end ? shutdownLogLines(end) : []),
+      ...(end ? buildShutdownLogLines(end) : []),
     ];
   });
   return lines.map(({ text }) => text).join('\n');

@@ -2,7 +2,7 @@ import type { TimeInterval } from './actions.ts';
 import { listSimulatedContainers } from './containers.ts';
 import { listRuntimeEvents } from './events.ts';
 import type { FaultName } from './fault-catalogue.ts';
-import { oomKillLogLines, type SimulatedLogLine } from './kernel-lines.ts';
+import { buildOomKillLogLines, type SimulatedLogLine } from './kernel-lines.ts';
 import {
   extensionLogGenerator,
   formatCriLogLine,
@@ -22,7 +22,11 @@ import { listServiceIds, rebootHangDelayMs } from './services.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** Returns the log lines that service events cause. machined logs the events of all services. */
-function serviceEventLogLines(world: World, state: SimulatedNodeState, service: string): readonly SimulatedLogLine[] {
+function buildServiceEventLogLines(
+  world: World,
+  state: SimulatedNodeState,
+  service: string,
+): readonly SimulatedLogLine[] {
   const events = listRuntimeEvents(world, state).filter(
     ({ type, bootedAt }) => type === 'ServiceStateEvent' && bootedAt === state.bootedAt,
   );
@@ -35,10 +39,10 @@ function serviceEventLogLines(world: World, state: SimulatedNodeState, service: 
   }
   return events
     .filter(({ subject }) => subject === service)
-    .flatMap(({ at, message }) => startOrExitLogLines(state, service, at, message));
+    .flatMap(({ at, message }) => buildStartOrExitLogLines(state, service, at, message));
 }
 
-function startOrExitLogLines(
+function buildStartOrExitLogLines(
   { node }: SimulatedNodeState,
   service: string,
   at: number,
@@ -94,7 +98,7 @@ export function getSimulatedServiceLog(world: World, state: SimulatedNodeState, 
   const generator = logGeneratorsByService[service] ?? (service.startsWith('ext-') ? extensionLogGenerator : undefined);
   const hasLog = listServiceIds(state.node).includes(service) || nonServiceLogNames.includes(service);
   if (!generator || !hasLog) return null;
-  const eventLines = serviceEventLogLines(world, state, service);
+  const eventLines = buildServiceEventLogLines(world, state, service);
   return mergeLogSources(eventLines, [
     createRoutineSeries(world, state, service, generator),
     ...listFaultSeries(world, state, service),
@@ -105,7 +109,7 @@ export function getSimulatedKernelLog(world: World, state: SimulatedNodeState): 
   const at = state.bootedAt + rebootHangDelayMs;
   // The wording is from runtime/v1alpha1/v1alpha1_controller.go.
   const text = `user: warning: [${new Date(at).toISOString()}]: [talos] task unmountPodMounts (1/1): starting`;
-  const kills = oomKillLogLines(world, state).filter((line) => line.at > state.bootedAt);
+  const kills = buildOomKillLogLines(world, state).filter((line) => line.at > state.bootedAt);
   return mergeLogSources(
     [...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
     [createRoutineSeries(world, state, 'kernel', kernelLogGenerator)],

@@ -30,7 +30,7 @@ export function getNodeConfigurationText(
 }
 
 /** Images are pinned, as in `talosctl gen config`. Unpinned images would change with each Talos version's default. */
-function componentYamlLines({ components = {} }: ConfigurableMachine, version: string): readonly string[] {
+function renderComponentLines({ components = {} }: ConfigurableMachine, version: string): readonly string[] {
   const parts = {
     apiServer: 'kube-apiserver',
     controllerManager: 'kube-controller-manager',
@@ -72,11 +72,11 @@ export function renderConfigurationYaml(
     '        # # The `extraArgs` field is used to provide additional flags to the kubelet.',
     '        # extraArgs:',
     '        #     key: value',
-    ...networkYamlLines(machine),
-    ...installYamlLines(machine),
-    ...mappingYamlLines('features', features),
-    ...mappingYamlLines('sysctls', sysctls),
-    ...mappingYamlLines('nodeLabels', nodeLabels),
+    ...renderNetworkLines(machine),
+    ...renderInstallLines(machine),
+    ...renderMappingLines('features', features),
+    ...renderMappingLines('sysctls', sysctls),
+    ...renderMappingLines('nodeLabels', nodeLabels),
     '# Provides cluster specific configuration options.',
     'cluster:',
     `    id: ${toYamlString(scenario.clusterId)} # Globally unique identifier for this cluster (base64 encoded random 32 bytes).`,
@@ -95,7 +95,7 @@ export function renderConfigurationYaml(
           ...keyPair('aggregator-ca', '        '),
           '    serviceAccount:',
           `        key: ${encoded('service-account-key')}`,
-          ...componentYamlLines(machine, controlPlaneVersion),
+          ...renderComponentLines(machine, controlPlaneVersion),
           '    etcd:',
           '        ca:',
           ...keyPair('etcd-ca', '            '),
@@ -125,13 +125,13 @@ export const getFakeTalosCa = (scenario: Scenario): string => createFakeSecrets(
 const toYamlString = (text: string): string =>
   /^(?!(?:true|false|null)$)[a-z][\w.-]*$/i.test(text) ? text : JSON.stringify(text);
 
-function mappingYamlLines(name: string, fields: Readonly<Record<string, string | boolean>>): readonly string[] {
+function renderMappingLines(name: string, fields: Readonly<Record<string, string | boolean>>): readonly string[] {
   const entries = Object.entries(fields);
   if (entries.length === 0) return [];
   return [`    ${name}:`, ...entries.map(([key, value]) => `        ${key}: ${JSON.stringify(value)}`)];
 }
 
-function networkYamlLines({ hostname, installation: { virtualAddress } }: ConfigurableMachine): readonly string[] {
+function renderNetworkLines({ hostname, installation: { virtualAddress } }: ConfigurableMachine): readonly string[] {
   if (hostname === null && virtualAddress === null) return [];
   return [
     '    # Provides machine specific network configuration options.',
@@ -152,7 +152,7 @@ function networkYamlLines({ hostname, installation: { virtualAddress } }: Config
   ];
 }
 
-function installYamlLines({ installation }: ConfigurableMachine): readonly string[] {
+function renderInstallLines({ installation }: ConfigurableMachine): readonly string[] {
   const { systemDisk, installImage, extraKernelArguments } = installation;
   return [
     '    # Used to provide instructions for installations.',

@@ -1,5 +1,5 @@
 import { getUplinkName, listSimulatedLinks } from './network-links.ts';
-import { type ResourceBuildersByType, resourceSinceBoot, type SimulatedResource } from './resource-specs.ts';
+import { buildUnchangedResource, type ResourceBuildersByType, type SimulatedResource } from './resource-specs.ts';
 import type { SimulatedLink } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
@@ -48,7 +48,7 @@ function buildLinkStatus(state: SimulatedNodeState, link: SimulatedLink): Simula
     ...(hardware === undefined ? {} : { driver: hardware.driver, product: hardware.product }),
     ...(hardware?.speed === undefined || !isUp ? {} : { speedMbit: hardware.speed }),
   };
-  return resourceSinceBoot(state, name, spec);
+  return buildUnchangedResource(state, name, spec);
 }
 
 /** Only links that the configuration sets up have a spec. Talos does not manage the links of pods. */
@@ -58,7 +58,7 @@ function buildLinkSpecs(world: World, state: SimulatedNodeState): readonly Simul
     .map(({ name, kind, mtu }) => ({ name, kind, mtu, layer: name === 'lo' ? 'default' : 'configuration' }));
   const renamedLink = { name: 'eth0', kind: '', mtu: 0, layer: 'configuration' };
   return (state.has('link-renamed') ? [...links, renamedLink] : links).map(({ name, ...rest }) =>
-    resourceSinceBoot(state, name, { logical: rest.kind !== '', name, type: 'netrom', up: true, ...rest }),
+    buildUnchangedResource(state, name, { logical: rest.kind !== '', name, type: 'netrom', up: true, ...rest }),
   );
 }
 
@@ -75,7 +75,7 @@ function buildOperatorSpecs(state: SimulatedNodeState): readonly SimulatedResour
   if (ip === null || state.node.role !== 'controlplane') return [];
   const vip = { gratuitousARP: true, ip };
   const spec = { layer: 'configuration', linkName, operator: 'vip', requireUp: true, vip };
-  return [resourceSinceBoot(state, `vip/${linkName}`, spec)];
+  return [buildUnchangedResource(state, `vip/${linkName}`, spec)];
 }
 
 /** KubeSpan is only in use during the `kubespan-down` fault, in which the first peer is down. */
@@ -84,7 +84,7 @@ function buildKubeSpanPeers(state: SimulatedNodeState, { nodes, now }: World): r
   return (state.has('kubespan-down') ? others : []).map(({ node, hostname }, at) => {
     const handshake = new Date(now - (at === 0 ? 3_600_000 : 60_000)).toISOString();
     const endpoint = `${node.address}:51820`;
-    return resourceSinceBoot(state, `${node.nodeId}=`, {
+    return buildUnchangedResource(state, `${node.nodeId}=`, {
       endpoint,
       label: hostname,
       lastEndpointChange: handshake,
@@ -139,7 +139,7 @@ function buildAddressStatus(
   const family = address.includes(':') ? 'inet6' : 'inet4';
   const flags = state.life ? 'permanent' : '';
   const spec = { address, family, flags, linkIndex, linkName, priority: 0, scope };
-  return resourceSinceBoot(state, `${linkName}/${address}`, spec);
+  return buildUnchangedResource(state, `${linkName}/${address}`, spec);
 }
 
 /** In the fleet scenario (10.64.x.x), the address .1 belongs to a node, so the gateway is .254. */
@@ -195,7 +195,7 @@ function buildRouteStatus(
     type: state.life ? (table === 'local' ? 'local' : 'unicast') : 'unspec',
   };
   const id = `${table === 'main' ? '' : `${table}/`}inet4/${gateway}/${dst}/${metric}`;
-  return resourceSinceBoot(state, id, spec);
+  return buildUnchangedResource(state, id, spec);
 }
 
 export const networkResourceBuilders: ResourceBuildersByType = {
@@ -204,19 +204,27 @@ export const networkResourceBuilders: ResourceBuildersByType = {
     listLinkAddresses(state, world).map((one) => buildAddressStatus(state, world, one)),
   nodeaddresses: (state) =>
     ['accumulative', 'current', 'default', 'routed'].map((id) =>
-      resourceSinceBoot(state, id, { addresses: [`${state.node.address}/24`], sortAlgorithm: 'v1' }),
+      buildUnchangedResource(state, id, { addresses: [`${state.node.address}/24`], sortAlgorithm: 'v1' }),
     ),
   routestatuses: (state, world) => listRoutes(state, world).map((one) => buildRouteStatus(state, one)),
   resolverstatuses: (state) => [
-    resourceSinceBoot(state, 'resolvers', { dnsServers: [getGatewayAddress(state), '1.1.1.1'], searchDomains: [] }),
+    buildUnchangedResource(state, 'resolvers', {
+      dnsServers: [getGatewayAddress(state), '1.1.1.1'],
+      searchDomains: [],
+    }),
   ],
   dnsupstreams: (state) =>
     [getGatewayAddress(state), '1.1.1.1'].map((server, at) => {
       const healthy = String(!state.has('name-servers-down'));
-      return resourceSinceBoot(state, `#${String(at).padStart(3, '0')} ${server}`, { addr: `${server}:53`, healthy });
+      return buildUnchangedResource(state, `#${String(at).padStart(3, '0')} ${server}`, {
+        addr: `${server}:53`,
+        healthy,
+      });
     }),
   linkspecs: (state, world) => buildLinkSpecs(world, state),
   operatorspecs: buildOperatorSpecs,
   kubespanpeerstatuses: buildKubeSpanPeers,
-  timeserverstatuses: (state) => [resourceSinceBoot(state, 'timeservers', { timeServers: ['time.cloudflare.com'] })],
+  timeserverstatuses: (state) => [
+    buildUnchangedResource(state, 'timeservers', { timeServers: ['time.cloudflare.com'] }),
+  ],
 };

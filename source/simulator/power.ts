@@ -13,18 +13,18 @@ const stageFaultByOperation: Readonly<Record<PowerDownKind, FaultName>> = {
 
 const powerDownFaults = Object.values(stageFaultByOperation);
 
-const setFaultAt = (at: number, fault: FaultName, node: string): FaultAction => ({ at, fault, node });
-const clearFaultAt = (at: number, name: FaultName, node: string): FaultAction => ({ at, clear: name, node });
+const createSetFaultAction = (at: number, fault: FaultName, node: string): FaultAction => ({ at, fault, node });
+const createClearFaultAction = (at: number, name: FaultName, node: string): FaultAction => ({ at, clear: name, node });
 
 /** Returns the fault actions of a power-down that either leaves the machine off or hangs forever. */
 export function expandPowerDown({ at, node, descent, off }: PowerDownAction): readonly FaultAction[] {
-  const start = setFaultAt(at, stageFaultByOperation[descent], node);
+  const start = createSetFaultAction(at, stageFaultByOperation[descent], node);
   if (off === null) return [start];
-  return [start, setFaultAt(at + off, 'powered-off', node), ...clearStageFaults(at + off, node)];
+  return [start, createSetFaultAction(at + off, 'powered-off', node), ...buildStageClearActions(at + off, node)];
 }
 
-function clearStageFaults(at: number, node: string): readonly FaultAction[] {
-  return [...powerDownFaults, 'booting' as const].map((name) => clearFaultAt(at, name, node));
+function buildStageClearActions(at: number, node: string): readonly FaultAction[] {
+  return [...powerDownFaults, 'booting' as const].map((name) => createClearFaultAction(at, name, node));
 }
 
 /**
@@ -41,40 +41,40 @@ export function expandReboot(action: RebootAction): readonly FaultAction[] {
   const stage = stageFaultByOperation[descent];
   // A machine may have hung in an earlier power-down, so the other stages are cleared.
   const start = [
-    ...powerDownFaults.filter((one) => one !== stage).map((one) => clearFaultAt(at, one, node)),
-    setFaultAt(at, stage, node),
+    ...powerDownFaults.filter((one) => one !== stage).map((one) => createClearFaultAction(at, one, node)),
+    createSetFaultAction(at, stage, node),
   ];
   if (reboot === 'never') {
     return [
       ...start,
-      setFaultAt(away, 'node-down', node),
-      setFaultAt(booting, 'booting', node),
-      clearFaultAt(booting, stage, node),
+      createSetFaultAction(away, 'node-down', node),
+      createSetFaultAction(booting, 'booting', node),
+      createClearFaultAction(booting, stage, node),
     ];
   }
   if (reboot === 'maintenance') {
     return [
       ...start,
-      setFaultAt(away, 'node-refused', node),
-      clearFaultAt(booting, 'node-refused', node),
-      setFaultAt(booting, 'maintenance', node),
-      clearFaultAt(booting, stage, node),
+      createSetFaultAction(away, 'node-refused', node),
+      createClearFaultAction(booting, 'node-refused', node),
+      createSetFaultAction(booting, 'maintenance', node),
+      createClearFaultAction(booting, stage, node),
     ];
   }
   return [
     ...start,
-    setFaultAt(away, 'node-refused', node),
-    clearFaultAt(booting, 'node-refused', node),
-    setFaultAt(booting, 'booting', node),
+    createSetFaultAction(away, 'node-refused', node),
+    createClearFaultAction(booting, 'node-refused', node),
+    createSetFaultAction(booting, 'booting', node),
     // The reboot restarts a failed kubelet.
-    clearFaultAt(booting, 'service-failed', node),
-    clearFaultAt(booting, 'not-ready', node),
+    createClearFaultAction(booting, 'service-failed', node),
+    createClearFaultAction(booting, 'not-ready', node),
     ...(reboot === 'not ready'
-      ? [setFaultAt(running, 'service-failed', node), setFaultAt(running, 'not-ready', node)]
+      ? [createSetFaultAction(running, 'service-failed', node), createSetFaultAction(running, 'not-ready', node)]
       : []),
-    ...(reboot === 'etcd lost' ? [setFaultAt(booting, 'etcd-lost', node)] : []),
-    clearFaultAt(running, 'booting', node),
-    clearFaultAt(running, stage, node),
+    ...(reboot === 'etcd lost' ? [createSetFaultAction(booting, 'etcd-lost', node)] : []),
+    createClearFaultAction(running, 'booting', node),
+    createClearFaultAction(running, stage, node),
   ];
 }
 
@@ -110,11 +110,11 @@ export function withBootEvents<Entry extends { readonly at: number }>(
       lastBoot.set(address, action.at);
       const isOwnCordon = isSelfCordoned(recorded, address, since, action.at);
       const up = action.at + Math.round(bootDurationMs * scenario.pace);
-      const uncordons = isOwnCordon ? [clearFaultAt(up, 'cordoned', address)] : [];
+      const uncordons = isOwnCordon ? [createClearFaultAction(up, 'cordoned', address)] : [];
       return [
-        ...clearStageFaults(action.at, address),
-        setFaultAt(action.at, 'booting', address),
-        clearFaultAt(up, 'booting', address),
+        ...buildStageClearActions(action.at, address),
+        createSetFaultAction(action.at, 'booting', address),
+        createClearFaultAction(up, 'booting', address),
         ...uncordons,
       ];
     });

@@ -20,7 +20,11 @@ export type ResourceBuildersByType = Readonly<
 >;
 
 /** Builds a resource that has not changed since boot. */
-export function resourceSinceBoot(state: SimulatedNodeState, id: string | number, spec: unknown): SimulatedResource {
+export function buildUnchangedResource(
+  state: SimulatedNodeState,
+  id: string | number,
+  spec: unknown,
+): SimulatedResource {
   return { id, change: { version: 1, at: state.bootedAt }, spec };
 }
 
@@ -90,7 +94,7 @@ function listUnmetConditions(state: SimulatedNodeState): readonly UnmetCondition
     ...(services === '' ? [] : [{ name: 'services', reason: services }]),
     ...(kubeletFailed ? listStaticPodConditions(state) : []),
     ...(kubeletFailed ? [] : listStaticPodConditions(state, listUnreadyStaticPods(state))),
-    ...(state.withoutCluster === null && !state.has('cni-missing') ? [] : [nodeNotReadyCondition(state)]),
+    ...(state.withoutCluster === null && !state.has('cni-missing') ? [] : [buildNotReadyCondition(state)]),
   ];
 }
 
@@ -104,7 +108,7 @@ function listManualServiceProblems({ serviceTransitions, has }: SimulatedNodeSta
   });
 }
 
-const nodeNotReadyCondition = ({ hostname }: SimulatedNodeState): UnmetCondition => ({
+const buildNotReadyCondition = ({ hostname }: SimulatedNodeState): UnmetCondition => ({
   name: 'nodeReady',
   reason: `node "${hostname}" is not ready`,
 });
@@ -170,7 +174,7 @@ export function buildExtensionStatuses(state: SimulatedNodeState): readonly Simu
     const { name } = extension;
     const compatibility = { talos: { version: '>= v1.0.0' } };
     const metadata = { author: 'Sidero Labs', compatibility, ...extension };
-    return resourceSinceBoot(state, index, { image: `${index}.${name}.sqsh`, metadata });
+    return buildUnchangedResource(state, index, { image: `${index}.${name}.sqsh`, metadata });
   });
 }
 
@@ -195,7 +199,7 @@ export function buildMemberResources(
         nodeId: node.nodeId,
         operatingSystem,
       };
-      return resourceSinceBoot(state, hostname, spec);
+      return buildUnchangedResource(state, hostname, spec);
     });
 }
 

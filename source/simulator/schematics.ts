@@ -1,7 +1,7 @@
 import { sha256 } from './checksums.ts';
 import type { Scenario, SimulatedExtension } from './scenario.ts';
 
-export const practiceFactoryExtensions: readonly SimulatedExtension[] = [
+export const factoryExtensionCatalogue: readonly SimulatedExtension[] = [
   { name: 'amd-ucode', version: '20251125', description: 'AMD microcode' },
   { name: 'i915', version: '20251125', description: 'Intel GPU drivers and firmware' },
   { name: 'intel-ucode', version: '20251111', description: 'Intel microcode' },
@@ -39,7 +39,7 @@ export const listSchematicExtensions = (
   running: readonly SimulatedExtension[],
 ): readonly SimulatedExtension[] =>
   [...contents.matchAll(/^ {12}- siderolabs\/(\S+)$/gm)].flatMap(
-    ([, name]) => [...running, ...practiceFactoryExtensions].find((one) => one.name === name) ?? [],
+    ([, name]) => [...running, ...factoryExtensionCatalogue].find((one) => one.name === name) ?? [],
   );
 
 /** Replaces the recorded schematic IDs with hashes of the contents, because editing a schematic requires such an ID. */

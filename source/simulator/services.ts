@@ -38,9 +38,9 @@ const builtInServices: readonly ServiceDefinition[] = [
 
 const controlPlaneServiceIds: readonly string[] = ['etcd', 'trustd'];
 
-export const healthyMessage = 'Health check successful';
+export const healthCheckPassedMessage = 'Health check successful';
 const deadlineExceededMessage = 'context deadline exceeded';
-const unhealthyMessage = `Health check failed: ${deadlineExceededMessage}`;
+const healthCheckFailedMessage = `Health check failed: ${deadlineExceededMessage}`;
 const kubeletRefusedMessage =
   'Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
 
@@ -49,8 +49,8 @@ export const listQuorumEvents = ({
   etcdUnhealthy,
 }: Pick<SimulatedNodeState, 'etcdUnhealthy'>): readonly ServiceEvent[] =>
   etcdUnhealthy.flatMap(({ from, to }) => [
-    { state: 'Running', message: unhealthyMessage, at: from },
-    ...(Number.isFinite(to) ? [{ state: 'Running', message: healthyMessage, at: to }] : []),
+    { state: 'Running', message: healthCheckFailedMessage, at: from },
+    ...(Number.isFinite(to) ? [{ state: 'Running', message: healthCheckPassedMessage, at: to }] : []),
   ]);
 
 function listServiceDefinitions({ role, extensions }: SimulatedNode): readonly ServiceDefinition[] {
@@ -87,13 +87,13 @@ function buildService({ id }: ServiceDefinition, state: SimulatedNodeState, now:
   const isCrashing = id === 'kubelet' && state.kubeletFailed && last?.state === 'Waiting' && !state.booting;
   const healthError = isCrashing
     ? kubeletRefusedMessage
-    : last?.message === unhealthyMessage
+    : last?.message === healthCheckFailedMessage
       ? deadlineExceededMessage
       : null;
   return {
     id,
     state: last?.state ?? 'Starting',
-    health: last?.message === healthyMessage ? 'OK' : healthError === null ? '?' : 'Fail',
+    health: last?.message === healthCheckPassedMessage ? 'OK' : healthError === null ? '?' : 'Fail',
     healthError,
     events,
   };
@@ -241,7 +241,7 @@ export function listKubeletRecoveryEvents(at: number): readonly ServiceEvent[] {
     { state: 'Preparing', message: 'Running pre state', at },
     { state: 'Preparing', message: 'Creating service runner', at },
     { state: 'Running', message: 'Started task kubelet (PID 4412) for container kubelet', at },
-    { state: 'Running', message: healthyMessage, at },
+    { state: 'Running', message: healthCheckPassedMessage, at },
   ];
 }
 
@@ -250,7 +250,7 @@ export function listAutoRestartEvents({ node }: SimulatedNodeState, id: string, 
   return [
     buildCrashEvent(id, at, 255),
     buildTaskStartedEvent(node.address, id, at + restartDelaysMs.started),
-    { state: 'Running', message: healthyMessage, at: at + restartDelaysMs.healthy },
+    { state: 'Running', message: healthCheckPassedMessage, at: at + restartDelaysMs.healthy },
   ];
 }
 
@@ -272,7 +272,7 @@ function buildStartupEvents(entry: ServiceDefinition, bootedAt: number): readonl
     return [event('Running', started, 0), event('Starting', 'Starting service', 1)];
   }
   return [
-    ...(entry.unchecked ? [] : [event('Running', healthyMessage, 0)]),
+    ...(entry.unchecked ? [] : [event('Running', healthCheckPassedMessage, 0)]),
     event('Running', `Started task ${id} (PID ${pid}) for container ${id}`, 2),
     event('Preparing', 'Creating service runner', 2),
     event('Preparing', 'Running pre state', 3),

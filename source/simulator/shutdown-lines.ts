@@ -4,11 +4,11 @@ import { isTalosctlAtLeast, type Scenario } from './scenario.ts';
 
 export type SequenceTask = readonly [phase: string, task: string];
 
-export const taskStartLines = ([phase, task]: SequenceTask) => [
+export const buildTaskStartLines = ([phase, task]: SequenceTask) => [
   `phase: ${phase} action: START`,
   `task: ${task} action: START`,
 ];
-export const taskStopLines = ([phase, task]: SequenceTask) => [
+export const buildTaskStopLines = ([phase, task]: SequenceTask) => [
   `task: ${task} action: STOP`,
   `phase: ${phase} action: STOP`,
 ];
@@ -41,7 +41,7 @@ interface RebootLineOptions {
 }
 
 /** Returns one group of lines for each task. */
-export function rebootSequenceLines(
+export function buildRebootSequenceLines(
   scenario: Scenario,
   { upgrades, powerCycle = false }: RebootLineOptions,
 ): readonly (readonly string[])[] {
@@ -51,13 +51,13 @@ export function rebootSequenceLines(
     ...(upgrades ? upgradeTasks : []),
     ...(powerCycle ? [] : [kexecTask]),
   ];
-  const [first = [], ...rest] = sequenceTaskLines(upgrades ? 'upgrade' : 'reboot', tasks);
+  const [first = [], ...rest] = buildSequenceTaskLines(upgrades ? 'upgrade' : 'reboot', tasks);
   // From 1.12 on talosctl subscribes again when a reboot starts, and so misses the start of the first task.
   const resubscribes = !upgrades && isTalosctlAtLeast(12, scenario);
   return [
     resubscribes ? first.toSpliced(1, 2, 'error: reboot sequence completed') : first,
     ...rest,
-    [...taskStartLines(['stopEverything', 'stopAllServices']), 'error: stopAllServices task completed'],
+    [...buildTaskStartLines(['stopEverything', 'stopAllServices']), 'error: stopAllServices task completed'],
   ];
 }
 
@@ -89,11 +89,14 @@ export function listResetTasks({ graceful, leaves, system, userDisks }: ResetSeq
 }
 
 /** Returns one group of lines for each task. */
-export function sequenceTaskLines(sequence: string, tasks: readonly SequenceTask[]): readonly (readonly string[])[] {
+export function buildSequenceTaskLines(
+  sequence: string,
+  tasks: readonly SequenceTask[],
+): readonly (readonly string[])[] {
   return tasks.map((task, at) => [
     ...(at === 0 ? [`sequence: ${sequence} action: START`] : []),
-    ...taskStartLines(task),
-    ...taskStopLines(task),
+    ...buildTaskStartLines(task),
+    ...buildTaskStopLines(task),
   ]);
 }
 
@@ -101,7 +104,7 @@ export function sequenceTaskLines(sequence: string, tasks: readonly SequenceTask
 export const finalPhaseLine = 'phase: stopEverything action: START';
 
 /** When a task fails, the sequence ends and the machine stays as it is (v1alpha1_controller.go, Run). */
-export function sequenceFailureLines(
+export function buildSequenceFailureLines(
   sequence: 'reset' | 'shutdown',
   tasks: readonly SequenceTask[],
   failing: string,

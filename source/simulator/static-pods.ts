@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
+  buildUnchangedResource,
   controlPlanePodNames,
   findActiveConfigChange,
   hasNoQuorum,
   listUnreadyStaticPods,
-  resourceSinceBoot,
   type SimulatedResource,
 } from './resource-specs.ts';
 import { parseMinorVersion, type SimulatedNode } from './scenario.ts';
@@ -90,7 +90,7 @@ export function countApiServerExits(state: SimulatedNodeState, { now, scenario }
 }
 
 /** As in the recording real-api-server-ready-but-not-serving, the pod stays ready throughout. */
-function getNeverServesFields(state: SimulatedNodeState, world: World): object {
+function getApiServerExitFields(state: SimulatedNodeState, world: World): object {
   const exits = countApiServerExits(state, world);
   if (!exits) return {};
   const ran = (podRestartTimesMs.done + exits * apiServerCrashDelayMs) * world.scenario.pace;
@@ -156,7 +156,7 @@ export function buildStaticPodStatus(state: SimulatedNodeState, name: StaticPodN
             restartCount: hasQuorum ? 0 : 4,
             started: isReady,
             ...(name === 'kube-apiserver' && {
-              ...getNeverServesFields(state, world),
+              ...getApiServerExitFields(state, world),
               ...getCrashLoopFields(state, world),
             }),
           },
@@ -166,7 +166,7 @@ export function buildStaticPodStatus(state: SimulatedNodeState, name: StaticPodN
       }
     : {};
   const spec = { conditions: [{ status, type: 'Ready', ...unready }], phase: 'Running', ...own };
-  return resourceSinceBoot(state, `kube-system/${name}-${state.hostname}`, spec);
+  return buildUnchangedResource(state, `kube-system/${name}-${state.hostname}`, spec);
 }
 
 /** Returns whether the node's API server responds, regardless of the status that the kubelet reports. */

@@ -56,7 +56,7 @@ function canChangeAddress(node: NodeRecord): boolean {
   return !node.sources.includes('configuration') || getLastValue(node.facts.identity) !== null;
 }
 
-const isNamedByUser = ({ sources }: NodeRecord): boolean =>
+const isUserConfiguredAddress = ({ sources }: NodeRecord): boolean =>
   sources.includes('configuration') || sources.includes('talosconfig');
 
 /** Returns the addresses to try for a machine that responds at an address which may not be its own. */
@@ -65,7 +65,7 @@ function listPreferredAddresses(
   { addresses, own, isDoubtful, isVirtual }: AlternateAddresses,
 ): readonly string[] {
   // An address that the user entered may be the only reachable one, so it is replaced only if it is a virtual IP.
-  if (isNamedByUser(node) ? !isVirtual : !isDoubtful) return [];
+  if (isUserConfiguredAddress(node) ? !isVirtual : !isDoubtful) return [];
   return isVirtual && own !== null ? [...new Set([own, ...addresses])] : addresses;
 }
 

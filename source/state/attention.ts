@@ -4,7 +4,7 @@ const attentionAfterKeyMs = 90_000;
 const attentionAfterFocusMs = 300_000;
 
 /** Tracks whether the user is watching the screen. Reads that are only for display pause while nobody is. */
-export interface Attention {
+export interface UserAttentionTracker {
   isWatched(): boolean;
   /** Call this when the user presses a key. */
   wake(): void;
@@ -12,7 +12,7 @@ export interface Attention {
   stop(): void;
 }
 
-export function startAttention(onChange: (isWatched: boolean) => void): Attention {
+export function startAttentionTracker(onChange: (isWatched: boolean) => void): UserAttentionTracker {
   let isWatched = true;
   let endsAt = 0;
   let timer: NodeJS.Timeout | undefined;

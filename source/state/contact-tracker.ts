@@ -14,7 +14,7 @@ import type { LatencyTracker } from './latency-tracker.ts';
 import type { NodeProber, ProbeResult } from './prober.ts';
 import { createRetryScheduler, respondingContact, toFailingContact, toWaitingContact } from './retry-scheduler.ts';
 import { type ClusterStore, updateStore } from './store.ts';
-import { applyContacts, applyReading } from './updates.ts';
+import { applyContactStatuses, applyReading } from './updates.ts';
 
 /** Tracks which nodes respond. Only those are read in batches; the others are retried one by one. */
 export interface ContactTracker {
@@ -93,7 +93,7 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
   const retries = createRetryScheduler({ ask: (address) => nodeAt(address) && void ask(address), isCutOff, random });
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
   const setContact = (address: string, contact: ContactStatus): void =>
-    updateStore(store, (state) => applyContacts(state, new Map([[address, contact]])));
+    updateStore(store, (state) => applyContactStatuses(state, new Map([[address, contact]])));
 
   function fail(node: NodeRecord, error: NodeFailure): void {
     const contact = getContactAfterFailure(store.getState(), node, error);
@@ -111,7 +111,7 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
       if (!node || node.contact.failures >= failureThreshold) return [];
       return [[address, getContactAfterFailure(store.getState(), node, error)] as const];
     });
-    updateStore(store, (state) => applyContacts(state, new Map(failed)));
+    updateStore(store, (state) => applyContactStatuses(state, new Map(failed)));
   }
 
   function handleProbeResult(address: string, result: ProbeResult): void {
@@ -130,7 +130,7 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
   /** `nodes` holds the records as they were before the response. */
   function markResponding(nodes: readonly NodeRecord[]): void {
     const contacts = new Map(nodes.map(({ address }) => [address, respondingContact]));
-    updateStore(store, (state) => applyContacts(state, contacts));
+    updateStore(store, (state) => applyContactStatuses(state, contacts));
     for (const node of nodes) {
       retries.settled(node.address);
       if (shouldReadAllFacts(node, nodeAt(node.address))) arrivals.add(node.address);

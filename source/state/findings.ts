@@ -54,7 +54,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
 }
 
 /** Drops a node's changing CPU and memory samples. The rules only need to know if memory is full or a read failed. */
-const withoutLoad = memoize(({ facts: { cpu, memory, ...facts }, ...node }: NodeRecord) => {
+const toProblemCacheKey = memoize(({ facts: { cpu, memory, ...facts }, ...node }: NodeRecord) => {
   const isFine = memory.status === 'ok' && !isMemoryFull(memory.value.usedBytes, memory.value.totalBytes);
   return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
 });
@@ -65,7 +65,7 @@ let cachedProblems: { readonly from: readonly unknown[]; readonly problems: read
 export function selectLiveProblems(state: ClusterState): readonly CauseWithEffects[] {
   // The result is cached: the rules are slow with many nodes, and most state changes are only load and timing data.
   const { etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted } = state;
-  const nodes = selectNodes(state.nodes).map(withoutLoad);
+  const nodes = selectNodes(state.nodes).map(toProblemCacheKey);
   const from = [nodes, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted];
   const problems =
     cachedProblems && isDeepStrictEqual(cachedProblems.from, from)

@@ -23,7 +23,7 @@ import {
   selectNodes,
   selectNodeVerdict,
   selectTalosVersions,
-  selectUncertainReason,
+  selectUncertainListReason,
 } from './selectors.ts';
 
 /** This is the output of `--json`, documented in docs/dev/json.md. Unknown values are null, never guessed. */
@@ -213,7 +213,7 @@ function buildClusterSnapshot(state: ClusterState): ClusterSnapshot {
     talosVersions: selectTalosVersions(state.nodes),
     kubernetesVersions: selectKubernetesVersions(state.nodes),
     ...selectClusterVerdict(state),
-    incomplete: selectUncertainReason(state),
+    incomplete: selectUncertainListReason(state),
     releases: selectReleaseNotices(state),
     storage: buildStorageSnapshot(state),
     etcd: {

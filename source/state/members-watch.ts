@@ -9,7 +9,7 @@ const initialDelayMs = 15_000;
 const changeDebounceMs = 2000;
 const retryDelayMs = 15_000;
 /** The watch resumes only after this delay, so that focusing the window briefly does not start a process. */
-const resumeMs = 2000;
+const resumeDelayMs = 2000;
 /** This delay follows a stream without output, which means that the role or this talosctl cannot watch members. */
 const refusedRetryDelayMs = 600_000;
 
@@ -80,7 +80,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
       isWatched = value;
       clearTimeout(retryTimer);
       if (!isWatched) open?.abort.abort();
-      else if (!isStopped && !open) scheduleWatch(resumeMs);
+      else if (!isStopped && !open) scheduleWatch(resumeDelayMs);
     },
     stop(): void {
       isStopped = true;

@@ -9,7 +9,7 @@ import { abortableDelay } from './pause.ts';
 /** If an endpoint has not responded after this long, another one is tried in parallel. */
 const hedgeDelayMs = 700;
 /** The number is limited because each probe needs a process. */
-const maxFreshProbes = 8;
+const maxActiveProbes = 8;
 /** Unlike the limit above, this one also counts slow probes, which are only waiting and use no CPU. */
 const maxPendingProbes = 24;
 
@@ -47,7 +47,7 @@ export function createNodeProber(options: NodeProberOptions): NodeProber {
   const { channel, endpoints, pace, timeoutMs, onSlow, isAway } = options;
   const open = new Map<string, PendingProbe>();
   // A slow request frees its slot, so that unreachable nodes cannot delay the others.
-  const fresh = pLimit(maxFreshProbes);
+  const fresh = pLimit(maxActiveProbes);
   const all = pLimit(maxPendingProbes);
 
   function readStatus(address: string, endpoint: string | undefined, signal: AbortSignal): Promise<ProbeResult> {

@@ -88,18 +88,18 @@ export function selectMachinesVerdict(state: ClusterState): HealthVerdict {
   return state.isCheckingApi && verdict.health === 'healthy' ? stillCheckingVerdict : verdict;
 }
 
-function distinctVersions(versions: readonly (string | null)[]): readonly string[] {
+function listDistinctVersions(versions: readonly (string | null)[]): readonly string[] {
   const known = [...new Set(versions.filter((version) => version !== null))];
   return known.sort(compareVersions);
 }
 
 /** Returns the cluster's Talos versions, oldest first. There are several while an upgrade is under way. */
 export const selectTalosVersions = memoize((nodes: ClusterState['nodes']) =>
-  distinctVersions(selectNodes(nodes).map((node) => getLastValue(node.facts.version)?.talosVersion ?? null)),
+  listDistinctVersions(selectNodes(nodes).map((node) => getLastValue(node.facts.version)?.talosVersion ?? null)),
 );
 
 export const selectKubernetesVersions = memoize((nodes: ClusterState['nodes']) =>
-  distinctVersions(selectNodes(nodes).map((node) => getLastValue(node.facts.kubernetesVersion))),
+  listDistinctVersions(selectNodes(nodes).map((node) => getLastValue(node.facts.kubernetesVersion))),
 );
 
 /** Returns the age of each stale node's data as text, such as "5 min", by address. */
@@ -120,13 +120,14 @@ export function selectClusterDataAge({ answeredAt, clock }: ClusterState): strin
 }
 
 /** Returns the reason the node list may be incomplete, or null if nothing suggests that. */
-export const selectIncompleteReason: (state: ClusterState) => string | null = memoize(
+export const selectIncompleteListReason: (state: ClusterState) => string | null = memoize(
   ({ nodes, members, kubernetesNodes }) => explainIncompleteList(selectNodes(nodes), members, kubernetesNodes),
 );
 
 /** Returns why a one-off snapshot's node list may be incomplete. This is stricter: it also covers unlisted workers. */
-export const selectUncertainReason = (state: ClusterState): string | null =>
-  selectIncompleteReason(state) ?? explainUncertainList(selectNodes(state.nodes), state.members, state.kubernetesNodes);
+export const selectUncertainListReason = (state: ClusterState): string | null =>
+  selectIncompleteListReason(state) ??
+  explainUncertainList(selectNodes(state.nodes), state.members, state.kubernetesNodes);
 
 /** An endpoint IP address that belongs to none of the cluster's machines is presumably a virtual IP. */
 export const selectIsVirtualEndpoint: (state: ClusterState) => boolean = memoize(({ endpoint, members, nodes }) => {

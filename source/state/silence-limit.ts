@@ -1,7 +1,7 @@
 import { failureThreshold, type NodeRecord } from '../domain/node.ts';
 import { selectNodes } from './selectors.ts';
 import { type ClusterStore, updateStore } from './store.ts';
-import { applyContacts } from './updates.ts';
+import { applyContactStatuses } from './updates.ts';
 
 const checkIntervalMs = 250;
 /** Once any node has responded, another node is given up on this long after its first request became slow. */
@@ -35,7 +35,7 @@ export function failSilentNodesEarly(store: ClusterStore, starvedMs: () => numbe
       const error = contact.state === 'failing' ? contact.error : ({ kind: 'timeout', message, hint: null } as const);
       return [address, { ...contact, state: 'failing', failures: failureThreshold, error }] as const;
     });
-    if (silent.length > 0) updateStore(store, (state) => applyContacts(state, new Map(silent)));
+    if (silent.length > 0) updateStore(store, (state) => applyContactStatuses(state, new Map(silent)));
   }
 
   const timer = setInterval(check, checkIntervalMs);

@@ -112,7 +112,7 @@ export function applyReading<K extends FactName>(
 }
 
 /** Stores the feed's findings about which nodes respond. */
-export function applyContacts(state: ClusterState, contacts: ReadonlyMap<string, ContactStatus>): ClusterState {
+export function applyContactStatuses(state: ClusterState, contacts: ReadonlyMap<string, ContactStatus>): ClusterState {
   const changed = [...contacts].flatMap(([address, contact]) => {
     const node = state.nodes.byId[address];
     return node && !isDeepStrictEqual(node.contact, contact) ? [{ ...node, contact }] : [];

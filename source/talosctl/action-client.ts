@@ -36,7 +36,7 @@ const uncertainFailureKinds: readonly FailureKind[] = ['timeout', 'unavailable',
 const nodePrefixPattern = /^"[^"]*": (?:rpc error: code = \w+ desc = )?/;
 
 /** An error code other than those of a connection means that Talos itself rejected the request. */
-const serverErrorPattern = /rpc error: code = (?!Unavailable|DeadlineExceeded|Canceled)\w+ desc/;
+const talosRejectionPattern = /rpc error: code = (?!Unavailable|DeadlineExceeded|Canceled)\w+ desc/;
 
 /** A control plane refuses `bootstrap` with these messages (machined's v1alpha1_server.go). */
 const bootstrapErrorPatterns: readonly (readonly [RegExp, FailureKind])[] = [
@@ -62,7 +62,7 @@ function findActionFailure({ exitCode, stderr, failure }: CallResult): Failure |
 export function toActionOutcome(response: CallResult): ActionOutcome {
   const failure = findActionFailure(response);
   if (failure === null) return { kind: 'taken' };
-  const isServerError = response.failure === null && serverErrorPattern.test(response.stderr);
+  const isServerError = response.failure === null && talosRejectionPattern.test(response.stderr);
   const isLost = uncertainFailureKinds.includes(failure.kind) || response.isKilled === true;
   return { kind: isLost && !isServerError ? 'lost' : 'refused', failure };
 }

@@ -106,7 +106,7 @@ function getNodeError(
   );
 }
 
-export interface AttributedResponse<T> {
+export interface PerNodeResponse<T> {
   readonly reading: Reading<T>;
   /** This is true if the output contains data that names no node. */
   readonly unnamed: boolean;
@@ -129,13 +129,13 @@ function findSkippedNodes<T>(
 }
 
 /** Assigns every requested node its value or its error. `now` is the response time, in ms since the epoch. */
-export function attributeResponse<T>(
+export function splitResponseByNode<T>(
   response: CallResult,
   requested: readonly string[],
   endpoint: string,
   reader: ResponseReader<T>,
   now: number,
-): AttributedResponse<T> {
+): PerNodeResponse<T> {
   const report = parseErrorReport(response.stderr);
   const silent = findUnansweredNodes(report, response, requested, reader.fanOut);
   const parsed = reader.parse(response.stdout, requested, (node) => !silent.has(node), now);

@@ -6,21 +6,21 @@ import type { FactName, FactValues } from '../domain/node.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ActionClient, createActionClient } from './action-client.ts';
-import { attributeResponse } from './attribute-response.ts';
+import { splitResponseByNode } from './attribute-response.ts';
 import { type ConfigurationClient, createConfigurationClient } from './configuration-client.ts';
 import { readKubeletVersion } from './kubelet-version.ts';
-import type { ContainerName } from './parse/containers.ts';
+import type { ContainerLogSource } from './parse/containers.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
 import * as parsers from './parsers.ts';
 import { withNamespaceFlagSupport } from './program-version.ts';
 import {
+  createProxiedReader,
+  createResourceReader,
   mergeReadings,
-  proxiedReader,
   type Reader,
   type Reading,
   type RequestOptions,
-  resourceReader,
 } from './reading.ts';
 import { createRunClient, type RunClient } from './run-client.ts';
 import type { CallResult, StreamCall, StreamResult, TalosctlRunner } from './runner.ts';
@@ -53,7 +53,7 @@ function createDerivedClient(
   read: <T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions) => Promise<Reading<T>>,
 ): DerivedResourcesClient {
   async function readType(type: string, address: string, via: RequestOptions): Promise<DerivedValuesByPath | string> {
-    const reading = await read(resourceReader(type, createDerivedReader(type), 'null-when-none'), [address], via);
+    const reading = await read(createResourceReader(type, createDerivedReader(type), 'null-when-none'), [address], via);
     const values = reading.values.get(address);
     if (values) return values;
     const failure = reading.errors.get(address) ?? reading.endpointFailure;
@@ -76,23 +76,23 @@ function createDerivedClient(
 }
 
 /** In 1.14, `version --json` names no node. Plain `version` does, but has fewer details. */
-const namedVersionReader = proxiedReader(['version'], parsers.parseVersionTextByNode);
+const versionByNodeReader = createProxiedReader(['version'], parsers.parseVersionTextByNode);
 
 /** This maps each fact to the command that reads it (docs/dev/talos.md, "Reading"). */
 const factReaders: { readonly [K in FactName]: Reader<FactValues[K]> } = {
-  machineStatus: resourceReader('machinestatus', resources.readMachineStatus),
-  version: { ...proxiedReader(['version', '--json'], parsers.parseVersion), groupingReader: namedVersionReader },
-  machineType: resourceReader('machinetype', resources.readMachineType),
-  hostname: resourceReader('hostname', resources.readHostname),
-  identity: resourceReader('identity', resources.readIdentity),
-  services: proxiedReader(['service'], parsers.parseServices),
-  kubernetesVersion: resourceReader('kubeletspec', resources.readKubernetesVersion),
-  kubernetes: resourceReader('nodestatus', resources.readKubernetesNode, 'null-when-none'),
-  extensions: resourceReader('extensions', resources.readExtensions, 'null-when-none'),
-  etcdMemberId: resourceReader('etcdmember', resources.readEtcdMemberId, 'null-when-none'),
-  etcdStatus: proxiedReader(['etcd', 'status'], parsers.parseEtcdStatus),
-  cpu: resourceReader('cpustat', resources.readCpu),
-  memory: proxiedReader(['memory'], parsers.parseMemory),
+  machineStatus: createResourceReader('machinestatus', resources.readMachineStatus),
+  version: { ...createProxiedReader(['version', '--json'], parsers.parseVersion), groupingReader: versionByNodeReader },
+  machineType: createResourceReader('machinetype', resources.readMachineType),
+  hostname: createResourceReader('hostname', resources.readHostname),
+  identity: createResourceReader('identity', resources.readNodeId),
+  services: createProxiedReader(['service'], parsers.parseServices),
+  kubernetesVersion: createResourceReader('kubeletspec', resources.readKubernetesVersion),
+  kubernetes: createResourceReader('nodestatus', resources.readKubernetesNode, 'null-when-none'),
+  extensions: createResourceReader('extensions', resources.readExtensions, 'null-when-none'),
+  etcdMemberId: createResourceReader('etcdmember', resources.readEtcdMemberId, 'null-when-none'),
+  etcdStatus: createProxiedReader(['etcd', 'status'], parsers.parseEtcdStatus),
+  cpu: createResourceReader('cpustat', resources.readCpu),
+  memory: createProxiedReader(['memory'], parsers.parseMemory),
 };
 
 /** Returns how talosctl reads this fact from several nodes, which decides how many go into one call. */
@@ -100,10 +100,10 @@ export function getFactFanOutMode(fact: FactName): 'proxied' | 'sequential' {
   return factReaders[fact].fanOut;
 }
 
-const membersReader = resourceReader('members', resources.readMembers, 'null-when-none');
-const etcdMembersReader = proxiedReader(['etcd', 'members'], parsers.parseEtcdMembers);
-const containersReader = proxiedReader(['containers', '-k'], parsers.parseContainers);
-const clusterNameReader = resourceReader('info', resources.readClusterName);
+const membersReader = createResourceReader('members', resources.readMembers, 'null-when-none');
+const etcdMembersReader = createProxiedReader(['etcd', 'members'], parsers.parseEtcdMembers);
+const containersReader = createProxiedReader(['containers', '-k'], parsers.parseContainerLogSources);
+const clusterNameReader = createResourceReader('info', resources.readClusterName);
 
 /** Provides typed reads. They never reject for talosctl or cluster errors, which are part of the result. */
 export interface TalosClient
@@ -119,7 +119,7 @@ export interface TalosClient
   readEtcdMembers(node: string, via: RequestOptions): Promise<Reading<readonly EtcdMember[]>>;
   readClusterName(node: string, via: RequestOptions): Promise<Reading<string>>;
   /** Reads a node's Kubernetes containers, both running and exited. */
-  readContainers(node: string, via: RequestOptions): Promise<Reading<readonly ContainerName[]>>;
+  readContainers(node: string, via: RequestOptions): Promise<Reading<readonly ContainerLogSource[]>>;
   /** Follows a stream (`events`, `logs -f`, `health`) until it ends or is aborted. */
   follow(stream: StreamCall): Promise<StreamResult>;
 }
@@ -151,7 +151,7 @@ export function createTalosClient(baseRunner: TalosctlRunner, programVersion?: (
 
   async function read<T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions): Promise<Reading<T>> {
     const response = await runner.run({ command: reader.command, nodes: targets, ...via }).catch(toRefusedResponse);
-    const { reading, unnamed, skipped } = attributeResponse(response, targets, via.endpoint, reader, Date.now());
+    const { reading, unnamed, skipped } = splitResponseByNode(response, targets, via.endpoint, reader, Date.now());
     if (reading.endpointFailure || targets.length < 2) return reading;
     if (unnamed) return readApart(reader, targets, via);
     if (skipped.length === 0) return reading;

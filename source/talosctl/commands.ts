@@ -75,7 +75,7 @@ const localCommands: readonly (readonly string[])[] = [
 
 const containerCommands = ['containers', 'logs', 'restart', 'stats'];
 
-export const isKubernetesCommand = ([name = '', ...words]: readonly string[]): boolean =>
+export const hasKubernetesFlag = ([name = '', ...words]: readonly string[]): boolean =>
   containerCommands.includes(name) && words.includes('-k');
 
 /** Replaces `-k`, which is deprecated in talosctl 1.15 and newer. */

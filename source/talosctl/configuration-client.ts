@@ -1,12 +1,12 @@
 import * as YAML from 'yaml';
 import * as z from 'zod';
-import type { NodeConfiguration, NodeConfigurations } from '../domain/drift/node-drift.ts';
+import type { ActiveAndDiskConfigs, NodeConfiguration } from '../domain/drift/node-drift.ts';
 import { toActionOutcome } from './action-client.ts';
 import { parseConfigDocuments } from './parse/configuration-documents.ts';
 import { unquoteConfigSpec } from './parse/configuration-text.ts';
 import { normalizeLineEndings } from './parse/editable-configuration.ts';
 import { groupByNode, type OutputParser } from './parsers.ts';
-import { privateFileArgument } from './private-file.ts';
+import { privateFileChildPath } from './private-file.ts';
 import type { Reader, Reading, RequestOptions } from './reading.ts';
 import type { CallResult, TalosctlRunner } from './runner.ts';
 
@@ -56,20 +56,20 @@ export function parseNodeConfigurations(stdout: string): readonly PrintedNodeCon
     .filter((one) => one !== null);
 }
 
-function splitActiveAndDisk(printed: readonly PrintedNodeConfiguration[]): NodeConfigurations {
+function splitActiveAndDisk(printed: readonly PrintedNodeConfiguration[]): ActiveAndDiskConfigs {
   const [active = null, disk = null] = ['v1alpha1', 'persistent'].map((id) => printed.find((one) => one.id === id));
   return { active, disk };
 }
 
 /** In truncated output the last configuration is incomplete, so that node has to be read again. */
-const parseConfigurationsByNode: OutputParser<NodeConfigurations> = (stdout, requested, answered) => {
+const parseConfigurationsByNode: OutputParser<ActiveAndDiskConfigs> = (stdout, requested, answered) => {
   const printed = parseNodeConfigurations(stdout);
   const { byNode, unnamed, garbage } = groupByNode(
     printed.map((one) => ({ node: one.node, value: one })),
     requested,
   );
   const cutOff = stdout.endsWith('\n') ? null : printed.at(-1)?.node;
-  const values = new Map<string, NodeConfigurations>();
+  const values = new Map<string, ActiveAndDiskConfigs>();
   const unreadable = new Map<string, string>();
   for (const [node, list] of byNode) {
     const isWhole = node !== cutOff && answered(node) && list.every(({ documents }) => documents !== null);
@@ -80,7 +80,7 @@ const parseConfigurationsByNode: OutputParser<NodeConfigurations> = (stdout, req
 };
 
 /** This reads both the active configuration and the one on disk. */
-const configurationsReader: Reader<NodeConfigurations> = {
+const configurationsReader: Reader<ActiveAndDiskConfigs> = {
   command: ['get', 'machineconfig', '-o', 'yaml'],
   fanOut: 'sequential',
   parse: parseConfigurationsByNode,
@@ -91,7 +91,7 @@ const configurationsReader: Reader<NodeConfigurations> = {
  * them.
  */
 export interface ConfigurationClient {
-  readConfigurations(nodes: readonly string[], via: RequestOptions): Promise<Reading<NodeConfigurations>>;
+  readConfigurations(nodes: readonly string[], via: RequestOptions): Promise<Reading<ActiveAndDiskConfigs>>;
   /** Has a node validate a new configuration, changing nothing. Returns the reason it is rejected, or null. */
   checkConfiguration(node: string, text: string, via: RequestOptions): Promise<string | null>;
 }
@@ -104,7 +104,7 @@ interface ConfigurationClientOptions {
 }
 
 /** The dry run uses try mode, because any other mode would interrupt a change that someone else is trying. */
-const dryRunCommand = ['apply-config', '--file', privateFileArgument, '--mode', 'try', '--dry-run'] as const;
+const dryRunCommand = ['apply-config', '--file', privateFileChildPath, '--mode', 'try', '--dry-run'] as const;
 
 /** Up to Talos 1.13, try mode is refused if a reboot is needed. The configuration itself is still valid. */
 const needsRebootPattern = /can't be applied in immediate mode/;

@@ -1,7 +1,7 @@
 import { toCanonicalHost } from '../domain/address.ts';
 import { talosctlLine } from '../domain/command-line.ts';
 import type { Failure, FailureKind } from '../domain/failure.ts';
-import { expiredTalosconfigRemedy } from '../domain/talosconfig.ts';
+import { formatExpiredCertRemedy } from '../domain/talosconfig.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 
 /** Describes a failure that was parsed from talosctl's standard error. */
@@ -77,7 +77,7 @@ const failureRules: readonly FailureRule[] = [
     pattern: /tls: expired certificate|certificate has expired/,
     kind: 'certificate-expired',
     connection: true,
-    hint: expiredTalosconfigRemedy,
+    hint: formatExpiredCertRemedy,
   },
   {
     pattern: /certificate signed by unknown authority/,
@@ -208,7 +208,7 @@ export function createExpiredCertFailure(notAfter: number): Failure {
   return {
     kind: 'certificate-expired',
     message: `the client certificate in the talosconfig expired on ${day}`,
-    hint: expiredTalosconfigRemedy(),
+    hint: formatExpiredCertRemedy(),
   };
 }
 

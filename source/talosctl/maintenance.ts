@@ -19,7 +19,7 @@ import { readPciDevices } from './parse/hardware.ts';
 import { quoteOutput } from './parse/quote-output.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
-import { type Reader, resourceReader } from './reading.ts';
+import { createResourceReader, type Reader } from './reading.ts';
 import type { CallResult } from './runner.ts';
 import { diskParts, networkParts, overviewParts } from './tabs/parts.ts';
 
@@ -63,7 +63,7 @@ const unknownImage: ImageDetails = { schematic: null, contents: null, factory: n
 const readImageDetails: ResourceReader<ImageDetails> = (all) => {
   const { list, schematic, contents: reported, factory = null } = resources.readExtensions(all);
   const empty = formatSchematicYaml([]);
-  const contents = reported ?? (resources.isMatchingSchematic(schematic, empty) ? empty : null);
+  const contents = reported ?? (resources.isVerifiedSchematicText(schematic, empty) ? empty : null);
   return {
     schematic,
     contents,
@@ -79,7 +79,7 @@ const readPlatform: ResourceReader<string | null> = (all) =>
   z.object({ platform: z.string().regex(/^[a-z][a-z\d-]*$/) }).parse(resources.requireFirstResource(all).spec).platform;
 
 /** Only Secure Boot images have a signing key, even if the firmware does not check it yet. */
-const readSecureBootSigning: ResourceReader<boolean> = (all) => {
+const readIsSecureBootImage: ResourceReader<boolean> = (all) => {
   const spec = z
     .object({ secureBoot: z.boolean(), pcrSigningKeyFingerprint: z.string().nullish() })
     .parse(resources.requireFirstResource(all).spec);
@@ -156,8 +156,10 @@ export function createMaintenanceClient(program: TalosctlExecutable, run: Progra
       const processors = (await readValue('processors', part(overviewParts.processors))) ?? [];
       const modules = (await readValue('memory', part(overviewParts.memoryModules))) ?? [];
       const image =
-        (await readValue('extensions', resourceReader('extensionstatuses', readImageDetails, 'null-when-none'))) ??
-        unknownImage;
+        (await readValue(
+          'extensions',
+          createResourceReader('extensionstatuses', readImageDetails, 'null-when-none'),
+        )) ?? unknownImage;
       const system = await readValue('model', part(overviewParts.systemInformation));
       const routes = (await readValue('routes', part(networkParts.routes))) ?? [];
       const memory = modules.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
@@ -165,20 +167,21 @@ export function createMaintenanceClient(program: TalosctlExecutable, run: Progra
         address,
         // Talos up to 1.12 refuses `version` in maintenance mode, so the version resource is the fallback.
         talos:
-          talos ?? (await readValue('Talos version', resourceReader('versions.runtime.talos.dev', readTalosVersion))),
+          talos ??
+          (await readValue('Talos version', createResourceReader('versions.runtime.talos.dev', readTalosVersion))),
         architecture: architecture ?? guessArchitecture(processors, system, image.contents),
-        hostname: await readValue('host name', resourceReader('hostname', resources.readHostname)),
+        hostname: await readValue('host name', createResourceReader('hostname', resources.readHostname)),
         system,
         processors,
         memoryBytes: memory === 0 ? null : memory,
         disks: buildDiskViews({ disks, systemDisk: null, partitions, volumes: null, fileSystems: null }),
         links: (await readValue('links', part(networkParts.links))) ?? [],
         addresses: (await readValue('addresses', part(networkParts.addresses))) ?? [],
-        cards: (await readValue('cards', resourceReader('pcidevices', readPciDevices, 'null-when-none'))) ?? [],
+        cards: (await readValue('cards', createResourceReader('pcidevices', readPciDevices, 'null-when-none'))) ?? [],
         image: {
           ...image,
-          platform: await readValue('platform', resourceReader('platformmetadata', readPlatform)),
-          isSigned: await readValue('Secure Boot state', resourceReader('securitystate', readSecureBootSigning)),
+          platform: await readValue('platform', createResourceReader('platformmetadata', readPlatform)),
+          isSigned: await readValue('Secure Boot state', createResourceReader('securitystate', readIsSecureBootImage)),
         },
         gateway: routes.find(({ destination, gateway }) => destination === null && gateway !== null)?.gateway ?? null,
         nameservers: (await readValue('name servers', part(networkParts.resolvers)))?.servers ?? [],
@@ -201,7 +204,7 @@ const fingerprintTimeoutMs = 5000;
  * (siderolabs/crypto, x509/fingerprint.go). Nothing is sent. `dial` opens the connection if it goes through a jump
  * host. Returns null if the machine does not respond.
  */
-export function readFingerprint(
+export function fetchCertFingerprint(
   host: string,
   signal: AbortSignal,
   dial: (() => Promise<Duplex>) | null = null,

@@ -5,11 +5,11 @@ import type { EtcdStatus, MemoryUsage, TalosService, VersionInfo } from '../doma
 import type { EphemeralSpace } from '../domain/preflight/survey.ts';
 import type { Connection } from '../domain/tabs/connections.ts';
 import type { Container, ContainerUsage, ImageListRow } from '../domain/tabs/containers.ts';
-import type { TimeCheck } from '../domain/tabs/overview.ts';
+import type { ClockOffset } from '../domain/tabs/overview.ts';
 import type { Process } from '../domain/tabs/processes.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import {
-  type ContainerName,
+  type ContainerLogSource,
   parseContainerName,
   parseContainerRow,
   parseContainerStatsRow,
@@ -53,7 +53,7 @@ export type OutputParser<T> = (
  * If only one node was requested, all output is assigned to it, whatever node the output names. This is needed because
  * a worker that is its own endpoint prints its peer's address, or nothing (docs/dev/talos.md, "Reading").
  */
-function createOwnerResolver(requested: readonly string[]): (named: string | null | undefined) => string | null {
+function createNodeResolver(requested: readonly string[]): (named: string | null | undefined) => string | null {
   const [only, second] = requested;
   if (only !== undefined && second === undefined) return () => only;
   const nodes = new Set(requested);
@@ -80,7 +80,7 @@ export function groupByNode<R>(
   requested: readonly string[],
 ): GroupedByNode<R> {
   const byNode = new Map<string, R[]>();
-  const findOwner = createOwnerResolver(requested);
+  const findOwner = createNodeResolver(requested);
   let unnamed = false;
   let garbage = false;
   for (const entry of entries) {
@@ -115,7 +115,7 @@ export function createResourceParser<T>(
     const mayBeAbsent = (node: string): boolean => absent === 'null-when-none' && !garbage && hasResponded(node);
     // If the output was cut off, the last node in it gets no value, because its list of resources may be incomplete.
     const cutOff =
-      absent === 'null-when-none' && stream.broken ? createOwnerResolver(requested)(entries.at(-1)?.node) : null;
+      absent === 'null-when-none' && stream.broken ? createNodeResolver(requested)(entries.at(-1)?.node) : null;
     const values = new Map<string, T>();
     const unreadable = new Map<string, string>();
     for (const node of requested) {
@@ -138,7 +138,7 @@ function findNodesWithBadRows(
   requested: readonly string[],
 ): Map<string, string> {
   const named = new Set([...requested, ...rows.flatMap(({ NODE }, at) => (entries[at] && NODE) || [])]);
-  const findOwner = createOwnerResolver(requested);
+  const findOwner = createNodeResolver(requested);
   return new Map(
     rows.flatMap((row, at) => {
       const owner = !entries[at] && named.has(row.NODE ?? '') && findOwner(row.NODE);
@@ -162,7 +162,7 @@ function createTableParser<R, T>(
     const { byNode, unnamed, garbage } = groupByNode(entries, requested);
     // If the output is cut off within a line, that line's node may be missing further rows.
     const isWhole = stdout === '' || stdout.endsWith('\n');
-    const cutOff = isWhole ? null : createOwnerResolver(requested)(rows?.at(-1)?.NODE);
+    const cutOff = isWhole ? null : createNodeResolver(requested)(rows?.at(-1)?.NODE);
     const unreadable = findNodesWithBadRows((rows ?? []).slice(0, isWhole ? undefined : -1), entries, requested);
     const whole = [...byNode].filter(([node]) => node !== cutOff && !unreadable.has(node));
     const values = new Map<string, T>();
@@ -222,14 +222,14 @@ export const parseEtcdMembers: OutputParser<readonly EtcdMember[]> = createTable
 );
 export const parseMemory: OutputParser<MemoryUsage> = createTableParser(['TOTAL'], parseMemoryRow, requireFirstRow);
 
-export const parseTimeCheck: OutputParser<TimeCheck> = createTableParser(
+export const parseTimeCheck: OutputParser<ClockOffset> = createTableParser(
   ['NTP-SERVER'],
   parseTimeCheckRow,
   requireFirstRow,
 );
 
 /** Parses `containers -k` for one node, leaving out the sandboxes (pods). */
-export const parseContainers: OutputParser<readonly ContainerName[]> = createListParser(
+export const parseContainerLogSources: OutputParser<readonly ContainerLogSource[]> = createListParser(
   ['NAMESPACE'],
   parseContainerName,
   (rows) => rows.flatMap((row) => (row === 'no container' ? [] : [row])),

@@ -7,14 +7,14 @@ import { configDescriptorPath } from '../domain/apply/change.ts';
 import { removeFolderOnExit } from './cleanup-guard.ts';
 
 /** A child process opens the file by this path, which is its file descriptor 3. */
-export const privateFileArgument = configDescriptorPath;
+export const privateFileChildPath = configDescriptorPath;
 
 /** A kubeconfig takes only a few kB. */
 const maxFileBytes = 1024 * 1024;
 const sizeCheckIntervalMs = 200;
 
 /** A file that a child process can write to. It is unlinked, so no other process can open it. */
-interface PrivateFile {
+interface PrivateOutputFile {
   readonly descriptor: number;
   /** This aborts when the file grows beyond the size limit. */
   readonly overflow: AbortSignal;
@@ -52,7 +52,7 @@ function tryOpenUnlinkedFile(): number | null {
   return null;
 }
 
-/** A file that only the child process can read, at the path `privateFileArgument`. */
+/** A file that only the child process can read, at the path `privateFileChildPath`. */
 interface PrivateInput {
   readonly descriptor: number;
   /** This can be called as soon as the child has started, because the child has its own descriptor. */
@@ -79,7 +79,7 @@ export function openPrivateInput(text: string): PrivateInput | null {
 }
 
 /** Opens an unlinked file for secret output that must go to a file. Returns null if no folder is writable. */
-export function openPrivateFile(): PrivateFile | null {
+export function openPrivateOutputFile(): PrivateOutputFile | null {
   const descriptor = tryOpenUnlinkedFile();
   if (descriptor === null) return null;
   const overflow = new AbortController();

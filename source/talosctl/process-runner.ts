@@ -4,7 +4,7 @@ import { type ChildOptions, type ChildWatchdog, collectText, startChild, startWa
 import { killGroupOnExit } from './cleanup-guard.ts';
 import { buildTalosctlArguments, type TalosctlExecutable, type TalosctlIdentity } from './commands.ts';
 import { shortCallEnvironment, streamEnvironment } from './early-child.ts';
-import { openPrivateFile, openPrivateInput } from './private-file.ts';
+import { openPrivateInput, openPrivateOutputFile } from './private-file.ts';
 import {
   type CallResult,
   type CallTarget,
@@ -125,7 +125,7 @@ export function createProcessRunner(program: TalosctlExecutable, identity: Talos
   }
 
   async function collectWithFile(call: RunnerCall): Promise<CallResult> {
-    const file = openPrivateFile();
+    const file = openPrivateOutputFile();
     if (file === null) return { ...notStartedResult, stdout: '', failure: noTempFolderFailure };
     try {
       const signal = AbortSignal.any([file.overflow, ...(call.signal ? [call.signal] : [])]);

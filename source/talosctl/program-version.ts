@@ -1,7 +1,7 @@
 import type { Failure } from '../domain/failure.ts';
 import { compareVersions } from '../domain/versions.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { isKubernetesCommand, withCriNamespaceFlag } from './commands.ts';
+import { hasKubernetesFlag, withCriNamespaceFlag } from './commands.ts';
 import { stripErrorPrefixes } from './failures.ts';
 import type { RunnerCall, TalosctlRunner } from './runner.ts';
 
@@ -59,7 +59,7 @@ export function withNamespaceFlagSupport(
   }
 
   async function adaptCall<C extends Pick<RunnerCall, 'command'>>(call: C): Promise<C> {
-    if (!isKubernetesCommand(call.command)) return call;
+    if (!hasKubernetesFlag(call.command)) return call;
     hasNamespaceFlag ??= checkVersion();
     return (await hasNamespaceFlag) ? { ...call, command: withCriNamespaceFlag(call.command) } : call;
   }

@@ -1,6 +1,6 @@
 import { buildConfigNewArgs } from '../domain/talosconfig.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
-import { attributeResponse } from './attribute-response.ts';
+import { splitResponseByNode } from './attribute-response.ts';
 import { quoteOutput } from './parse/quote-output.ts';
 import { createWholeTextParser, type OutputParser } from './parsers.ts';
 import type { Reader, Reading, RequestOptions } from './reading.ts';
@@ -126,7 +126,7 @@ interface RunClientOptions {
   refusal(error: unknown): CallResult;
 }
 
-function validateBootId(text: string): string {
+function requireValidBootId(text: string): string {
   const id = text.trim();
   if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(id)) throw new Error('no boot id');
   return id;
@@ -135,7 +135,7 @@ function validateBootId(text: string): string {
 /** If the output is not a boot ID, the node gets an error instead of a value. */
 const parseBootId: OutputParser<string> = (stdout, requested, answered, now) => {
   try {
-    return createWholeTextParser(validateBootId)(stdout, requested, answered, now);
+    return createWholeTextParser(requireValidBootId)(stdout, requested, answered, now);
   } catch {
     const unreadable = new Map(requested.map((node) => [node, 'the boot id']));
     return { values: new Map(), unreadable, unnamed: false, garbage: true };
@@ -176,7 +176,7 @@ export function createRunClient({ runner, read, refusal }: RunClientOptions): Ru
   ): Promise<Reading<T>> {
     const response = await runner.run({ command, writes, nodes: [node], ...via }).catch(refusal);
     const reader = { fanOut: 'proxied', parse: createExitCodeParser(response, told) } as const;
-    return attributeResponse(response, [node], via.endpoint, reader, Date.now()).reading;
+    return splitResponseByNode(response, [node], via.endpoint, reader, Date.now()).reading;
   }
 
   return {
@@ -192,7 +192,7 @@ export function createRunClient({ runner, read, refusal }: RunClientOptions): Ru
       const report = { problems: parseSupportProblems(response.stderr), hasFailed: response.exitCode !== 0 };
       const values = isWritten ? [[node, report] as const] : [];
       const parse = () => ({ ...noParseProblems, values: new Map(values) });
-      return attributeResponse(response, [node], via.endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
+      return splitResponseByNode(response, [node], via.endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
     },
   };
 }

@@ -14,9 +14,9 @@ export interface RunnerCall extends CallTarget {
   /** After this time the child gets SIGTERM, and SIGKILL 1 s later. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
-  /** This is set if the command writes its output to `privateFileArgument`. */
+  /** This is set if the command writes its output to `privateFileChildPath`. */
   readonly file?: true;
-  /** A secret text that the command reads from `privateFileArgument`. */
+  /** A secret text that the command reads from `privateFileChildPath`. */
   readonly input?: string;
   /** The path that the command writes to. If talosctl runs on a jump host, it writes the file there. */
   readonly writes?: string;

@@ -2,8 +2,8 @@ import { inferPendingKind } from '../domain/drift/node-drift.ts';
 import type { Loaded } from '../domain/loaded.ts';
 import type { MachineConfigSummary, NodeSurvey, NodeSurveyKey } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
-import { attributeResponse } from './attribute-response.ts';
-import { defaultBootEntryPath, parseDefaultBootVersion, readBootedEntry } from './parse/boot-entries.ts';
+import { splitResponseByNode } from './attribute-response.ts';
+import { defaultBootEfiVarPath, parseDefaultBootVersion, readBootedEntry } from './parse/boot-entries.ts';
 import { type PrintedConfiguration, parseMachineConfigurations } from './parse/machine-configuration.ts';
 import * as resources from './parse/upgrade-resources.ts';
 import { readClusterId } from './parse/upgrade-resources.ts';
@@ -15,14 +15,14 @@ import {
   parseEphemeralSpace,
   parseImageNames,
 } from './parsers.ts';
-import { privateFileArgument } from './private-file.ts';
+import { privateFileChildPath } from './private-file.ts';
 import {
+  createProxiedReader,
+  createResourceReader,
   mergeReadings,
-  proxiedReader,
   type Reader,
   type Reading,
   type RequestOptions,
-  resourceReader,
 } from './reading.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
 
@@ -50,7 +50,7 @@ function mergeActiveAndDiskConfig(all: readonly PrintedConfiguration[]): Machine
 }
 
 /** The last document of a truncated response may still be valid YAML, so completeness is checked separately. */
-const parseConfigurations: OutputParser<MachineConfigSummary> = (
+const parseConfigSummaries: OutputParser<MachineConfigSummary> = (
   stdout,
   requested,
   answered,
@@ -75,25 +75,25 @@ const parseConfigurations: OutputParser<MachineConfigSummary> = (
 
 /** The commands are explained in docs/dev/talos.md, "Reading". */
 const surveyReaders: { readonly [K in NodeSurveyKey]: Reader<SurveyValues[K]> } = {
-  security: resourceReader('securitystate', resources.readBootSecurity),
+  security: createResourceReader('securitystate', resources.readBootSecurity),
   configuration: {
     // This returns two resources: `persistent` was written last, and `v1alpha1` is in effect.
     command: ['get', 'machineconfig', '-o', 'yaml'],
     fanOut: 'sequential',
-    parse: parseConfigurations,
+    parse: parseConfigSummaries,
   },
-  kernelArguments: resourceReader('cmdline', resources.readKernelArguments),
-  systemImages: proxiedReader(['image', 'list', '--namespace', 'system'], parseImageNames),
-  bootVolumes: resourceReader('discoveredvolumes', resources.readBootVolumes, 'null-when-none'),
-  ephemeral: proxiedReader(['mounts'], parseEphemeralSpace),
-  factory: resourceReader('imagefactoryschematics', resources.readFactorySchematic, 'null-when-none'),
+  kernelArguments: createResourceReader('cmdline', resources.readKernelArguments),
+  systemImages: createProxiedReader(['image', 'list', '--namespace', 'system'], parseImageNames),
+  bootVolumes: createResourceReader('discoveredvolumes', resources.readBootVolumes, 'null-when-none'),
+  ephemeral: createProxiedReader(['mounts'], parseEphemeralSpace),
+  factory: createResourceReader('imagefactoryschematics', resources.readFactorySchematic, 'null-when-none'),
   // This only finds the nodes that use systemd-boot. `readDefaults` then reads their default version.
-  defaultVersion: resourceReader('bootedentry', readBootedEntry, 'null-when-none'),
+  defaultVersion: createResourceReader('bootedentry', readBootedEntry, 'null-when-none'),
 };
 
 /** This reads one node at a time and needs the admin role. */
-export const defaultVersionReader = proxiedReader(
-  ['read', defaultBootEntryPath],
+export const defaultVersionReader = createProxiedReader(
+  ['read', defaultBootEfiVarPath],
   createWholeTextParser(parseDefaultBootVersion),
 );
 
@@ -107,7 +107,7 @@ const procCmdlineReader: Reader<readonly string[]> = {
   parse: createWholeTextParser(resources.splitKernelArguments),
 };
 
-const clusterIdReader = resourceReader('info', readClusterId);
+const clusterIdReader = createResourceReader('info', readClusterId);
 
 /**
  * Before 1.13, talosctl treats `-` as a file name in the working directory rather than as stdout, so it is given an
@@ -118,13 +118,13 @@ export type KubeconfigOutput = 'standard output' | 'file';
 /** `--force` overwrites nothing here. Without it, a file named `-` left by an older talosctl blocks the call. */
 const kubeconfigCommands: Readonly<Record<KubeconfigOutput, Pick<RunnerCall, 'command' | 'file'>>> = {
   'standard output': { command: ['kubeconfig', '--merge=false', '--force', '-'] },
-  file: { command: ['kubeconfig', '--merge=false', '--force', privateFileArgument], file: true },
+  file: { command: ['kubeconfig', '--merge=false', '--force', privateFileChildPath], file: true },
 };
 
-const parseKubeconfig = createWholeTextParser((text) => text);
+const rawTextParser = createWholeTextParser((text) => text);
 
 /** Rejects any name that talosctl could take for a flag or for two arguments. */
-export function isImageName(text: string): boolean {
+export function isSafeImageName(text: string): boolean {
   return /^[a-zA-Z0-9[][\w.:/@[\]-]*$/.test(text);
 }
 
@@ -200,8 +200,8 @@ export function createSurveyClient({ runner, read, readIndividually, refusal }: 
   async function readKubeconfig(node: string, output: KubeconfigOutput, via: RequestOptions): Promise<Reading<string>> {
     const response = await runner.run({ ...kubeconfigCommands[output], nodes: [node], ...via }).catch(refusal);
     const text = output === 'file' ? (response.file ?? '') : response.stdout;
-    const reader = { fanOut: 'proxied', parse: parseKubeconfig } as const;
-    return attributeResponse({ ...response, stdout: text }, [node], via.endpoint, reader, Date.now()).reading;
+    const reader = { fanOut: 'proxied', parse: rawTextParser } as const;
+    return splitResponseByNode({ ...response, stdout: text }, [node], via.endpoint, reader, Date.now()).reading;
   }
 
   async function pullImage(
@@ -219,11 +219,11 @@ export function createSurveyClient({ runner, read, readIndividually, refusal }: 
       unnamed: false,
       garbage: false,
     });
-    return attributeResponse(response, [node], via.endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
+    return splitResponseByNode(response, [node], via.endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
   }
 
   async function pull(node: string, image: string, via: RequestOptions, namespace: string): Promise<CallResult> {
-    if (!isImageName(image)) throw new AppError('configuration', 'refused: not a valid image name');
+    if (!isSafeImageName(image)) throw new AppError('configuration', 'refused: not a valid image name');
     return runner.run({ command: ['image', 'pull', '--namespace', namespace, image], nodes: [node], ...via });
   }
 

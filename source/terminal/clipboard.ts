@@ -20,7 +20,7 @@ const screenChunkBytes = 252;
 const consoleTermPattern = /^(?:dumb|linux|vt\d+)(?:-|$)/;
 
 /** Consoles have no clipboard or notifications, and some print unknown sequences as text. */
-export const isConsole = (terminal: string): boolean => terminal === '' || consoleTermPattern.test(terminal);
+export const isBasicConsole = (terminal: string): boolean => terminal === '' || consoleTermPattern.test(terminal);
 
 /**
  * Builds an OSC 52 sequence ("Manipulate Selection Data" in xterm's ctlseqs) for selection `c`, the clipboard. It works
@@ -31,7 +31,7 @@ export function buildClipboardSequence(
   environment: Readonly<Record<string, string | undefined>>,
 ): ClipboardSequence {
   const terminal = environment.TERM ?? '';
-  if (isConsole(terminal)) {
+  if (isBasicConsole(terminal)) {
     return { sequence: null, note: `this terminal has no clipboard (TERM=${sanitizeLine(terminal)})` };
   }
   const payload = Buffer.from(text).toString('base64');

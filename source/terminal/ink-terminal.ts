@@ -1,5 +1,5 @@
 import type { ReadStream, WriteStream } from 'node:tty';
-import { openInput, type TerminalInput } from './input.ts';
+import { openTerminalInput, type TerminalInput } from './input.ts';
 import type { TerminalOutput } from './output.ts';
 import { createPaintThrottle, type PaintThrottle } from './paint-throttle.ts';
 import { createPainter, type Painter } from './painter/painter.ts';
@@ -52,7 +52,7 @@ export function openInkTerminal(options: InkTerminalOptions): InkTerminal {
   let background = guessBackgroundFromEnv(environment);
   let themeName: ThemeName = 'auto';
   const currentTheme = () => resolveTheme(themeName, background, environment);
-  const input = openInput({
+  const input = openTerminalInput({
     stdin,
     stdout,
     output,

@@ -1,5 +1,5 @@
 import type { ReadStream, WriteStream } from 'node:tty';
-import { startFocusReports, stopFocusReports } from './focus.ts';
+import { disableFocusSequence, enableFocusSequence } from './focus.ts';
 import { disableMouseSequence, enableMouseSequence, type MouseEvent, parseMouseReport } from './mouse.ts';
 import { type TerminalOutput, withOverrides } from './output.ts';
 import type { TerminalQueries } from './queries.ts';
@@ -116,7 +116,14 @@ interface InputOptions {
   readonly onUsed: () => void;
 }
 
-export function openInput({ stdin, stdout, output, questions: queries, reports, onUsed }: InputOptions): TerminalInput {
+export function openTerminalInput({
+  stdin,
+  stdout,
+  output,
+  questions: queries,
+  reports,
+  onUsed,
+}: InputOptions): TerminalInput {
   let onMouse: MouseListener | null = null;
   let onFocus: FocusListener | null = null;
   let reportsFocus = false;
@@ -134,7 +141,7 @@ export function openInput({ stdin, stdout, output, questions: queries, reports, 
   const askForFocus = (): void => {
     if (reportsFocus || isLeaving || !hasAnswered || !onFocus) return;
     reportsFocus = true;
-    stdout.write(startFocusReports);
+    stdout.write(enableFocusSequence);
   };
 
   const filterReports = createReportFilter({
@@ -183,7 +190,7 @@ export function openInput({ stdin, stdout, output, questions: queries, reports, 
 
   /** Resolves when no report from the terminal is in flight any more. */
   const pauseReports = async (): Promise<void> => {
-    const stop = (onMouse ? disableMouseSequence : '') + (reportsFocus ? stopFocusReports : '');
+    const stop = (onMouse ? disableMouseSequence : '') + (reportsFocus ? disableFocusSequence : '');
     [isLeaving, reportsFocus] = [true, false];
     // A terminal that is not reading its output would not respond to a query.
     if (stop !== '') stdout.write(stop + (output.isDrained() ? queries.last() : ''));

@@ -1,5 +1,5 @@
 import { sanitizeLine } from '../text/sanitize.ts';
-import { isConsole, wrapForGnuScreen } from './clipboard.ts';
+import { isBasicConsole, wrapForGnuScreen } from './clipboard.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -41,7 +41,7 @@ export function buildNotificationSequence(
   environment: Environment,
 ): string | null {
   const { TERM = '', TMUX, STY } = environment;
-  if (isConsole(TERM)) return null;
+  if (isBasicConsole(TERM)) return null;
   const sequence = buildProtocolSequence(
     requested === 'auto' ? detectProtocol(environment) : requested,
     sanitizeLine(text),

@@ -30,7 +30,7 @@ interface BlockingHandle {
  * `stdout` must be a TTY. Stderr is made non-blocking too, because Ink's helpers write to it on exit to show the
  * cursor.
  */
-export function openOutput(stdout: WriteStream): TerminalOutput {
+export function openTerminalOutput(stdout: WriteStream): TerminalOutput {
   const streams = [stdout, process.stderr];
   for (const stream of streams) setNonBlocking(stream);
 

@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs';
 import process from 'node:process';
-import { stopFocusReports } from './focus.ts';
+import { disableFocusSequence } from './focus.ts';
 import { disableMouseSequence } from './mouse.ts';
 
 /** This restores the terminal's normal state when Ink has failed to do so, or when there is no time to wait for Ink. */
@@ -8,7 +8,7 @@ const restoreSequence = [
   '\x1b[?2026l', // Ends an interrupted synchronized update.
   '\x1b[?2004l', // Disables bracketed paste.
   disableMouseSequence,
-  stopFocusReports,
+  disableFocusSequence,
   '\x1b[r', // Resets the scroll region.
   '\x1b[0m',
   '\x1b[?1049l', // Returns to the primary screen.

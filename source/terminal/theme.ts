@@ -91,7 +91,7 @@ export const palettesByContrast: Readonly<
 };
 
 /** The selected row is only a shade off the background, so that its text colours can stay unchanged. */
-export const selectionTints: Readonly<Record<BackgroundBrightness, number>> = { dark: 237, light: 254 };
+export const selectionBackgrounds: Readonly<Record<BackgroundBrightness, number>> = { dark: 237, light: 254 };
 
 /** With high contrast, the selected row is a bar that uses the colours of the opposite palette. */
 export const highContrastSelections: Readonly<
@@ -186,7 +186,7 @@ export function resolveTheme(
     return name === 'high-contrast' ? basicHighContrastTheme : basicColourTheme;
   }
   if (name !== 'high-contrast') {
-    const backgroundCode = `48;5;${selectionTints[brightness]}`;
+    const backgroundCode = `48;5;${selectionBackgrounds[brightness]}`;
     const colours = {
       ...paletteToReplacements(palettesByContrast.normal[brightness]),
       [selectedRowCode]: backgroundCode,

@@ -3,7 +3,7 @@ import { type ReactElement, useEffect } from 'react';
 import { Notice, noticeLines } from './components/notice.tsx';
 import type { Screen } from './core/screen.ts';
 import { useCluster, useView } from './core/stores.tsx';
-import { getFocus, isFirstScreen } from './core/view-state.ts';
+import { getFocus, isOverviewFocused } from './core/view-state.ts';
 import { DeployBreadcrumbs } from './deploy/steps.tsx';
 import { layoutScreen, type ScreenLayout } from './format/layout.ts';
 import { countDesiredTableRows } from './format/node-rows.ts';
@@ -74,7 +74,7 @@ export function App({ screen, colours, onSuspender }: AppProps): ReactElement {
   const notice = useCluster((state) => screen.notice(state));
   const lines = noticeLines(notice, columns);
   const layout = useLayout(columns, rows, lines.length);
-  const isNoticeBelow = useView(isFirstScreen) && layout.table > 0;
+  const isNoticeBelow = useView(isOverviewFocused) && layout.table > 0;
 
   useEffect(() => onSuspender(suspendTerminal), [onSuspender, suspendTerminal]);
   useInput((input, key) => {

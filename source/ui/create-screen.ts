@@ -28,7 +28,7 @@ import {
   type ViewState,
   type ViewStore,
 } from './core/view-state.ts';
-import { createDeployAskingPage } from './deploy/commands.ts';
+import { createDeployPromptAdapter } from './deploy/commands.ts';
 import { getDialogTextHeight, type LayoutWithInput, layoutScreen, type ScreenLayoutInput } from './format/layout.ts';
 import { countDesiredTableRows, selectNodeAddresses, selectVisibleNodes } from './format/node-rows.ts';
 import { defaultBindings, findBinding } from './keys/keymap.ts';
@@ -37,24 +37,24 @@ import { selectedLineDetailLines } from './logs/log-line.tsx';
 import { filterLogChoices, listLogChoices } from './logs/picker.ts';
 import { createLogReader } from './logs/reader.ts';
 import { createLogSync } from './logs/sync-followed-logs.ts';
-import { buildLogFormat, getLogWindowSize } from './logs/window.ts';
+import { buildLogPaneLayout, getLogWindowSize } from './logs/window.ts';
 import { createProblemFollower } from './overview/follow-problems.ts';
 import { isExplainedByOutage, selectPlannedOutage } from './overview/planned-outage.ts';
 import { openPage } from './pages/commands.ts';
-import { createKeyHold } from './pages/key-hold.ts';
+import { createTypeAheadGuard } from './pages/key-hold.ts';
 import { getActiveRunNode } from './pages/run-view.ts';
 import { createPlanReader, goToWizardPage } from './pages/upgrade-view.ts';
 import { getRestoreNotice, subscribeToRecovery } from './recovery/commands.ts';
 import { openFaultPicker } from './rehearsal/bindings.ts';
 import { pageDefinitionsByName } from './router/registry.ts';
 import { openNodeConfirmIfReady } from './run/commands.ts';
-import { createUnfinishedNotice, getSoleControlPlaneNotice } from './run/notices.ts';
+import { createRunNoticeGetter, getSoleControlPlaneNotice } from './run/notices.ts';
 import { createPromptGuard, type PromptGuard } from './run/prompt-guard.ts';
 import { quitDialogLines } from './run/quit.ts';
 import { helpDialogLines } from './screens/help.tsx';
 import { buildTabReadRequest } from './tabs/tab-state.ts';
 import { openWizardFromArgs } from './upgrade/commands.ts';
-import { recheckBlockers } from './upgrade/recheck-blockers.ts';
+import { startBlockerRechecks } from './upgrade/recheck-blockers.ts';
 
 /** When a node's address changes, this moves its selection, mark, open screen and chosen logs to the new address. */
 function remapMovedAddresses(screen: Screen): void {
@@ -214,8 +214,11 @@ function buildKeyBindings(keys: CustomKeysByAction, isDeploy: boolean): Pick<Scr
 }
 
 /** Redraws the screen whenever the deployment changes, and opens the page for its current stage. */
-function followDeployment(screen: Screen, { source: { store } }: DeploySession): ReturnType<typeof createKeyHold> {
-  const questions = createKeyHold(createDeployAskingPage(screen), screen.later);
+function followDeployment(
+  screen: Screen,
+  { source: { store } }: DeploySession,
+): ReturnType<typeof createTypeAheadGuard> {
+  const questions = createTypeAheadGuard(createDeployPromptAdapter(screen), screen.later);
   screen.view.subscribe(questions.settle);
   store.subscribe(() => screen.view.setState({}));
   openPage(screen, store.getState().record === null ? 'deploy-machines' : 'deploy-run');
@@ -232,7 +235,7 @@ const listMatchingLogChoices = (
 function createNoticeReader(
   { warnings, upgrade, sources }: ScreenOptions,
   view: Screen['view'],
-  unfinished: ReturnType<typeof createUnfinishedNotice>,
+  unfinished: ReturnType<typeof createRunNoticeGetter>,
 ): LayoutReaderOptions['notice'] {
   return (state) => {
     const focus = getFocus(view.getState());
@@ -254,7 +257,7 @@ export function createScreen(options: ScreenOptions): Screen {
   const view = createViewStore();
   view.setState((state) => ({ ...start, upgrade: { ...state.upgrade, choices: upgrade.defaults } }));
   const getPlan = createPlanReader(cluster, upgrade);
-  const unfinished = createUnfinishedNotice({
+  const unfinished = createRunNoticeGetter({
     run: upgrade.run,
     clusterId: () => getLastValue(upgrade.survey.getState().cluster.clusterId),
     hasKey: () => getFocus(view.getState()) === 'table',
@@ -292,7 +295,7 @@ export function createScreen(options: ScreenOptions): Screen {
     const { log: rows, needs } = layout();
     const { log: logView } = view.getState();
     const names = { nodeNames: nodeName, clock: cluster.getState().clock };
-    return getLogWindowSize(buildLogFormat(log.getState(), logView, { columns: needs.columns, rows }, names));
+    return getLogWindowSize(buildLogPaneLayout(log.getState(), logView, { columns: needs.columns, rows }, names));
   }
 
   const screen: Screen = {
@@ -335,7 +338,7 @@ export function createScreen(options: ScreenOptions): Screen {
     nextTheme: options.nextTheme,
   };
   autoHideNotes(screen);
-  recheckBlockers(screen);
+  startBlockerRechecks(screen);
   const guard = subscribeToChanges(screen, options);
   const questions = deploy ? followDeployment(screen, deploy) : subscribeToRecovery(screen);
   openInitialPage(screen);

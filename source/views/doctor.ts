@@ -13,7 +13,7 @@ import {
 } from '../domain/doctor/finding.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { type FindingName, isApplicationFinding } from '../domain/finding-kinds.ts';
-import { releaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
+import { listReleaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/findings.ts';
 import { selectReleaseNotices } from '../state/release-notices.ts';
@@ -218,7 +218,7 @@ function countMutedFindings(input: DoctorInput): Diagnosis['muted'] {
 function dueReleaseDetails({ cluster }: DoctorInput, isShort: boolean): readonly DetailLine[] {
   const due = selectReleaseNotices(cluster).filter(shouldShowNotice);
   if (due.length === 0) return [];
-  const short = due.map((one) => `${one.product} ${one.version} ${releaseBadgeVariants(one)[0]}`);
+  const short = due.map((one) => `${one.product} ${one.version} ${listReleaseBadgeVariants(one)[0]}`);
   return isShort
     ? [{ label: 'notice', text: formatNameList(short), tone: 'dim' }]
     : [...due.map(({ text }) => ({ label: 'notice', text })), { label: 'what to do', text: upgradeKeyHint() }];

@@ -48,7 +48,7 @@ const halfYearMs = 183 * 86_400_000;
  * Returns the local time as "11-23 04:58:18", as "2025-11-23 04:58" if it is long ago, or "–" if it was not reported.
  * Unlike an age, a time does not keep changing on the screen.
  */
-export function formatMoment(at: number | null, now: number): string {
+export function formatLocalTimestamp(at: number | null, now: number): string {
   if (at === null) return '–';
   const date = new Date(at);
   const [hours, minutes, seconds] = [date.getHours(), date.getMinutes(), date.getSeconds()].map(padTwoDigits);

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { convertCommand, subsystemNames } from '../../source/commands/convert/command.ts';
-import { conversionJson } from '../../source/commands/convert/text.ts';
+import { formatConversionJson } from '../../source/commands/convert/text.ts';
 import type { ConversionReport, ConvertedFile } from '../../source/domain/convert/conversion.ts';
-import { conversionLines, conversionWarningLines } from '../../source/domain/convert/lines.ts';
+import { conversionPreviewLines, conversionWarningLines } from '../../source/domain/convert/lines.ts';
 import { convertibleSubsystems } from '../../source/domain/convert/rules.ts';
 
 it('knows all parts by name, without loading the rules', () => {
@@ -72,7 +72,7 @@ const shown: ConversionReport = {
 
 it('shows what moves, what stays and why', () => {
   expect(
-    conversionLines(shown)
+    conversionPreviewLines(shown)
       .map(({ text }) => text)
       .join('\n'),
   ).toBe(`/talos
@@ -96,8 +96,10 @@ talosctl accepts the new configuration of a
 it('does not take a folder that cannot be read for one that is converted', () => {
   const mistakes = [{ file: 'a.yaml', line: 1, reason: 'a tab' }];
   const nothing = { ...shown, files: [], machines: [] };
-  expect(conversionLines(nothing).map(({ text }) => text)).toContain('nothing to convert');
-  expect(conversionLines({ ...nothing, mistakes }).map(({ text }) => text)).toContain('no configuration could be read');
+  expect(conversionPreviewLines(nothing).map(({ text }) => text)).toContain('nothing to convert');
+  expect(conversionPreviewLines({ ...nothing, mistakes }).map(({ text }) => text)).toContain(
+    'no configuration could be read',
+  );
 });
 
 it.each<Partial<ConversionReport>>([
@@ -105,7 +107,7 @@ it.each<Partial<ConversionReport>>([
   { unread: ['ryzen: timed out'] },
   { files: [file('a.yaml')], mistakes: [{ file: 'b.yaml', line: 1, reason: 'a tab' }] },
 ])('does not say "nothing to convert" with %j', (more) => {
-  expect(conversionLines({ ...shown, files: [], machines: [], ...more }).at(-1)?.text).toBe(
+  expect(conversionPreviewLines({ ...shown, files: [], machines: [], ...more }).at(-1)?.text).toBe(
     'not everything could be examined, so the folder may still have the old form',
   );
 });
@@ -121,8 +123,8 @@ it('warns that there is no way back, and of an older talosctl', () => {
 });
 
 it('has no file as JSON', () => {
-  expect(conversionJson(shown)).not.toContain('secret');
-  expect(JSON.parse(conversionJson(shown))).toMatchObject({
+  expect(formatConversionJson(shown)).not.toContain('secret');
+  expect(JSON.parse(formatConversionJson(shown))).toMatchObject({
     folder: '/talos',
     olderThan: '1.13',
     machines: [

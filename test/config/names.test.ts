@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkContextName, cleanAddresses, formatValueForMessage } from '../../source/config/names.ts';
+import { assertValidContextName, cleanAddresses, formatValueForMessage } from '../../source/config/names.ts';
 import { errorOf } from './temporary-places.ts';
 
 describe('cleanAddresses', () => {
@@ -51,9 +51,9 @@ describe('cleanAddresses', () => {
 
 describe('checkContextName', () => {
   it('takes spaces and @, refuses options and control characters', () => {
-    expect(() => checkContextName('admin@my cluster', '--context')).not.toThrow();
-    expect(() => checkContextName('-x', '--context')).toThrow('--context: "-x" is not a valid context name');
-    expect(() => checkContextName('a\u001b[31m', '--context')).toThrow('is not a valid context name');
+    expect(() => assertValidContextName('admin@my cluster', '--context')).not.toThrow();
+    expect(() => assertValidContextName('-x', '--context')).toThrow('--context: "-x" is not a valid context name');
+    expect(() => assertValidContextName('a\u001b[31m', '--context')).toThrow('is not a valid context name');
   });
 });
 

@@ -2,12 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { parseClientCertificate, readTalosconfig } from '../../source/config/talosconfig.ts';
+import { parseClientCertificate, parseTalosconfigText } from '../../source/config/talosconfig.ts';
 import { errorOf, fixture } from './temporary-places.ts';
 
 const source = readFileSync(fixture, 'utf8');
 const read = (text: string, context?: string) =>
-  readTalosconfig('/talosconfig', text, context === undefined ? null : { name: context, by: '--context' });
+  parseTalosconfigText('/talosconfig', text, context === undefined ? null : { name: context, by: '--context' });
 const error = (text: string, context?: string) => errorOf('', () => read(text, context));
 
 describe('readTalosconfig', () => {

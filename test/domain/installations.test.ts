@@ -6,7 +6,7 @@ import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { PlanInput } from '../../source/domain/preflight/plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { getBootTime } from '../../source/domain/transitions.ts';
-import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { addresses, doctorInput } from '../helpers/doctor.ts';
 import { failed, pastChange, succeeded } from '../helpers/history.ts';
@@ -68,7 +68,9 @@ describe('a plan', () => {
   });
 
   it('blocks an upgrade, which would delete the installation that works', () => {
-    expect(said(makePlan(broken))).toContain(`${blocked}: an upgrade deletes v1.13.1, which runs, and keeps v1.13.3`);
+    expect(said(buildUpgradePlan(broken))).toContain(
+      `${blocked}: an upgrade deletes v1.13.1, which runs, and keeps v1.13.3`,
+    );
   });
 
   it('allows the rollback that repairs it', () => {

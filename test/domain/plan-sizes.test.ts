@@ -3,7 +3,7 @@ import { planAction } from '../../source/domain/actions/plan-action.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { PlanInput } from '../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import { miscounted } from '../helpers/miscounted.ts';
 import { controlPlanes, makeInput, workers } from '../helpers/plans.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from './run/power-lab.ts';
@@ -37,7 +37,7 @@ function allPlans(input: PlanInput): readonly unknown[] {
   const members = (input.etcd.members ?? []).map(({ id }) => id);
   const [first = ''] = addresses;
   return [
-    makePlan(input),
+    buildUpgradePlan(input),
     ...tasks.flatMap((task) =>
       [[first], addresses.slice(-1), addresses].map((some) =>
         buildPowerPlan(input, { task, addresses: some, overrides: [] }),

@@ -9,7 +9,7 @@ import { startApiServers } from '../../source/simulator/kubernetes-api.ts';
 import { getNodeConfigurationText } from '../../source/simulator/machine-configuration.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
-import { privateFileArgument } from '../../source/talosctl/private-file.ts';
+import { privateFileChildPath } from '../../source/talosctl/private-file.ts';
 import { askServers } from '../helpers/ask-servers.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
 import {
@@ -91,7 +91,7 @@ async function tryElsewhere({ runner }: WholeLab, address: string): Promise<void
   const state = world.byName.get(address);
   const text = state ? getNodeConfigurationText(world, state, 'active') : '';
   const tried = text.replace(/^cluster:$/m, '    sysfs: { module.test: "1" }\n$&');
-  const words = ['apply-config', '--file', privateFileArgument, '--mode', 'try', '--timeout', '60s'];
+  const words = ['apply-config', '--file', privateFileChildPath, '--mode', 'try', '--timeout', '60s'];
   await passUntil(runner.supervise([...words, '-e', '192.168.1.101', '-n', address], tried, () => {}));
 }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { getTrialDeadline } from '../../source/domain/run/trial.ts';
-import { privateFileArgument } from '../../source/talosctl/private-file.ts';
+import { privateFileChildPath } from '../../source/talosctl/private-file.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
 import { applyRun, openWholeLab, stateIn } from '../helpers/whole-lab.ts';
 
@@ -27,7 +27,7 @@ it('somebody’s patch during a trial withdraws the question, and says that the 
 
   // It starts from what is active, and writes that to the disk.
   const patched = active.replace(/^( +)sysctls:\n/m, '$&$1    fs.file-max: "900000"\n');
-  const words = ['apply-config', '-n', node, '-e', node, '--mode', 'no-reboot', '-f', privateFileArgument];
+  const words = ['apply-config', '-n', node, '-e', node, '--mode', 'no-reboot', '-f', privateFileChildPath];
   expect(await passUntil(lab.runner.supervise(words, patched, () => {}))).toBe(0);
   await lab.until(() => state().phase === 'failed', 'noticed', 60_000);
   expect(state().nodes[0]).toMatchObject({

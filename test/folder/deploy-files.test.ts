@@ -3,7 +3,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { buildDefaultChoices } from '../../source/domain/deploy/choices.ts';
 import { builtInReleases } from '../../source/domain/releases.ts';
-import { planDeployFiles, readFolderContract, writePlannedFiles } from '../../source/folder/deploy-files.ts';
+import { planDeployFiles, readFolderTalosVersion, writePlannedFiles } from '../../source/folder/deploy-files.ts';
 import { generateSecrets, withRenderedConfig } from '../../source/folder/render-machine.ts';
 import { runOfflineCommand } from '../../source/simulator/generate/commands.ts';
 import type { ProgramRunner } from '../../source/talosctl/child-process.ts';
@@ -16,9 +16,9 @@ it.each([
   ['clusterName: lab\n', null],
 ])('finds the version that the cluster was made with: %j', async (text, expected) => {
   const folder = openSandbox().workingDirectory;
-  expect(await readFolderContract(folder)).toBeNull();
+  expect(await readFolderTalosVersion(folder)).toBeNull();
   writeFileSync(path.join(folder, 'cluster.yaml'), text);
-  expect(await readFolderContract(folder)).toBe(expected);
+  expect(await readFolderTalosVersion(folder)).toBe(expected);
 });
 
 it('installs the signed image of its platform on a machine with Secure Boot', async () => {

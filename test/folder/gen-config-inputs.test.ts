@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { detectContract } from '../../source/folder/gen-config-inputs.ts';
+import { detectContractVersion } from '../../source/folder/gen-config-inputs.ts';
 import { documentsOf, recorded } from '../helpers/configurations.ts';
 
 const made = (features: string) => documentsOf(`machine: {type: worker, features: {${features}}}`);
@@ -18,5 +18,5 @@ it.each([
   ['v1.14.2', 'v1.14.2', documentsOf(recorded('v1.14.0-rc.1', 'controlplane.yaml'))],
   ['v1.13', 'v1.14.2', documentsOf(recorded('v1.13.3', 'controlplane.yaml'))],
 ])('a configuration made for %s, on a node that runs %s', (contract, running, documents) => {
-  expect(detectContract(documents, running)).toBe(contract);
+  expect(detectContractVersion(documents, running)).toBe(contract);
 });

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createPatchAnswerStore } from '../../source/config/patch-answers.ts';
+import { createPatchAssignmentStore } from '../../source/config/patch-answers.ts';
 import {
-  assignmentLines,
-  configSnippetLines,
+  formatAssignments,
+  formatConfigSnippet,
   type PatchAssignment,
   reassignPatch,
 } from '../../source/domain/drift/assignment.ts';
@@ -37,7 +37,7 @@ const cluster: RunningCluster = {
   readFromNodes: async () => new Map([['127.0.0.3', documentsOf(sysctl('gpu'))]]),
 };
 
-const store = () => createPatchAnswerStore({ workingDirectory: top, homeDirectory: top, environment: {} }, null);
+const store = () => createPatchAssignmentStore({ workingDirectory: top, homeDirectory: top, environment: {} }, null);
 
 async function read(files: Record<string, string>, options: Partial<FolderOptions> = {}) {
   for (const [file, text] of Object.entries(files)) {
@@ -59,7 +59,7 @@ async function read(files: Record<string, string>, options: Partial<FolderOption
     ...options,
   }).read(cluster, new AbortController().signal);
   if (reading.kind !== 'read') throw new Error(JSON.stringify(reading));
-  const lines = assignmentLines(reading.assignments?.patches ?? []).map((line) => line.replace(': ', ' '));
+  const lines = formatAssignments(reading.assignments?.patches ?? []).map((line) => line.replace(': ', ' '));
   return { reading, lines, started };
 }
 
@@ -190,7 +190,7 @@ describe('the answer', () => {
     const file = await store().keep(top, {});
     writeFileSync(file, '{"mouse": true}');
     await store().keep(top, { 'p/gpu.yaml': 'all' });
-    const lines = configSnippetLines(top, patches).join('');
+    const lines = formatConfigSnippet(top, patches).join('');
     expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(JSON.parse(`{"mouse": true, ${lines}}`));
   });
 });

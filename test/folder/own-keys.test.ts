@@ -3,14 +3,18 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { serviceLogKeyHint } from '../../source/domain/actions/evaluate-step.ts';
 import { setCustomKeys } from '../../source/domain/custom-keys.ts';
-import { allowProgramRemedy, errorToMissingPart, refreshHint } from '../../source/folder/complete-configs.ts';
+import {
+  formatAllowProgramRemedy,
+  formatRefreshHint,
+  toPartialReadReason,
+} from '../../source/folder/complete-configs.ts';
 import { buildPatchForFolder } from '../../source/folder/patches.ts';
 
 afterEach(() => setCustomKeys({}));
 
 it('names the keys of the user in texts', () => {
   setCustomKeys({ compare: 'm', allow: 'ctrl+t', 'open-file': 'f', 'service-log': 'g' });
-  expect(allowProgramRemedy('topf')).toContain('press m, then Ctrl+T,');
+  expect(formatAllowProgramRemedy('topf')).toContain('press m, then Ctrl+T,');
   const onlyInFolder = { kind: 'v1alpha1', name: null, path: ['debug'], folder: true, isSecret: false };
   expect(buildPatchForFolder({ ...onlyInFolder, node: undefined })).toEqual({
     problem: 'the node does not have it: f opens the file, to remove it there',
@@ -19,8 +23,8 @@ it('names the keys of the user in texts', () => {
 });
 
 it('tells a user of a command what to do without a key', () => {
-  expect(errorToMissingPart({ file: 'a.yaml', line: 2, reason: 'no' }).next).toBe('Correct it there.');
-  expect(refreshHint()).toBe('press r, or run the command again.');
+  expect(toPartialReadReason({ file: 'a.yaml', line: 2, reason: 'no' }).next).toBe('Correct it there.');
+  expect(formatRefreshHint()).toBe('press r, or run the command again.');
 });
 
 it('names no fixed key anywhere', () => {

@@ -2,7 +2,7 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { reportJsonOutput, reportTextOutput } from '../../source/commands/views/run.ts';
+import { buildReportJson, buildReportText } from '../../source/commands/views/run.ts';
 import { findSecrets } from '../../source/folder/find-secrets.ts';
 import { getFolderDecryptCommand } from '../../source/folder/loose-files/read-loose-files.ts';
 import type { LocalProgram } from '../../source/talosctl/child-process.ts';
@@ -64,10 +64,10 @@ describe('the place of a difference', () => {
     expect(of('intel')).toContainEqual(expect.stringContaining(`"8192" / "1" (intel.yaml:${line})`));
     const cluster = clusterOf([makeNode('127.0.0.22', { hostname: 'intel' })]);
     const input = { cluster, own: state, nodes: cluster.nodes.ids, now: readAt };
-    expect(reportTextOutput(driftView, input).text).toMatch(
+    expect(buildReportText(driftView, input).text).toMatch(
       new RegExp(`max_user_instances"\\]\\n +folder +8192\\n +node +1\\n +file +intel\\.yaml:${line}\\n`),
     );
-    const [{ differences }] = JSON.parse(reportJsonOutput(driftView, input).text).nodes;
+    const [{ differences }] = JSON.parse(buildReportJson(driftView, input).text).nodes;
     expect(differences).toContainEqual(expect.objectContaining({ folder: '8192', from: { file: 'intel.yaml', line } }));
   });
 });

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { withClusterSecrets } from '../../source/folder/joining-secrets.ts';
 import { withRenderedConfig, withValidatedConfigFile } from '../../source/folder/render-machine.ts';
-import { encryptIfSetUp } from '../../source/folder/sops.ts';
+import { encryptIfSopsConfigured } from '../../source/folder/sops.ts';
 import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child-process.ts';
 import { answer } from '../helpers/fake-runner.ts';
 
@@ -168,9 +168,9 @@ it('encrypts only where SOPS is set up, up to the top of the repository', async 
   };
   const folder = makeFolder({ 'talos/secrets.yaml': secrets, '.git/HEAD': '' });
   const file = join(folder, 'talos', 'secrets.yaml');
-  expect(await encryptIfSetUp(file, { run, signal })).toBe(false);
+  expect(await encryptIfSopsConfigured(file, { run, signal })).toBe(false);
   writeFileSync(join(folder, '.sops.yaml'), 'creation_rules: []\n');
-  expect(await encryptIfSetUp(file, { run, signal })).toBe(true);
+  expect(await encryptIfSopsConfigured(file, { run, signal })).toBe(true);
   expect(calls).toEqual([`sops --encrypt --in-place ${file}`]);
 });
 

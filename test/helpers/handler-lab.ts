@@ -6,7 +6,7 @@ import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
 import { initRunState } from '../../source/domain/run/state-machine.ts';
 import type { RunPlanNode, RunState } from '../../source/domain/run/types.ts';
-import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { GateOptions, GateResult } from '../../source/run-step/run-gate.ts';
 import { isApiServerServing } from '../../source/simulator/static-pods.ts';
 import {
@@ -201,7 +201,7 @@ export async function startHandlerLab(
     intercept: () => undefined,
     begin(changes = {}) {
       const input = buildPlanInput(feedLab.state(), surveyStore.getState(), choices, releases, Date.now());
-      const made = makePlan(input);
+      const made = buildUpgradePlan(input);
       const plan = buildUpgradeRunPlan(made, input, { soak: 0, gateCommand: null, gateRetries: 2 });
       if (!plan) throw new Error(`no run: ${made.verdict}`);
       return initRunState({ ...plan, ...changes }).state;

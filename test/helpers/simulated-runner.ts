@@ -7,7 +7,7 @@ import { createActionObserver, encodeOutputBytes } from '../../source/simulator/
 import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { getWorldAt } from '../../source/simulator/world.ts';
 import type { World } from '../../source/simulator/world-state.ts';
-import { privateFileArgument } from '../../source/talosctl/private-file.ts';
+import { privateFileChildPath } from '../../source/talosctl/private-file.ts';
 import type { CallResult, RunnerCall, StreamCall, StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import { callText } from './fake-runner.ts';
 
@@ -77,7 +77,7 @@ export function simulatedRunner(
   /** @param input - what it reads as the file that nobody else can open */
   const filesWith = (input: string | null): CallerFileSystem => ({
     has: (path) => writesFiles && existsSync(path),
-    read: (path) => (path === privateFileArgument ? input : null),
+    read: (path) => (path === privateFileChildPath ? input : null),
     readBytes: (path) => (writesFiles && existsSync(path) ? readFileSync(path) : null),
     write: (path, content, mode) => writesFiles && writeFileSync(path, content, { mode }),
     makeFolder: (path) => writesFiles && mkdirSync(path, { recursive: true }),

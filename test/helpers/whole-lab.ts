@@ -12,7 +12,7 @@ import { getConfirmationWord } from '../../source/domain/run/choices.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
 import { getCurrentStep } from '../../source/domain/run/transitions.ts';
 import type { RunPlan, RunState } from '../../source/domain/run/types.ts';
-import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 import { isApiServerServing } from '../../source/simulator/static-pods.ts';
 import { openAuditLog } from '../../source/state/audit.ts';
@@ -218,7 +218,7 @@ export async function talosRun(
   await readAll(lab, program);
   const choices = { ...defaultUpgradeChoices, leftOut, target: { version: target, image: null } };
   const input = buildPlanInput(lab.state(), program.surveyStore.getState(), choices, builtInReleases, Date.now());
-  const made = makePlan(input);
+  const made = buildUpgradePlan(input);
   const plan = buildUpgradeRunPlan(made, input, options);
   if (plan) return plan;
   throw new Error(JSON.stringify(made.checks.filter(({ status }) => status === 'blocked' || status === 'reading')));

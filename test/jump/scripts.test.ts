@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import {
-  buildKeeperCommand,
+  buildFolderKeeperCommand,
   buildScriptCommand,
   createMarkerFilter,
   encodeFileLines,
@@ -25,5 +25,5 @@ describe('words of a shell on the jump host', () => {
 
 it('the keeper tells by its exit code that it cannot write the talosconfig', () => {
   const input = `talosconfig\n${encodeFileLines('context: a\n')}`;
-  expect(spawnSync('sh', ['-c', buildKeeperCommand('/dev/null/folder')], { input }).status).toBe(noSpaceExitCode);
+  expect(spawnSync('sh', ['-c', buildFolderKeeperCommand('/dev/null/folder')], { input }).status).toBe(noSpaceExitCode);
 });

@@ -4,7 +4,7 @@ import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import { listOperatorHeldPods } from '../../source/domain/preflight/drain-waits.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
-import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import { resetVar, rollback } from '../domain/run/power-lab.ts';
 import { type Answer, kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
 import { ok } from '../helpers/nodes.ts';
@@ -41,7 +41,7 @@ async function plansWith(objects: readonly ApiObject[], forbidden: string | null
     survey: { ...plain.survey, cluster: { ...plain.survey.cluster, kubernetes: ok(report) } },
   };
   const power = (task: PowerTask) => buildPowerPlan(input, { task, addresses: [address], overrides: [] });
-  return { report, input, power, upgrade: makePlan(input) };
+  return { report, input, power, upgrade: buildUpgradePlan(input) };
 }
 
 const linesOf = ({ checks }: Checked, id: string): readonly string[] =>

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { describe, expect, it, vi } from 'vitest';
 import { toConnectionError } from '../../source/kubernetes/failures.ts';
-import { readKubeconfig } from '../../source/kubernetes/kubeconfig.ts';
+import { parseApiConnection } from '../../source/kubernetes/kubeconfig.ts';
 import { type Answer, kubeconfigOf, listen, openApiServer } from '../helpers/api-server.ts';
 import { failureOf, json, nodesAre, read, status } from './lab.ts';
 
@@ -153,8 +153,8 @@ describe('a certificate', () => {
 });
 
 describe('the code of an error', () => {
-  const connection = readKubeconfig(kubeconfigOf({ server: 'https://127.0.0.1:6443' }));
-  const late = readKubeconfig(kubeconfigOf({ server: 'https://127.0.0.1:6443', client: 'expired-client' }));
+  const connection = parseApiConnection(kubeconfigOf({ server: 'https://127.0.0.1:6443' }));
+  const late = parseApiConnection(kubeconfigOf({ server: 'https://127.0.0.1:6443', client: 'expired-client' }));
 
   it.each([
     ['ECONNREFUSED', 'refused', 'refused'],

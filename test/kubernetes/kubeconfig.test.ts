@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { readKubeconfig } from '../../source/kubernetes/kubeconfig.ts';
+import { parseApiConnection } from '../../source/kubernetes/kubeconfig.ts';
 import { kubeconfigOf } from '../helpers/api-server.ts';
 import { failureOf } from './lab.ts';
 
 const server = 'https://127.0.0.1:6443';
 const secret = 'bm90LWEtc2VjcmV0';
 
-const failure = (text: string) => failureOf(Promise.resolve().then(() => readKubeconfig(text)));
+const failure = (text: string) => failureOf(Promise.resolve().then(() => parseApiConnection(text)));
 
 function changed(change: (file: Record<string, unknown>) => object): string {
   return stringify(
@@ -23,7 +23,7 @@ function changed(change: (file: Record<string, unknown>) => object): string {
 
 describe('a kubeconfig', () => {
   it('of Talos leads to the server, with the end of the client certificate', () => {
-    const { url, tls, token, certificateNotAfter } = readKubeconfig(kubeconfigOf({ server }));
+    const { url, tls, token, certificateNotAfter } = parseApiConnection(kubeconfigOf({ server }));
     expect({ host: url.host, serverName: tls?.serverName, token }).toEqual({
       host: '127.0.0.1:6443',
       serverName: null,
@@ -36,16 +36,16 @@ describe('a kubeconfig', () => {
     const path = '../fixtures/talosctl/v1.13.3/healthy/kubeconfig-merge-false-n-192.168.1.101.json';
     const text = readFileSync(new URL(path, import.meta.url), 'utf8');
     const { stdout } = JSON.parse(text) as { readonly stdout: string };
-    const { url, certificateNotAfter } = readKubeconfig(stdout);
+    const { url, certificateNotAfter } = parseApiConnection(stdout);
     expect(url.href).toBe('https://127.0.0.1:6443/');
     expect(certificateNotAfter).toBe(Date.parse('2027-11-23T04:58:21Z'));
   });
 
   it('may name the name in the certificate, and go without TLS on this machine', () => {
     const text = kubeconfigOf({ server, serverName: 'kubernetes.default' });
-    expect(readKubeconfig(text).tls?.serverName).toBe('kubernetes.default');
+    expect(parseApiConnection(text).tls?.serverName).toBe('kubernetes.default');
     for (const local of ['http://127.0.0.1:8080', 'http://127.3.2.1:1', 'http://[::1]:8080']) {
-      expect(readKubeconfig(kubeconfigOf({ server: local })).tls).toBeNull();
+      expect(parseApiConnection(kubeconfigOf({ server: local })).tls).toBeNull();
     }
   });
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { cordonNode, deleteNode, evictPods, listNodes } from '../../source/kubernetes/change-nodes.ts';
-import { readKubeconfig } from '../../source/kubernetes/kubeconfig.ts';
+import { parseApiConnection } from '../../source/kubernetes/kubeconfig.ts';
 import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
 import { createRequester } from '../../source/kubernetes/requests.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
@@ -13,7 +13,7 @@ import { addBudget, unhurried } from './helpers/objects.ts';
 import { lacksKubernetes } from './helpers/programs.ts';
 
 async function ask(kubeconfig: string, method: string, path: string, value?: object) {
-  const { request, close } = createRequester(readKubeconfig(kubeconfig), unhurried);
+  const { request, close } = createRequester(parseApiConnection(kubeconfig), unhurried);
   const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
   const { status, text } = await request(method, path, value && { type, value }).finally(close);
   return { status, body: JSON.parse(text) };

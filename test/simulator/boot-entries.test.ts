@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { RecordedAction } from '../../source/simulator/actions.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
-import { defaultBootEntryPath, parseDefaultBootVersion } from '../../source/talosctl/parse/boot-entries.ts';
+import { defaultBootEfiVarPath, parseDefaultBootVersion } from '../../source/talosctl/parse/boot-entries.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
@@ -21,7 +21,7 @@ async function entriesAfter(commands: readonly string[], given: readonly Recorde
     const { actions, now } = await simulateOverTime(`${command} -n ${node}`, lab);
     lab = { scenario, actions, now: now + 120_000 };
     const booted = await simulate(`get bootedentry -o json -n ${node}`, lab);
-    const variable = await simulate(`read ${defaultBootEntryPath} -n ${node}`, lab);
+    const variable = await simulate(`read ${defaultBootEfiVarPath} -n ${node}`, lab);
     seen.push(`${specOf(booted.stdout)?.bootedEntry} ${parseDefaultBootVersion(variable.stdout)}`);
   }
   return seen;
@@ -66,7 +66,7 @@ it('the default is read after the recorded entry, and is unknown to a role that 
   for (const [given, version] of answers) {
     const runner = expectCalls([
       ['get bootedentry -o json -n 10.77.0.12 -e 127.0.0.1', answer({ stdout: recorded?.stdout ?? '' })],
-      [`read ${defaultBootEntryPath} -n 10.77.0.12 -e 127.0.0.1`, given],
+      [`read ${defaultBootEfiVarPath} -n 10.77.0.12 -e 127.0.0.1`, given],
     ]);
     const via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
     const { values, errors } = await createTalosClient(runner).readSurvey('defaultVersion', ['10.77.0.12'], via);

@@ -9,7 +9,7 @@ import {
   diffDerivedValues,
   extractDerivedValues,
 } from '../../source/domain/convert/derived.ts';
-import { convertFolder } from '../../source/folder/convert/convert-folder.ts';
+import { planFolderConversion } from '../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../source/folder/convert/read-folder.ts';
 import { createUpgradedScenario } from '../../source/simulator/clusters.ts';
 import { buildConfigurationFiles } from '../../source/simulator/machine-configuration.ts';
@@ -46,7 +46,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
     ask: async () => ({ problem: 'not asked' }),
     tools,
   });
-  const { files, machines } = await convertFolder(source, null, {
+  const { files, machines } = await planFolderConversion(source, null, {
     ...{ run, signal, publicKeyOf: () => null, isQuick: false },
     talosctlFor: () => talosctl,
   });

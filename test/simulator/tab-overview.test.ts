@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TimeCheck } from '../../source/domain/tabs/overview.ts';
+import type { ClockOffset } from '../../source/domain/tabs/overview.ts';
 import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
@@ -38,7 +38,7 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
   it('clocks are off by some milliseconds', async () => {
     for (let minute = 0; minute < 60; minute += 1) {
       const now = start + minute * 60_000;
-      const check = (await read('timeCheck', nodes[0] ?? '', scenario, now)) as TimeCheck;
+      const check = (await read('timeCheck', nodes[0] ?? '', scenario, now)) as ClockOffset;
       expect(Math.abs(check.aheadMs)).toBeLessThan(10);
     }
   });

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createInitialClusterState } from '../../source/state/cluster.ts';
 import { createEventFeed, getStreamRetryDelayMs } from '../../source/state/event-feed.ts';
 import { createClusterStore, updateStore } from '../../source/state/store.ts';
-import { applyContacts, applyReading } from '../../source/state/updates.ts';
+import { applyContactStatuses, applyReading } from '../../source/state/updates.ts';
 import type { NodeEvent } from '../../source/talosctl/parse/events.ts';
 import type { StreamResult } from '../../source/talosctl/runner.ts';
 import { answeringContact, failingContact } from '../helpers/nodes.ts';
@@ -58,7 +58,7 @@ function open(nodes: readonly string[]) {
   });
   const contact = (address: string, isUp: boolean) =>
     updateStore(store, (state) =>
-      applyContacts(state, new Map([[address, isUp ? answeringContact : failingContact(1)]])),
+      applyContactStatuses(state, new Map([[address, isUp ? answeringContact : failingContact(1)]])),
     );
   feed.start();
   return { store, streams, heard, feed, contact, gaps: () => gaps };

@@ -13,12 +13,12 @@ import { listDisturbances, observeCluster } from '../../source/domain/run/distur
 import { assessNewFaults, recordExistingFaults } from '../../source/domain/run/faults.ts';
 import { buildObservation, listHealthProblems } from '../../source/domain/run/health.ts';
 import {
+  buildWorkloadBaseline,
   buildWorkloadReading,
   findWorkloadRegressions,
-  recordWorkloadBaseline,
 } from '../../source/domain/run/workloads.ts';
-import { trackPeriods } from '../../source/domain/timeline/observe.ts';
-import { makePlan } from '../../source/domain/upgrade/make-plan.ts';
+import { trackProblemPeriods } from '../../source/domain/timeline/observe.ts';
+import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { publishDoctorProblems } from '../../source/state/doctor/publish.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
@@ -153,7 +153,7 @@ function plans({ cluster }: Examined, name: Name) {
     checks
       .flatMap(({ findings }) => findings)
       .filter(({ reason }) => reason.includes(name) || reason.includes('quorum'));
-  return { upgrade: about(makePlan(input)), reboot: about(reboot) };
+  return { upgrade: about(buildUpgradePlan(input)), reboot: about(reboot) };
 }
 
 /** Why the node would not be verified after its step. */
@@ -182,7 +182,7 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
   if (!before || !after) return expect.unreachable();
   return [
     ...listHealthProblems({ cordoned: false }, { isMember: true }, seen),
-    ...findWorkloadRegressions(recordWorkloadBaseline(readingOf(before.node)), readingOf(record), false).map(
+    ...findWorkloadRegressions(buildWorkloadBaseline(readingOf(before.node)), readingOf(record), false).map(
       ({ text }) => text,
     ),
     ...assessNewFaults(recordExistingFaults(before), after, true).problems,
@@ -268,7 +268,7 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
       problem: null,
       causes,
     };
-    expect(trackPeriods(null, moment).watching.open.size, 'timeline').toBeGreaterThan(0);
+    expect(trackProblemPeriods(null, moment).watching.open.size, 'timeline').toBeGreaterThan(0);
   },
 );
 

@@ -6,7 +6,7 @@ import { createEndpointSelector } from '../../source/state/endpoints.ts';
 import { createClusterStore, updateStore } from '../../source/state/store.ts';
 import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../../source/state/talosconfig-reload.ts';
 import { pollTransitioningNodes } from '../../source/state/transition-poller.ts';
-import { applyContacts, applyReading } from '../../source/state/updates.ts';
+import { applyContactStatuses, applyReading } from '../../source/state/updates.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode } from '../helpers/nodes.ts';
 
@@ -66,7 +66,7 @@ describe('a node on its way', () => {
     await pass(20 * minute);
     expect(asked.length - early).toBeLessThan(26);
     expect(asked.length - early).toBeGreaterThan(15);
-    updateStore(store, (state) => applyContacts(state, new Map([['192.168.1.102', failingContact(1)]])));
+    updateStore(store, (state) => applyContactStatuses(state, new Map([['192.168.1.102', failingContact(1)]])));
     await pass(2 * minute);
     const until = asked.length;
     await pass(20 * minute);
@@ -172,7 +172,7 @@ describe('reasons to begin a stream again', () => {
     const change = (changes: Partial<ReturnType<typeof store.getState>>) =>
       updateStore(store, (state) => ({ ...state, ...changes }));
     const contact = (one: typeof intel.contact) =>
-      updateStore(store, (state) => applyContacts(state, new Map([[intel.address, one]])));
+      updateStore(store, (state) => applyContactStatuses(state, new Map([[intel.address, one]])));
     change({ clock: 5 });
     expect(count).toBe(0);
     change({ endpoint: null });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { attributeResponse } from '../../source/talosctl/attribute-response.ts';
+import { splitResponseByNode } from '../../source/talosctl/attribute-response.ts';
 import { classifyFailure, parseErrorReport } from '../../source/talosctl/failures.ts';
 import { parseServices } from '../../source/talosctl/parsers.ts';
 import { answer } from '../helpers/fake-runner.ts';
@@ -183,7 +183,7 @@ describe('as talosctl 1.13.3 says it', () => {
     const stderr =
       'error listing services: rpc error: code = Unavailable desc = name resolver error: produced zero addresses\n';
     const reader = { fanOut: 'proxied', parse: parseServices } as const;
-    const { reading } = attributeResponse(answer({ stderr, exitCode: 1 }), [node], endpoint, reader, 0);
+    const { reading } = splitResponseByNode(answer({ stderr, exitCode: 1 }), [node], endpoint, reader, 0);
     expect(reading.endpointFailure).toEqual(ofEndpoint && expect.objectContaining(ofEndpoint));
     expect(reading.errors.get(node)).toMatchObject({ kind: 'name', answered: false });
   });
@@ -223,7 +223,7 @@ describe('a node whose apid has outlived machined', () => {
     'is not responding, and the endpoint is fine: %#',
     (stderr) => {
       const reader = { fanOut: 'proxied', parse: parseServices } as const;
-      const { reading } = attributeResponse(answer({ exitCode: 1, stderr }), ['10.0.0.2'], '10.0.0.1', reader, 0);
+      const { reading } = splitResponseByNode(answer({ exitCode: 1, stderr }), ['10.0.0.2'], '10.0.0.1', reader, 0);
       expect(reading).toMatchObject({ endpointFailure: null, endpointAnswered: true });
       expect(reading.errors.get('10.0.0.2')).toMatchObject({ connection: true, answered: false });
     },

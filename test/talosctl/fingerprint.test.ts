@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect } from 'node:net';
 import { createServer } from 'node:tls';
 import { expect, it } from 'vitest';
-import { readFingerprint } from '../../source/talosctl/maintenance.ts';
+import { fetchCertFingerprint } from '../../source/talosctl/maintenance.ts';
 
 const read = (name: string) => readFileSync(`test/fixtures/tls/${name}`);
 
@@ -15,11 +15,11 @@ it('is that of the public key, also of a machine that wants a certificate', asyn
   const { port } = server.address() as AddressInfo;
   const dial = async () => connect(port, '127.0.0.1');
   const { signal } = new AbortController();
-  const fingerprint = await readFingerprint('10.0.0.1', signal, dial);
+  const fingerprint = await fetchCertFingerprint('10.0.0.1', signal, dial);
   const key = new X509Certificate(read('server.crt')).publicKey.export({ type: 'spki', format: 'der' });
   const { createHash } = await import('node:crypto');
   expect(fingerprint).toBe(createHash('sha256').update(key).digest('base64'));
   server.close();
   await once(server, 'close');
-  expect(await readFingerprint('10.0.0.1', signal, dial)).toBeNull();
+  expect(await fetchCertFingerprint('10.0.0.1', signal, dial)).toBeNull();
 });

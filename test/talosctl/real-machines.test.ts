@@ -6,7 +6,7 @@ import { createEventLineParser } from '../../source/talosctl/parse/events.ts';
 import { createHealthProgressParser } from '../../source/talosctl/parse/health.ts';
 import {
   type OutputParser,
-  parseContainers,
+  parseContainerLogSources,
   parseEtcdMembers,
   parseEtcdStatus,
   parseImages,
@@ -217,7 +217,7 @@ describe('every real recording of a command that is read', () => {
     ['service', parseServices],
     ['etcd status', parseEtcdStatus],
     ['etcd members', parseEtcdMembers],
-    ['containers -k=', parseContainers],
+    ['containers -k=', parseContainerLogSources],
   ];
   const cases = realScenarios().flatMap((scenario) =>
     readRecordings('v1.13.3', scenario)

@@ -6,7 +6,7 @@ import {
   highContrastSelections,
   palettesByContrast,
   resolveTheme,
-  selectionTints,
+  selectionBackgrounds,
 } from '../../source/terminal/theme.ts';
 
 type Rgb = readonly number[];
@@ -90,7 +90,7 @@ describe('contrast', () => {
   });
 
   it.each(modes)('of the colours is at least 4.5:1 on the selected row of a %s terminal', (mode) => {
-    expect(tooFaint(palettesByContrast.normal[mode], { tint: rgbOf(selectionTints[mode]) }, 4.5)).toEqual([]);
+    expect(tooFaint(palettesByContrast.normal[mode], { tint: rgbOf(selectionBackgrounds[mode]) }, 4.5)).toEqual([]);
     const { text, background } = highContrastSelections[mode];
     const colours = { text, ...palettesByContrast['high-contrast'][mode === 'dark' ? 'light' : 'dark'] };
     expect(tooFaint(colours, { bar: rgbOf(background) }, 4.5)).toEqual([]);

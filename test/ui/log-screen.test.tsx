@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { LogMark } from '../../source/domain/logs/ring.ts';
-import { kernelLogSource, serviceLogSource } from '../../source/domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../source/domain/logs/source.ts';
 import { openLogAt } from '../../source/ui/logs/open-at.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -10,9 +10,9 @@ import { unmountAllFrames } from '../helpers/render.tsx';
 
 afterEach(unmountAllFrames);
 
-const etcd = serviceLogSource('192.168.1.101', 'etcd');
-const kubelet = serviceLogSource('192.168.1.101', 'kubelet');
-const kernel = kernelLogSource('192.168.1.102');
+const etcd = createServiceLogSource('192.168.1.101', 'etcd');
+const kubelet = createServiceLogSource('192.168.1.101', 'kubelet');
+const kernel = createKernelLogSource('192.168.1.102');
 const homelab = clusterOf([...homelabNodes]);
 const escapeKey = '\u001b';
 const clear = '\u0015';
@@ -135,7 +135,7 @@ describe('the smallest terminals', () => {
     await app.press('L');
     expectFits(app.lastFrame(), { columns, rows });
     await app.press('kubelet all\r');
-    const other = serviceLogSource('192.168.1.102', 'kubelet');
+    const other = createServiceLogSource('192.168.1.102', 'kubelet');
     app.showLines(kubelet, [...kubeletLines, `${timeOf(70)} ${'e\u0301👨‍👩‍👧'.repeat(300)}`]);
     app.showLines(other, ['节'.repeat(200), `${timeOf(71)} ${'\u0301'.repeat(50)}`, '']);
     app.showStatus(other, 'waiting', `no response from ${name}`);
@@ -267,7 +267,7 @@ describe('search', () => {
     await app.press('kkk');
     await app.press('/line 7');
     app.show(clusterOf([homelabNode('intel'), homelabNode('m1mac')]));
-    app.showLines(serviceLogSource('192.168.1.102', 'kubelet'), numbered(1, 30));
+    app.showLines(createServiceLogSource('192.168.1.102', 'kubelet'), numbered(1, 30));
     await app.waitFor('intel');
     await app.press(escapeKey);
     expect(log(app).pause).toBeNull();

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { serviceLogSource } from '../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../source/domain/logs/source.ts';
 import type { TalosService } from '../../source/domain/node.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import type { MouseEvent } from '../../source/terminal/mouse.ts';
@@ -142,7 +142,7 @@ describe('the wheel', () => {
       { length: 100 },
       (_, at) => `W1123 04:00:00.000000    2089 kubelet.go:1] line ${String(at + 1).padStart(3, '0')}`,
     );
-    app.showLines(serviceLogSource('192.168.1.101', 'kubelet'), lines);
+    app.showLines(createServiceLogSource('192.168.1.101', 'kubelet'), lines);
     await app.waitFor('line 100');
     await turn('wheel up', 'line 100');
     expect(app.lastFrame()).not.toContain('line 100');

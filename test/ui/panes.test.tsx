@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { getLastValue, loadingState } from '../../source/domain/loaded.ts';
-import { serviceLogSource } from '../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../source/domain/logs/source.ts';
 import type { TalosService } from '../../source/domain/node.ts';
 import { applyAddressChange } from '../../source/state/updates.ts';
 import { displayWidth } from '../../source/text/width.ts';
@@ -41,7 +41,7 @@ const degraded = clusterOf([
   homelabNode('m1mac', { services }, { contact: failingContact(2) }),
 ]);
 
-const kubelet = serviceLogSource('192.168.1.101', 'kubelet');
+const kubelet = createServiceLogSource('192.168.1.101', 'kubelet');
 const two = (value: number) => String(value).padStart(2, '0');
 const logLines = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, index) => {

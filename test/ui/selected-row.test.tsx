@@ -1,6 +1,6 @@
 import chalk from 'chalk';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { serviceLogSource } from '../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../source/domain/logs/source.ts';
 import type { TalosService } from '../../source/domain/node.ts';
 import { displayWidth } from '../../source/text/width.ts';
 import { renderApp } from '../helpers/app.tsx';
@@ -58,7 +58,7 @@ describe.each([
   it('of a log', async () => {
     const app = await renderApp(homelab, { columns, rows });
     await app.press('l');
-    app.showLines(serviceLogSource('192.168.1.101', 'kubelet'), ['one', 'two']);
+    app.showLines(createServiceLogSource('192.168.1.101', 'kubelet'), ['one', 'two']);
     await app.waitFor('two');
     expect(barsOf(app.lastFrame())).toEqual([]);
     await app.press('k');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { nodesJsonOutput, nodesTableOutput } from '../../source/commands/nodes/run.ts';
+import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
 import { dataAvailabilityLines } from '../../source/commands/view/plain/run.ts';
-import { reportTextOutput } from '../../source/commands/views/run.ts';
+import { buildReportText } from '../../source/commands/views/run.ts';
 import { loadingState, withError } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
@@ -29,7 +29,7 @@ function examine(wanted: Case) {
     groups,
     recovering,
     names: groups.map(({ cause }) => cause.name),
-    ...reportTextOutput(doctorReport, input),
+    ...buildReportText(doctorReport, input),
   };
 }
 
@@ -95,18 +95,18 @@ describe('the live view and snapshots', () => {
     expect(pickClusterNotice(cluster, ['a warning'], null)).toContain(`▲ ${faulted.message}`);
     expect(pickClusterNotice({ ...cluster, muted: ['data-unavailable'] }, [], null)).toBe(`▲ ${degraded.message}`);
     expect(doctorView.isWanted?.(cluster)).toBe(true);
-    const { text } = nodesTableOutput(cluster, readAt);
+    const { text } = buildNodesTableOutput(cluster, readAt);
     expect(text).toContain(faulted.message);
     expect(text).toContain(`▲ ${degraded.message}`);
   });
 
   it('are unhealthy only with unavailable data, and degraded with copies that nothing rebuilds', () => {
     const healthOf = (state: typeof cluster) => {
-      const { text, exitCode } = nodesJsonOutput(state, readAt);
-      return [JSON.parse(text).cluster.health, exitCode, nodesTableOutput(state, readAt).exitCode];
+      const { text, exitCode } = buildNodesJsonOutput(state, readAt);
+      return [JSON.parse(text).cluster.health, exitCode, buildNodesTableOutput(state, readAt).exitCode];
     };
     expect(healthOf(cluster)).toEqual(['unhealthy', 1, 1]);
-    expect(nodesTableOutput(cluster, readAt).text).toMatch(/✖ unhealthy\n/);
+    expect(buildNodesTableOutput(cluster, readAt).text).toMatch(/✖ unhealthy\n/);
     expect(healthOf(withStorage(longhornWith(degraded)))).toEqual(['degraded', 1, 1]);
     for (const state of [
       withStorage(longhornWith({ ...degraded, isRebuilding: true })),
@@ -119,14 +119,14 @@ describe('the live view and snapshots', () => {
 
   it('say that the storage is unknown if Kubernetes cannot be reached', () => {
     const kubernetesNodes = withError(loadingState, { kind: 'timeout', message: 'timed out', hint: null }, readAt);
-    const { text, exitCode } = nodesTableOutput(clusterOf(homelabNodes, { kubernetesNodes }), readAt);
+    const { text, exitCode } = buildNodesTableOutput(clusterOf(homelabNodes, { kubernetesNodes }), readAt);
     expect([text, exitCode]).toEqual([expect.stringContaining('○ the state of the storage is unknown: timed out'), 0]);
   });
 
   it('say that a status is too old', () => {
     const old = withStorage(longhornWith({ ...degraded, problem: 'too old' }));
-    expect(nodesTableOutput(old, readAt).text).toContain('○ the state of Longhorn is unknown: too old');
-    expect(JSON.parse(nodesJsonOutput(old, readAt).text).cluster.storage).toMatchObject([
+    expect(buildNodesTableOutput(old, readAt).text).toContain('○ the state of Longhorn is unknown: too old');
+    expect(JSON.parse(buildNodesJsonOutput(old, readAt).text).cluster.storage).toMatchObject([
       { problem: 'too old', damages: null },
     ]);
     expect(examine({ cluster: old })).toMatchObject({
@@ -136,7 +136,7 @@ describe('the live view and snapshots', () => {
   });
 
   it('tell "none" from "unknown" in JSON', () => {
-    const storageIn = (state: typeof cluster) => JSON.parse(nodesJsonOutput(state, readAt).text).cluster.storage;
+    const storageIn = (state: typeof cluster) => JSON.parse(buildNodesJsonOutput(state, readAt).text).cluster.storage;
     expect(storageIn(cluster)).toEqual([
       { id: 'longhorn', title: 'Longhorn', problem: null, damages: [degraded, faulted] },
     ]);

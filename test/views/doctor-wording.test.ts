@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { reportTextOutput } from '../../source/commands/views/run.ts';
+import { buildReportText } from '../../source/commands/views/run.ts';
 import { groupByRootCause } from '../../source/domain/doctor/causes.ts';
 import { listChangesBeforeProblem } from '../../source/domain/doctor/changes-before.ts';
 import type { NodeDetails } from '../../source/domain/doctor/diagnosed-node.ts';
@@ -140,6 +140,6 @@ it('does not repeat why it could not read what a problem explains', () => {
     cluster: clusterOf(homelabNodes, { kubernetesNodes: failed }),
     warnings: failed,
   });
-  const { text } = reportTextOutput(doctorReport, { ...input, nodes: [], now: readAt });
+  const { text } = buildReportText(doctorReport, { ...input, nodes: [], now: readAt });
   expect(text).toMatch(/^not read: .*pods that cannot start$/m);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { reportTextOutput } from '../../source/commands/views/run.ts';
+import { buildReportText } from '../../source/commands/views/run.ts';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../helpers/doctor.ts';
@@ -37,7 +37,7 @@ describe('the page of the doctor', () => {
       cluster,
       changes: [pastChange(readAt - 180_000, addresses.m1mac, 'reboot')],
     });
-    const { text } = reportTextOutput(doctorReport, input);
+    const { text } = buildReportText(doctorReport, input);
     expect(text).toMatch(/^doctor: too early to assess 1 node; nothing else is wrong$/m);
     expect(text).toMatch(/^starting: m1mac: /m);
     expect(doctorReport.exitCode(input)).toBe(0);
@@ -70,7 +70,7 @@ describe('the command', () => {
 
   it('says once that nothing is wrong', () => {
     for (const nodes of [[], ['192.168.1.101']]) {
-      const { text } = reportTextOutput(doctorReport, inputOf({}, nodes));
+      const { text } = buildReportText(doctorReport, inputOf({}, nodes));
       expect(text.match(/nothing is wrong/g)).toHaveLength(1);
     }
   });
@@ -90,7 +90,7 @@ describe('the command', () => {
   it('quotes what follows if the cause has no evidence', () => {
     const input = inputOf({ cluster: dead, read: { ryzen: { kubeSpanPeers: [peer] } } });
     const cluster = { ...dead, etcdMembers: { status: 'loading' } } as const;
-    expect(reportTextOutput(doctorReport, { ...input, cluster }).text).toMatch(/↳ ryzen: KubeSpan.*\n +state +down/);
+    expect(buildReportText(doctorReport, { ...input, cluster }).text).toMatch(/↳ ryzen: KubeSpan.*\n +state +down/);
   });
 
   it('has everything as JSON', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { nodesJsonOutput, nodesTableOutput } from '../../source/commands/nodes/run.ts';
-import { reportTextOutput } from '../../source/commands/views/run.ts';
+import { buildNodesJsonOutput, buildNodesTableOutput } from '../../source/commands/nodes/run.ts';
+import { buildReportText } from '../../source/commands/views/run.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { fitHeaderParts, practiceHeaderPart, selectHeader } from '../../source/ui/format/header.ts';
 import { doctorReport, doctorView } from '../../source/views/doctor.ts';
@@ -45,11 +45,14 @@ describe('a withdrawn release', () => {
   const inputOf = (cluster: ClusterState) => ({ ...doctorInput({ cluster }), nodes: [], now: readAt });
 
   it('changes neither health nor an exit code', () => {
-    for (const output of [reportTextOutput(doctorReport, inputOf(withdrawn)), nodesTableOutput(withdrawn, readAt)]) {
+    for (const output of [
+      buildReportText(doctorReport, inputOf(withdrawn)),
+      buildNodesTableOutput(withdrawn, readAt),
+    ]) {
       expect(output.text).toContain(`notice: Talos ${sentence}; run: talos-tui upgrade`);
       expect(output.exitCode).toBe(0);
     }
-    const { cluster } = JSON.parse(nodesJsonOutput(withdrawn, readAt).text);
+    const { cluster } = JSON.parse(buildNodesJsonOutput(withdrawn, readAt).text);
     expect(cluster.health).toBe('healthy');
     expect(cluster.releases[0]).toMatchObject({
       notices: ['withdrawn', 'behind'],
@@ -64,7 +67,7 @@ describe('a withdrawn release', () => {
   });
 
   it('is only counted if it is muted', () => {
-    const { text } = reportTextOutput(doctorReport, inputOf(muted));
+    const { text } = buildReportText(doctorReport, inputOf(muted));
     expect(text).not.toContain('notice');
     expect(text).toMatch(/^muted: withdrawn \(1\), behind \(1\)/m);
   });

@@ -50,7 +50,7 @@ function exitNoticeLines(change: NonRebootChange, name: string, phase: string | 
   }
 }
 
-export const logCommandHint = (service: string, node: string): string =>
+export const formatLogCommandHint = (service: string, node: string): string =>
   `for its log, run: ${talosTuiLine('logs', node, '-s', service)}`;
 
 /** Records that the node's cordon now belongs to the user, not to an interrupted run. */
@@ -126,7 +126,7 @@ export async function runNodeAction(job: NodeChangeContext, change: NonRebootCha
     engine,
     setup,
     () => null,
-    (service) => logCommandHint(service, target.name),
+    (service) => formatLogCommandHint(service, target.name),
   );
   const refusal = actions.begin(toActionRequest(change, target.address));
   if (refusal !== null) return (await confirmPreview(blockedPreview(refusal))) ?? exitCodes.notHealthy;

@@ -85,14 +85,14 @@ async function runChangeCommand(...[program, request, shutdown]: Parameters<AnyC
 const exitCodesText =
   'Exit codes: 0 done or nothing to do; 1 blocked, not confirmed or failed; 2 the cluster could not be read; 64 invalid usage, e.g. --yes with the wrong name.';
 
-const commandDefaults = {
+const changeCommandDefaults = {
   group: 'change',
   refusesOnce: '--dry-run prints what would be done',
   checksAllNodes: true,
 } as const;
 
 const rebootCommand = defineCommand({
-  ...commandDefaults,
+  ...changeCommandDefaults,
   name: 'reboot',
   words: 'NODE',
   summary: 'drain and reboot a node, then wait until it is Ready',
@@ -114,7 +114,7 @@ const rebootCommand = defineCommand({
 });
 
 const restartCommand = defineCommand({
-  ...commandDefaults,
+  ...changeCommandDefaults,
   name: 'restart',
   words: 'NODE SERVICE',
   summary: 'restart a service and wait until it is healthy',
@@ -133,7 +133,7 @@ const restartCommand = defineCommand({
 
 function defineSchedulingCommand(kind: 'cordon' | 'drain' | 'uncordon', summary: string, details: string): AnyCommand {
   return defineCommand({
-    ...commandDefaults,
+    ...changeCommandDefaults,
     name: kind,
     words: 'NODE',
     summary,

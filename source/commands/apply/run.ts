@@ -14,7 +14,7 @@ import { confirmOverrides } from '../shared/overrides.ts';
 import { runWithCluster } from '../shared/print.ts';
 import { createQuestionOption } from '../shared/question.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
-import { offerManifestUpdate } from '../upgrade-k8s/manifests.ts';
+import { offerPlainManifestsUpdate } from '../upgrade-k8s/manifests.ts';
 import type { ApplyRequest } from './command.ts';
 import { applyPlanLines, readApplyPlan } from './plan.ts';
 
@@ -108,7 +108,7 @@ async function applyToCluster(setup: ClusterSetup, applyRequest: ApplyRequest, s
   const isUpgraded = exitCode === exitCodes.healthy || hasUpgraded(upgrade.run.getState());
   if (applyRequest.upgrade && isUpgraded) {
     await updateFolderAfterUpgrade(session, setup);
-    await offerManifestUpdate(session, setup);
+    await offerPlainManifestsUpdate(session, setup);
   }
   return exitCode;
 }

@@ -7,7 +7,7 @@ import {
   hasConversionProblems,
   listChangedFiles,
 } from '../../domain/convert/conversion.ts';
-import { backupNoticeLines, conversionLines, conversionWarningLines } from '../../domain/convert/lines.ts';
+import { backupNoticeLines, conversionPreviewLines, conversionWarningLines } from '../../domain/convert/lines.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
 import { type ClusterSetup, resolveClusterSetup } from '../../program/cluster-setup.ts';
@@ -24,7 +24,7 @@ import { openDialogue } from '../shared/open-dialogue.ts';
 import { loadSetupForCommand, openStdoutPrinter, printWarning, runAndExit } from '../shared/print.ts';
 import { findNodesByName, readClusterOnce } from '../shared/read-cluster.ts';
 import type { ConvertRequest } from './command.ts';
-import { conversionJson } from './text.ts';
+import { formatConversionJson } from './text.ts';
 
 const confirmationWord = 'convert';
 
@@ -41,7 +41,7 @@ function promptForLine(question: string): Promise<string> {
   });
 }
 
-type LinePrinter = (lines: readonly string[]) => Promise<unknown>;
+type PrintLines = (lines: readonly string[]) => Promise<unknown>;
 
 const nextStepLines = (): readonly string[] => [
   'No node has it yet. Apply it to one node first, then reboot that node to verify it.',
@@ -59,7 +59,7 @@ const practiceHintLines = (): readonly string[] => [
 /** Returns the exit code. */
 async function confirmAndWriteFiles(
   { shown, ...conversion }: PreparedConversion,
-  print: LinePrinter,
+  print: PrintLines,
   shutdown: Shutdown,
   demo: ProgramOptions['demo'],
 ): Promise<number> {
@@ -101,12 +101,12 @@ function getExitCode(shown: ConversionReport): number {
 async function showAndConvert(
   conversion: PreparedConversion,
   { demo, dryRun: isDryRun }: Pick<ProgramOptions, 'demo'> & Pick<ConvertRequest, 'dryRun'>,
-  print: LinePrinter,
+  print: PrintLines,
   shutdown: Shutdown,
 ): Promise<number> {
   const { shown } = conversion;
   const hasChanges = listChangedFiles(shown).length > 0;
-  await print(conversionLines(shown).map(({ text }) => text));
+  await print(conversionPreviewLines(shown).map(({ text }) => text));
   if (hasChanges && !isDryRun) return confirmAndWriteFiles(conversion, print, shutdown, demo);
   if (hasChanges) await print(conversionWarningLines(shown));
   return getExitCode(shown);
@@ -122,7 +122,7 @@ export async function runConvert(
   shutdown: Shutdown,
 ): Promise<void> {
   const printText = openStdoutPrinter(shutdown);
-  const print: LinePrinter = (lines) => printText(lines.map((line) => `${sanitizeText(line)}\n`).join(''));
+  const print: PrintLines = (lines) => printText(lines.map((line) => `${sanitizeText(line)}\n`).join(''));
 
   async function finishConversion(conversion: PreparedConversion): Promise<number> {
     const { shown } = conversion;
@@ -131,7 +131,7 @@ export async function runConvert(
     }
     for (const reason of shown.unread) printWarning(reason);
     if (!program.json) return showAndConvert(conversion, { demo: program.demo, dryRun }, print, shutdown);
-    await printText(conversionJson(shown));
+    await printText(formatConversionJson(shown));
     return getExitCode(shown);
   }
 

@@ -3,7 +3,7 @@ import { findIncompatibleMinor } from '../../domain/convert/lines.ts';
 import { formatJsonOutput } from '../shared/print.ts';
 
 /** The fields are listed in docs/dev/json.md. */
-export function conversionJson(shown: ConversionReport): string {
+export function formatConversionJson(shown: ConversionReport): string {
   const { folder, files, machines, mistakes, unexamined, guesses, unread, others } = shown;
   return formatJsonOutput({
     folder,

@@ -77,7 +77,7 @@ export function wrapStyled(text: string, columns: number): readonly string[] {
 }
 
 /** Wraps text with `first` as the prefix of the first line, and indents the other lines by the same width. */
-export function wrapAfter(first: string, text: string, columns: number): readonly string[] {
+export function wrapWithPrefix(first: string, text: string, columns: number): readonly string[] {
   const indent = styledWidth(first);
   return wrapStyled(text, columns - indent).map((line, at) => (at === 0 ? first : ' '.repeat(indent)) + line);
 }

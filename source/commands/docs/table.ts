@@ -3,8 +3,8 @@ import {
   renderInlineMarkdown,
   styledWidth,
   styleEachWord,
-  wrapAfter,
   wrapStyled,
+  wrapWithPrefix,
 } from './inline.ts';
 
 type TableRow = readonly string[];
@@ -59,7 +59,7 @@ function stackedRowLines(
 ): readonly string[] {
   const labelled = others.flatMap((cell, at) => {
     const label = others.length > 1 && header[at + 1] ? `${styleEachWord(`${header[at + 1]}:`, styles.dim)} ` : '';
-    return cell === '' ? [] : wrapAfter('  ', label + cell, columns);
+    return cell === '' ? [] : wrapWithPrefix('  ', label + cell, columns);
   });
   return [...wrapStyled(styleEachWord(first, styles.bold), columns), ...labelled];
 }

@@ -3,8 +3,8 @@ import {
   renderInlineMarkdown,
   styledWidth,
   styleEachWord,
-  wrapAfter,
   wrapStyled,
+  wrapWithPrefix,
 } from './inline.ts';
 import { markdownTableLines } from './table.ts';
 
@@ -88,7 +88,7 @@ function renderBlock({ kind, lines }: MarkdownBlock, columns: number, styles: Ma
   const [, indent = /^ */.exec(joined)?.[0] ?? '', marker, rest = joined] = listItemPattern.exec(joined) ?? [];
   const text = renderInlineMarkdown(rest, styles);
   const first = marker === undefined ? indent : `${indent}${marker === '-' ? '•' : marker} `;
-  return text === '' ? [] : wrapAfter(first, text, width);
+  return text === '' ? [] : wrapWithPrefix(first, text, width);
 }
 
 /** Lays out a manual page for the given width. Only the Markdown that the manual uses is supported. */

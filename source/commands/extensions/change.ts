@@ -1,13 +1,13 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { redactedSchematicLines } from '../../domain/extensions/edit-schematic.ts';
+import { formatRedactedSchematic } from '../../domain/extensions/edit-schematic.ts';
 import {
+  formatExtraUpgradeNotice,
+  formatSchematicProposal,
+  formatUploadNotice,
   listChangedSchematics,
-  proposalLines,
   type SchematicProposal,
   toUpgradeChoices,
-  upgradeNoticeLines,
   uploadFailedMessage,
-  uploadNoticeText,
 } from '../../domain/extensions/proposal.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
@@ -15,7 +15,7 @@ import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, waitForAllNodesRead } from '../../program/engine.ts';
-import { getImageFactory, resolveTypedEdit } from '../../program/extensions/extensions.ts';
+import { getImageFactory, resolveSchematicEditInput } from '../../program/extensions/extensions.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { nodeDiscoveryTimeoutMs } from '../../program/upgrade/choices.ts';
 import {
@@ -50,12 +50,12 @@ async function resolveEdits(
     .flatMap(({ facts }) => getLastValue(facts.extensions)?.list ?? [])
     .map(({ name }) => `siderolabs/${name}`);
   const needsList = (edit: SchematicEdit): boolean =>
-    edit.kind === 'extension' && (edit.isAdded || typeof resolveTypedEdit(edit, installed) === 'string');
+    edit.kind === 'extension' && (edit.isAdded || typeof resolveSchematicEditInput(edit, installed) === 'string');
   const official = typed.some(needsList) ? await fetchOfficialExtensions(factory, version) : [];
   if ('problem' in official) printWarning(`${official.problem}; the names are not checked`);
   const names = 'problem' in official ? null : official.map(({ name }) => name);
   return typed.map((one) => {
-    const edit = resolveTypedEdit(one, needsList(one) ? names : installed);
+    const edit = resolveSchematicEditInput(one, needsList(one) ? names : installed);
     if (typeof edit !== 'string') return edit;
     throw new AppError(
       'configuration',
@@ -66,7 +66,12 @@ async function resolveEdits(
 }
 
 /** Returns the new schematics of the chosen nodes, and the version to install (null if unchanged). */
-async function buildProposal(request: ExtensionsRequest, setup: ClusterSetup, engine: Engine, choices: UpgradeChoices) {
+async function buildSchematicProposal(
+  request: ExtensionsRequest,
+  setup: ClusterSetup,
+  engine: Engine,
+  choices: UpgradeChoices,
+) {
   await waitForAllNodesRead(engine, nodeDiscoveryTimeoutMs);
   const factory = getImageFactory(setup);
   const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
@@ -75,7 +80,7 @@ async function buildProposal(request: ExtensionsRequest, setup: ClusterSetup, en
   const edits = await resolveEdits(factory, request.edits, nodes, version ?? findNewestTalosVersion(nodes));
   const proposal = await proposeSchematics(factory, nodes, edits);
   if ('problem' in proposal) throw new AppError('unavailable', proposal.problem);
-  return { factory, proposal, version, notes: version === null ? upgradeNoticeLines(proposal) : [] };
+  return { factory, proposal, version, notes: version === null ? formatExtraUpgradeNotice(proposal) : [] };
 }
 
 const schematicsJson = ({ schematics }: SchematicProposal) =>
@@ -84,7 +89,7 @@ const schematicsJson = ({ schematics }: SchematicProposal) =>
     from,
     to,
     edits,
-    text: `${redactedSchematicLines(text).join('\n')}\n`,
+    text: `${formatRedactedSchematic(text).join('\n')}\n`,
   }));
 
 async function prepareDryRun(
@@ -93,14 +98,14 @@ async function prepareDryRun(
   engine: Engine,
   given: UpgradeChoices,
 ): Promise<DryRunAdjustment> {
-  const { proposal, version, notes } = await buildProposal(request, setup, engine, given);
+  const { proposal, version, notes } = await buildSchematicProposal(request, setup, engine, given);
   const notice =
     listChangedSchematics(proposal).length > 0
-      ? [uploadNoticeText(proposal), 'A dry run sends nothing, so these images may not exist yet.']
+      ? [formatUploadNotice(proposal), 'A dry run sends nothing, so these images may not exist yet.']
       : [];
   return {
     choices: toUpgradeChoices(proposal, given, version),
-    lines: [...proposalLines(proposal, true), ...notice, ...notes],
+    lines: [...formatSchematicProposal(proposal, true), ...notice, ...notes],
     json: { schematics: schematicsJson(proposal) },
   };
 }
@@ -113,7 +118,7 @@ async function confirmAndSendSchematics(
   given: UpgradeChoices,
 ): Promise<UpgradeChoices | number> {
   if (engine.store.getState().readOnly) throw new AppError('configuration', 'this context is read-only');
-  const { factory, proposal, version, notes } = await buildProposal(request, setup, engine, given);
+  const { factory, proposal, version, notes } = await buildSchematicProposal(request, setup, engine, given);
   const confirm = async (label: string, text: readonly string[]): Promise<boolean> => {
     const options = [createQuestionOption(label), createQuestionOption('quit')];
     const answer = await dialogue.ask({
@@ -126,19 +131,19 @@ async function confirmAndSendSchematics(
     });
     return answer.kind === 'option' && answer.index === 0;
   };
-  await dialogue.say(proposalLines(proposal, false));
+  await dialogue.say(formatSchematicProposal(proposal, false));
   if (listChangedSchematics(proposal).length === 0) {
     if (proposal.problems.length > 0) return exitCodes.notHealthy;
     return version === null ? exitCodes.healthy : toUpgradeChoices(proposal, given, version);
   }
-  if (!(await confirm('send', [...notes, uploadNoticeText(proposal)]))) return exitCodes.notHealthy;
+  if (!(await confirm('send', [...notes, formatUploadNotice(proposal)]))) return exitCodes.notHealthy;
   const sent = await registerProposal(factory, proposal);
   if (!('problem' in sent)) return toUpgradeChoices(sent, given, version);
   await dialogue.say([sent.problem]);
   // The lines are written directly to stdout, because `dialogue.say` would drop the indentation of the YAML.
   await writeToStream(
     process.stdout,
-    `${proposalLines(proposal, true)
+    `${formatSchematicProposal(proposal, true)
       .map((line) => line.replace(/\S.*/s, (text) => sanitizeLine(text)))
       .join('\n')}\n`,
   );

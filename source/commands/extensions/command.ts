@@ -69,7 +69,7 @@ export const extensionsCommand = defineCommand({
   checksAllNodes: true,
   read: parseExtensionsRequest,
   async run(program, request, shutdown) {
-    if (request.edits.length === 0) return (await import('./list.ts')).listExtensions(program, request, shutdown);
+    if (request.edits.length === 0) return (await import('./list.ts')).printExtensions(program, request, shutdown);
     if (!request.dryRun) requireTerminal('changing extensions needs a terminal; --dry-run prints the plan without one');
     return (await import('./change.ts')).changeExtensions(program, request, shutdown);
   },

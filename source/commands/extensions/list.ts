@@ -11,7 +11,7 @@ import { formatPlainTable } from '../../text/width.ts';
 import { extensionsView } from '../../views/extensions.ts';
 import { type CommandOutput, formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
-import { reportJsonOutput, reportTextOutput } from '../views/run.ts';
+import { buildReportJson, buildReportText } from '../views/run.ts';
 import type { ExtensionsRequest } from './command.ts';
 
 async function searchFactoryExtensions(
@@ -35,13 +35,17 @@ async function searchFactoryExtensions(
 }
 
 /** Prints the nodes' extensions, or the Image Factory's extensions that match a search. */
-export function listExtensions(program: ProgramOptions, request: ExtensionsRequest, shutdown: Shutdown): Promise<void> {
+export function printExtensions(
+  program: ProgramOptions,
+  request: ExtensionsRequest,
+  shutdown: Shutdown,
+): Promise<void> {
   return runWithCluster(program, shutdown, async (setup) => {
     const { engine, nodes } = await readNamedNodes(setup, request.nodes, shutdown);
     if (request.search) return searchFactoryExtensions(setup, nodes, request.search, program.json);
     const addresses = nodes.map(({ address }) => address);
     const input = { cluster: engine.store.getState(), own: emptyExtensionsDraft, nodes: addresses, now: Date.now() };
     for (const warning of extensionsView.warnings?.(input) ?? []) printWarning(warning);
-    return (program.json ? reportJsonOutput : reportTextOutput)(extensionsView, input);
+    return (program.json ? buildReportJson : buildReportText)(extensionsView, input);
   });
 }

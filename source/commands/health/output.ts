@@ -84,7 +84,7 @@ export function healthSummary({ talos, talosctl }: HealthOutcome): string {
 }
 
 /** The fields are listed in docs/dev/json.md. */
-export function healthJson(outcome: HealthOutcome): string {
+export function formatHealthJson(outcome: HealthOutcome): string {
   const { cluster, context, talos, talosctl } = outcome;
   return formatJsonOutput({ cluster: { name: cluster, context }, verdict: getOverallState(outcome), talos, talosctl });
 }

@@ -1,4 +1,4 @@
-import { storageHealthChecks } from '../../domain/health/storage-checks.ts';
+import { checkStorageHealth } from '../../domain/health/storage-checks.ts';
 import { evaluateHealthSteps } from '../../domain/health/talosctl-steps.ts';
 import type { HealthCheck } from '../../domain/health/types.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -18,7 +18,7 @@ import {
   type StdoutPrinter,
 } from '../shared/print.ts';
 import { isAnyNodeResponding, readClusterOnce } from '../shared/read-cluster.ts';
-import { formatHealthCheck, type HealthOutcome, healthExitCode, healthJson, healthSummary } from './output.ts';
+import { formatHealthCheck, formatHealthJson, type HealthOutcome, healthExitCode, healthSummary } from './output.ts';
 
 type TalosctlHealthResult = NonNullable<HealthOutcome['talosctl']>;
 
@@ -62,7 +62,7 @@ async function runHealthChecks({ engine, talosOnly, say: printLines }: HealthChe
   const isMuted = selectUnavailableData(state).length === 0;
   const talos = [
     ...selectTalosChecks(state),
-    ...storageHealthChecks(selectStorage(state), isMuted),
+    ...checkStorageHealth(selectStorage(state), isMuted),
     ...listOtherProblemChecks(state),
   ];
   const cluster = getLastValue(state.clusterName) ?? state.context;
@@ -112,7 +112,7 @@ export async function runHealthCommand(program: ProgramOptions, talosOnly: boole
     if (!talosOnly && process.stderr.isTTY)
       printWarning('talosctl health waits up to a minute if something is unhealthy');
     const outcome = await runHealthChecks({ engine, talosOnly, say: program.json ? null : printer.say });
-    printer.say(program.json ? [healthJson(outcome).trimEnd()] : ['', healthSummary(outcome)]);
+    printer.say(program.json ? [formatHealthJson(outcome).trimEnd()] : ['', healthSummary(outcome)]);
     await printer.done();
     return healthExitCode(outcome);
   }, shutdown);

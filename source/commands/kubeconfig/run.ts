@@ -12,7 +12,7 @@ import type { AdminKubeconfigInfo, KubeconfigPlan } from '../../domain/kubeconfi
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
-import { findUserKubeconfig, openKubeconfigFiles } from '../../program/kubeconfig/kubeconfig.ts';
+import { findUserKubeconfig, openKubeconfigExporter } from '../../program/kubeconfig/kubeconfig.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { KubeconfigExporter, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -114,7 +114,7 @@ async function exportKubeconfig(
   }
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.onCleanUp('processes', engine.stop);
-  const files = openKubeconfigFiles(engine);
+  const files = openKubeconfigExporter(engine);
   await files.open();
   const { offered, failure } = files.getState();
   if (offered === null) {

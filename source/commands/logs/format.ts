@@ -6,7 +6,7 @@ import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/
 import { formatLogTime } from '../../domain/logs/times.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { levelColours } from '../../ui/core/theme.ts';
-import { buildSourceLabels, maxSourceLabelWidth } from '../../ui/logs/source-names.ts';
+import { buildSourceLabels, maxAlignedLabelWidth } from '../../ui/logs/source-names.ts';
 
 export interface LogOutputStyle {
   readonly nodeNames: (address: string) => string;
@@ -101,7 +101,7 @@ function createColumnFormatter(sources: readonly LogSource[], style: LogOutputSt
   const maxNameWidth = Math.max(
     ...[...buildSourceLabels(sources, nodeNames).values()].map(({ text }) => displayWidth(text)),
   );
-  const width = Math.min(maxNameWidth, maxSourceLabelWidth);
+  const width = Math.min(maxNameWidth, maxAlignedLabelWidth);
   const prefix = createPrefixLookup(sources, style, (_, shortLabel) => padEnd(shortLabel, width));
   const dim = (text: string): string => (colours && text !== '' ? colourise('dim', text) : text);
   return ({ ring, line }) => {

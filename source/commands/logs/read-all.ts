@@ -2,7 +2,7 @@ import pLimit from 'p-limit';
 import { toCanonicalHost } from '../../domain/address.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import { isNoLogMessage } from '../../state/logs/log-interruptions.ts';
-import { attributeResponse } from '../../talosctl/attribute-response.ts';
+import { splitResponseByNode } from '../../talosctl/attribute-response.ts';
 import { type ClassifiedFailure, parseErrorReport } from '../../talosctl/failures.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import {
@@ -82,7 +82,7 @@ async function readLogGroup(captures: readonly LogCapture[], options: ReadLogOpt
     const values = new Map<string, true>(outcome.whole.map(({ source }) => [source.address, true]));
     const parse = () => ({ values, unreadable: new Map(), unnamed: false, garbage: false });
     const response = { ...run.end, stdout: '' };
-    const { reading } = attributeResponse(response, nodes, endpoint, { fanOut: 'proxied', parse }, Date.now());
+    const { reading } = splitResponseByNode(response, nodes, endpoint, { fanOut: 'proxied', parse }, Date.now());
     // If any lines arrived, the endpoint works, so the logs that failed are read individually.
     const hasLines = captures.some((capture) => capture.track().hasLines);
     return hasLines ? { ...reading, endpointFailure: null, endpointAnswered: true } : reading;

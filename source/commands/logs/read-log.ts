@@ -6,7 +6,7 @@ import { readEarlierBootLog } from '../../state/logs/earlier-boot.ts';
 import { createLogDispatcher } from '../../state/logs/output-parser.ts';
 import { recoverStalledLog } from '../../state/logs/recover.ts';
 import { createLogTrack, type LogTrack } from '../../state/logs/track.ts';
-import { attributeResponse } from '../../talosctl/attribute-response.ts';
+import { splitResponseByNode } from '../../talosctl/attribute-response.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
 import type { LogsClusterConnection } from './cluster.ts';
@@ -217,5 +217,5 @@ function toReading(
   const values = new Map<string, true>(isComplete ? [[node, true]] : []);
   const parse = () => ({ values, unreadable, unnamed: false, garbage: false });
   const response = { ...end, failure: isComplete ? null : cause, stdout: '', exitCode: isComplete ? 0 : end.exitCode };
-  return attributeResponse(response, [node], endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
+  return splitResponseByNode(response, [node], endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
 }

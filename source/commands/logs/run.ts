@@ -4,7 +4,7 @@ import type { LogSource } from '../../domain/logs/source.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { openOutput } from '../../terminal/output.ts';
+import { openTerminalOutput } from '../../terminal/output.ts';
 import { watchHangup } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
@@ -38,7 +38,7 @@ interface LogPrintContext {
 
 function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput {
   const { stdout } = process;
-  shutdown.onCleanUp('output', openOutput(stdout).close);
+  shutdown.onCleanUp('output', openTerminalOutput(stdout).close);
   process.stderr.on('error', () => {});
   if (stdout.isTTY) watchHangup(() => shutdown.begin({ kind: 'hangup' }));
   return createLogOutput(stdout, signal, (error) => {
@@ -51,7 +51,7 @@ function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput 
 }
 
 /** Reads each log once and prints them merged. Returns the exit code. */
-async function printExistingLogs(job: LogPrintContext, cluster: LogsClusterConnection): Promise<number> {
+async function printLogsOnce(job: LogPrintContext, cluster: LogsClusterConnection): Promise<number> {
   const { wanted: query, nodes, sources, nodeNames, format, output, signal } = job;
   const { test, since, until, tail } = query;
   const archive = createLogArchive(bufferMegabytesByMode.once * bytesPerMegabyte);
@@ -140,7 +140,7 @@ async function printLogs(
     signal: abortController.signal,
   };
   if (!query.follow) {
-    const exitCode = await printExistingLogs(job, cluster);
+    const exitCode = await printLogsOnce(job, cluster);
     return shutdown.begin({ kind: 'quit', exitCode, message: null });
   }
   await cluster.stop();

@@ -1,14 +1,14 @@
 import { formatShortList } from '../../domain/count-text.ts';
 import {
-  containerLogSource,
-  earlierBootLogSource,
-  eventLogSource,
+  createContainerLogSource,
+  createEarlierBootLogSource,
+  createEventLogSource,
+  createKernelLogSource,
+  createServiceLogSource,
   getLogSourceKey,
-  kernelLogSource,
   type LogSource,
-  serviceLogSource,
 } from '../../domain/logs/source.ts';
-import type { ContainerName } from '../../talosctl/parse/containers.ts';
+import type { ContainerLogSource } from '../../talosctl/parse/containers.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { createUsageError } from '../usage.ts';
@@ -23,7 +23,7 @@ const maxListedMatches = 20;
 interface NodeContainerList {
   readonly address: string;
   /** This is null if the containers could not be read. */
-  readonly containers: readonly ContainerName[] | null;
+  readonly containers: readonly ContainerLogSource[] | null;
 }
 
 type IdMatcher = (id: string) => boolean;
@@ -34,7 +34,10 @@ function buildIdMatchers(requested: string): readonly IdMatcher[] {
 }
 
 /** Returns the matching containers of one node, and only the running ones if any are running. */
-function findMatchingContainers(containers: readonly ContainerName[], test: IdMatcher): readonly ContainerName[] {
+function findMatchingContainers(
+  containers: readonly ContainerLogSource[],
+  test: IdMatcher,
+): readonly ContainerLogSource[] {
   const all = containers.filter(({ id }) => test(id));
   const running = all.filter(({ isRunning }) => isRunning);
   return running.length > 0 ? running : all;
@@ -58,7 +61,9 @@ function substringEditDistance(requested: string, text: string): number {
 const maxComparedNameLength = 200;
 
 function buildUnknownContainerError(requested: string, ids: readonly string[]): AppError {
-  const names = [...new Set(ids.map((id) => sanitizeLine(getShortLogName(containerLogSource('', id)))))].toSorted();
+  const names = [
+    ...new Set(ids.map((id) => sanitizeLine(getShortLogName(createContainerLogSource('', id))))),
+  ].toSorted();
   const distances = new Map(
     names.map((name) => [
       name,
@@ -112,7 +117,7 @@ async function resolveContainerLogs(
     const test = buildIdMatchers(one).find((candidate) => ids.some(candidate));
     if (test === undefined && isRead) throw buildUnknownContainerError(one, ids);
     const matches = lists.flatMap(({ address, containers }) =>
-      test ? findMatchingContainers(containers ?? [], test).map(({ id }) => containerLogSource(address, id)) : [],
+      test ? findMatchingContainers(containers ?? [], test).map(({ id }) => createContainerLogSource(address, id)) : [],
     );
     if (matches.length > 1) warn(`-k ${one}: ${formatMatchNames(matches)}`);
     return matches;
@@ -165,10 +170,10 @@ export async function resolveLogSources(
   const all = nodes.flatMap((node) => [
     ...services
       .filter((name) => nodesByService.get(name)?.has(node))
-      .map((name) => serviceLogSource(node.address, name)),
-    ...(kernel ? [kernelLogSource(node.address)] : []),
-    ...(previous ? [earlierBootLogSource(node.address)] : []),
-    ...(events ? [eventLogSource(node.address)] : []),
+      .map((name) => createServiceLogSource(node.address, name)),
+    ...(kernel ? [createKernelLogSource(node.address)] : []),
+    ...(previous ? [createEarlierBootLogSource(node.address)] : []),
+    ...(events ? [createEventLogSource(node.address)] : []),
     ...inContainers.filter(({ address }) => address === node.address),
   ]);
   const sources = [...new Map(all.map((source) => [getLogSourceKey(source), source])).values()];

@@ -14,9 +14,9 @@ import {
   selectNodes,
   selectStaleNodeAges,
   selectStorage,
-  selectUncertainReason,
+  selectUncertainListReason,
 } from '../../state/selectors.ts';
-import { applyContacts } from '../../state/updates.ts';
+import { applyContactStatuses } from '../../state/updates.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { fitToWidth } from '../../text/width.ts';
@@ -37,12 +37,12 @@ function getExitCode(state: ClusterState, now: number): number {
 }
 
 /** Builds the object for `--json`, which is documented in docs/dev/json.md. */
-export function nodesJsonOutput(state: ClusterState, now: number): CommandOutput {
+export function buildNodesJsonOutput(state: ClusterState, now: number): CommandOutput {
   return { text: `${JSON.stringify(buildJsonSnapshot(state, now), null, 2)}\n`, exitCode: getExitCode(state, now) };
 }
 
 /** Builds the table for `--once`, with full reasons below it. It may be piped, so the terminal width is ignored. */
-export function nodesTableOutput(state: ClusterState, now: number): CommandOutput {
+export function buildNodesTableOutput(state: ClusterState, now: number): CommandOutput {
   const cellContext = {
     etcd: selectEtcd(state),
     members: getLastValue(state.etcdMembers),
@@ -63,7 +63,7 @@ export function nodesTableOutput(state: ClusterState, now: number): CommandOutpu
       .join(columnSeparatorText)
       .trimEnd();
   const { reasons } = selectMachinesVerdict(state);
-  const incomplete = selectUncertainReason(state);
+  const incomplete = selectUncertainListReason(state);
   const data = [
     ...selectUnavailableData(state).map(({ message }) => `✖ ${message}`),
     ...selectOtherProblems(state).map((one) => `▲ ${formatProblemWithNode(state, one)}`),
@@ -88,7 +88,7 @@ export function nodesTableOutput(state: ClusterState, now: number): CommandOutpu
 function markTalosctlMissing(state: ClusterState, { kind, message, hint }: Failure): ClusterState {
   const error = { kind, message, hint };
   const contact = { state: 'failing', failures: 1, error, since: Date.now() } as const;
-  return applyContacts({ ...state, trouble: error }, new Map(state.nodes.ids.map((id) => [id, contact])));
+  return applyContactStatuses({ ...state, trouble: error }, new Map(state.nodes.ids.map((id) => [id, contact])));
 }
 
 /**
@@ -104,7 +104,7 @@ export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown
     return store.getState();
   };
   const state = missing ? markTalosctlMissing(clusterStateFromSettings(setup.settings), missing) : await read();
-  const { text, exitCode } = (program.json ? nodesJsonOutput : nodesTableOutput)(state, Date.now());
+  const { text, exitCode } = (program.json ? buildNodesJsonOutput : buildNodesTableOutput)(state, Date.now());
   await openStdoutPrinter(shutdown)(text);
   shutdown.begin({ kind: 'quit', exitCode, message: null });
 }

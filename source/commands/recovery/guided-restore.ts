@@ -4,19 +4,19 @@ import type { OpenedSnapshot } from '../../program/recovery/snapshots.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { withProgressHeartbeat } from './heartbeat.ts';
-import { type RecoveryJob, withRecoveryJob } from './job.ts';
-import { createPlainRecoveryGuide, printRecoveryResult } from './plain-guide.ts';
+import { type PlainRecoveryContext, withRecoveryJob } from './job.ts';
+import { createPlainRecoveryUi, printRecoveryResult } from './plain-guide.ts';
 
 /** Returns the exit code. */
 export async function restoreWithPlainOutput(
-  job: RecoveryJob,
+  job: PlainRecoveryContext,
   snapshot: OpenedSnapshot,
   signal: AbortSignal,
 ): Promise<number> {
   const prompter = withProgressHeartbeat(job.prompter);
   signal.addEventListener('abort', prompter.stop);
   const result = await restoreFromSnapshot(
-    { ...job, guide: createPlainRecoveryGuide(prompter, prompter.doing) },
+    { ...job, guide: createPlainRecoveryUi(prompter, prompter.doing) },
     snapshot,
     signal,
   );
@@ -37,7 +37,7 @@ export async function runEtcdRestore(
   await withRecoveryJob(program, 'restore', shutdown, async (job) => {
     const abortController = new AbortController();
     job.engine.beforeStop(async () => abortController.abort());
-    const work = { ...job, guide: createPlainRecoveryGuide(job.prompter) };
+    const work = { ...job, guide: createPlainRecoveryUi(job.prompter) };
     const opened = await prepareRestoreSnapshot(work, { typed, ageIdentity }, abortController.signal);
     return opened === null ? exitCodes.notHealthy : restoreWithPlainOutput(job, opened, abortController.signal);
   });

@@ -8,7 +8,7 @@ import { prepareRecovery, type RecoveryContext } from '../../program/recovery/re
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
-import { logCommandHint } from '../actions/action.ts';
+import { formatLogCommandHint } from '../actions/action.ts';
 import type { Prompter } from '../actions/preview.ts';
 import { openTerminalPrompter } from '../actions/run.ts';
 import { printWarning, runWithCluster } from '../shared/print.ts';
@@ -20,7 +20,7 @@ export interface RecoveryPrompter extends Omit<Prompter, 'say'> {
 }
 
 /** The context of a dialogue that changes a cluster, one confirmed step at a time. */
-export interface RecoveryJob extends Omit<RecoveryContext, 'guide'> {
+export interface PlainRecoveryContext extends Omit<RecoveryContext, 'guide'> {
   readonly prompter: RecoveryPrompter;
   /** Marks the outcome as reported, so that no further message is printed on exit. */
   readonly conclude: () => void;
@@ -45,7 +45,7 @@ export async function withRecoveryJob(
   program: ProgramOptions,
   task: 'restore' | 'replace',
   shutdown: Shutdown,
-  work: (job: RecoveryJob) => Promise<number>,
+  work: (job: PlainRecoveryContext) => Promise<number>,
 ): Promise<void> {
   await runWithCluster(program, shutdown, async (given) => {
     const setup = withAllNodes(given);
@@ -58,7 +58,7 @@ export async function withRecoveryJob(
     shutdown.onCleanUp('processes', engine.stop);
     printWarning('reading the cluster');
     const warnings = await prepareRecovery(engine, setup, task);
-    const actions = openActions(engine, setup, () => null, logCommandHint);
+    const actions = openActions(engine, setup, () => null, formatLogCommandHint);
     const prompter = withLineWrapping(openTerminalPrompter(shutdown));
     let isOver = false;
     const conclude = (): void => {

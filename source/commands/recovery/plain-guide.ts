@@ -12,7 +12,7 @@ const prefixByNoteKind: Partial<Record<RecoveryNoteKind, string>> = {
 };
 
 /** Prints plain lines, for scripts and screen readers. `onActivity` is called with the current activity. */
-export function createPlainRecoveryGuide(prompter: RecoveryPrompter, onActivity?: (words: string) => void): RecoveryUi {
+export function createPlainRecoveryUi(prompter: RecoveryPrompter, onActivity?: (words: string) => void): RecoveryUi {
   let current = { words: '', since: 0 };
 
   function doing(words: string): void {

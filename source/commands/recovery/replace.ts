@@ -10,8 +10,8 @@ import { printWarning, runWithCluster } from '../shared/print.ts';
 import { clusterReadTimeoutMs, findNodesByName, withAllNodes, withUnreachableError } from '../shared/read-cluster.ts';
 import { createUsageError } from '../usage.ts';
 import { openLiveView } from '../view/open.ts';
-import { type RecoveryJob, withRecoveryJob } from './job.ts';
-import { createPlainRecoveryGuide, printRecoveryResult } from './plain-guide.ts';
+import { type PlainRecoveryContext, withRecoveryJob } from './job.ts';
+import { createPlainRecoveryUi, printRecoveryResult } from './plain-guide.ts';
 import { previewReplacement } from './replace-preview.ts';
 
 /** @throws AppError `configuration` if there is no such node */
@@ -35,7 +35,7 @@ export async function runReplaceDryRun(program: ProgramOptions, typed: string, s
 }
 
 /** Asks for the new machine's addresses. Returns none if the user will add it later, or on a practice cluster. */
-async function askForNewMachine({ prompter, setup }: RecoveryJob): Promise<readonly string[]> {
+async function askForNewMachine({ prompter, setup }: PlainRecoveryContext): Promise<readonly string[]> {
   while (setup.faults === null) {
     const typed = await prompter.request('the address of the new machine to add it now', 'add it later');
     if (typed === null) break;
@@ -54,7 +54,7 @@ export async function runReplace(program: ProgramOptions, typed: string, shutdow
   const endDialogue = shutdown.startScope();
   await withRecoveryJob(program, 'replace', shutdown, async (job) => {
     const node = requireNode(typed, job.engine);
-    const result = await replaceMachine({ ...job, guide: createPlainRecoveryGuide(job.prompter) }, node);
+    const result = await replaceMachine({ ...job, guide: createPlainRecoveryUi(job.prompter) }, node);
     const exitCode = await printRecoveryResult(job.prompter, result);
     job.conclude();
     const addresses = exitCode === exitCodes.healthy ? await askForNewMachine(job) : [];

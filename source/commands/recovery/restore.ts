@@ -1,11 +1,11 @@
 import { groupControlPlanes } from '../../domain/etcd-members.ts';
 import { updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
 import {
+  formatRestorePreview,
   getRestoreStepLabel,
   listRestoreWarnings,
   type ManualRestoreSnapshot,
   previewRestore,
-  restorePreviewLines,
 } from '../../domain/recovery/restore-preview.ts';
 import { createRestoreProgress } from '../../domain/recovery/restore-state.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
@@ -61,7 +61,7 @@ export async function runRestoreDryRun(
   }
   const lines = [
     ...(opened.why === null ? [] : [opened.why]),
-    ...restorePreviewLines(observation, preview, toManualRestoreSnapshot(opened, ageIdentity)),
+    ...formatRestorePreview(observation, preview, toManualRestoreSnapshot(opened, ageIdentity)),
   ];
   const step = getRestoreStepLabel(observation, preview);
   const exitCode = exitCodeByRestoreStep[step];

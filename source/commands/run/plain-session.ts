@@ -18,7 +18,7 @@ import { printWarning } from '../shared/print.ts';
  * Says what continues if the user quits before the run has ended, and how to resume it.
  * @param left - one sentence for each operation that continues on its own
  */
-export function runExitNoticeLines(view: RunView, left: readonly string[]): readonly string[] {
+export function exitNoticeLinesForRun(view: RunView, left: readonly string[]): readonly string[] {
   const run = getRunProgress(view);
   if (view.kind === 'theirs') return ['left: the run continues in the other talos-tui'];
   if (view.kind !== 'ours' || !run) return ['left: nothing was started'];
@@ -88,7 +88,7 @@ export function openPlainSession(
   let isConcluded = setup.faults !== null;
   shutdown.onCleanUp('screen', async () => {
     dialogue.stop();
-    const lines = isConcluded ? [] : runExitNoticeLines(run.getState(), run.leftRunning());
+    const lines = isConcluded ? [] : exitNoticeLinesForRun(run.getState(), run.leftRunning());
     // The empty line is needed because Ctrl+C leaves "^C" on the current line.
     if (lines.length > 0) await dialogue.say(['', ...lines]);
   });

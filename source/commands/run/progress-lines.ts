@@ -95,7 +95,7 @@ function viewKindChangeLines(before: RunView, now: RunView): readonly string[] {
   }
 }
 
-function runHeaderLines({ state, journal, meanwhile }: RunProgress): readonly string[] {
+function headerLinesForRun({ state, journal, meanwhile }: RunProgress): readonly string[] {
   const { nodes } = state.plan;
   return [
     `${formatRunTitle(state.plan)}, ${pluralize(nodes.length, getRunUnit(nodes))}`,
@@ -165,7 +165,7 @@ function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattende
   ];
   if (before && !isChanged(statusFields(before), statusFields(state))) return [];
   const turn = getCurrentStep(state);
-  if (state.phase === 'ended' || !turn) return runEndedLines(run);
+  if (state.phase === 'ended' || !turn) return endedRunLines(run);
   if (isUnattended && state.phase === 'confirming') return [];
   const words = describeRunPhase(state);
   if (isInFinalCheck(state)) return [words];
@@ -193,7 +193,7 @@ const closingLines = ({ state, journal, alsoLeft }: RunProgress): readonly strin
   ...nextStepLines(state),
 ];
 
-function runEndedLines(run: RunProgress): readonly string[] {
+function endedRunLines(run: RunProgress): readonly string[] {
   const { state, report } = run;
   const left = describeRunLeftovers(state);
   return [
@@ -228,7 +228,7 @@ function newRemedyLines(before: RunState | null, now: RunState): readonly string
   );
 }
 
-function runChangeLines(
+function progressChangeLines(
   before: RunProgress | null,
   now: RunProgress,
   at: number,
@@ -236,7 +236,7 @@ function runChangeLines(
 ): readonly string[] {
   const old = before?.state ?? null;
   return [
-    ...(before === null ? runHeaderLines(now) : []),
+    ...(before === null ? headerLinesForRun(now) : []),
     ...(before !== null && isChanged(before.meanwhile, now.meanwhile) ? now.meanwhile : []),
     ...newEtcdSnapshotLines(old, now.state),
     ...newActivityLines(before, now, at),
@@ -259,6 +259,6 @@ export function describeRunChanges(before: RunView, now: RunView, at: number, is
   const run = getRunProgress(now);
   return [
     ...viewKindChangeLines(before, now),
-    ...(run ? runChangeLines(getRunProgress(before), run, at, isUnattended && now.kind === 'ours') : []),
+    ...(run ? progressChangeLines(getRunProgress(before), run, at, isUnattended && now.kind === 'ours') : []),
   ];
 }

@@ -15,7 +15,7 @@ import {
   type PendingRunChoice,
   type RunQuestion,
 } from './run-question.ts';
-import { createTrialReminder, fullRunStatusLines, runHeartbeatLines } from './status-lines.ts';
+import { createTrialReminder, fullRunStatusLines, heartbeatLinesForRun } from './status-lines.ts';
 
 /** Prints a run's progress and provides the answers to its questions. */
 export interface RunDialogue extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatusLines' | 'openKey' | 'close'> {
@@ -159,7 +159,7 @@ export function followRun({
     const heartbeatTimer = setInterval(() => {
       reportTrial(run.getState(), now());
       if (now() - dialogue.printedAt() >= heartbeatIntervalMs)
-        void dialogue.say(runHeartbeatLines(run.getState(), statusContext()));
+        void dialogue.say(heartbeatLinesForRun(run.getState(), statusContext()));
     }, statusCheckIntervalMs);
     dialogue.setStatusLines(() => fullRunStatusLines(run.getState(), statusContext()));
     show();

@@ -7,7 +7,7 @@ import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { getChoicePrompt, isConfirmedChoice } from '../../ui/pages/run-view.ts';
+import { getChoicePrompt, needsTypedConfirmation } from '../../ui/pages/run-view.ts';
 import { createQuestionOption, type Question, type QuestionOption } from '../shared/question.ts';
 
 export type AnswerIntent =
@@ -38,7 +38,7 @@ export const getRunStateKey = (state: RunState): string =>
 type OptionWithIntent = readonly [QuestionOption, AnswerIntent];
 
 const toIntent = (choice: RunUserChoice): AnswerIntent => ({
-  kind: isConfirmedChoice(choice) ? 'want' : 'choose',
+  kind: needsTypedConfirmation(choice) ? 'want' : 'choose',
   choice,
 });
 
@@ -74,7 +74,7 @@ function formatCheckCounts(checks: readonly RunCheck[]): string {
 
 type CommandFormatter = (command: PlannedCommand) => string;
 
-function confirmStepQuestion({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
+function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
   const [turn, confirm] = [getCurrentStep(state), getRunConfirmationText(state)];
   const { asked } = state;
   if (!turn || !confirm || !asked) return null;
@@ -134,9 +134,9 @@ function inProgressMenu({ state }: RunProgress): RunQuestion {
 }
 
 /** Asks the user to confirm a choice that ends, skips or changes something. */
-function confirmChoiceQuestion({ state, step }: RunProgress, choice: RunUserChoice): RunQuestion {
+function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserChoice): RunQuestion {
   const name = getCurrentStep(state)?.node.name ?? 'it';
-  const { word, purpose } = isConfirmedChoice(choice)
+  const { word, purpose } = needsTypedConfirmation(choice)
     ? getChoicePrompt(choice, state)
     : { word: choice, purpose: `${choice} ${name}` };
   const { does } = describeRunChoice(choice, state, step?.told ?? null);
@@ -163,12 +163,12 @@ function ownRunQuestion(
     pendingChoice !== null &&
     pendingChoice.stateKey === getRunStateKey(state) &&
     listAvailableChoices(state).includes(pendingChoice.choice);
-  if (isChoicePending) return confirmChoiceQuestion(run, pendingChoice.choice);
+  if (isChoicePending) return buildChoiceConfirmation(run, pendingChoice.choice);
   switch (state.phase) {
     case 'ended':
       return null;
     case 'confirming':
-      return confirmStepQuestion(run, formatCommand);
+      return buildStepConfirmation(run, formatCommand);
     case 'failed':
       return failureQuestion(run);
     case 'paused':

@@ -72,7 +72,7 @@ function currentActivityLines({ activity }: RunProgress, at: number): readonly s
 }
 
 /** Returns a short progress report, or no lines if nothing is in progress. */
-export function runHeartbeatLines(view: RunView, context: RunStatusContext): readonly string[] {
+export function heartbeatLinesForRun(view: RunView, context: RunStatusContext): readonly string[] {
   const run = getRunProgress(view);
   if (view.kind === 'looking') return ['still looking for an unfinished upgrade'];
   if (!run || ['paused', 'failed', 'confirming', 'ended'].includes(run.state.phase)) return [];

@@ -1,4 +1,4 @@
-import { assignmentLines, reassignHint, reassignPatch, toNodesByPatch } from '../../domain/drift/assignment.ts';
+import { formatAssignments, reassignHint, reassignPatch, toNodesByPatch } from '../../domain/drift/assignment.ts';
 import type { findUnconfirmedPatches } from '../../program/drift/drift.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { Dialogue } from './dialogue.ts';
@@ -14,7 +14,7 @@ export async function askAboutPatches(
   for (let round = 0; ; round += 1) {
     const answer = await dialogue.ask({
       key: `patches ${round}`,
-      text: ['Which nodes get which patch? They are applied in this order:', ...assignmentLines(patches)],
+      text: ['Which nodes get which patch? They are applied in this order:', ...formatAssignments(patches)],
       typed: { word: 'yes', prompt: 'Type yes to save this in config.json' },
       options: [createQuestionOption('quit')],
       other: reassignHint,

@@ -2,7 +2,7 @@ import type { NotifySettings } from '../../config/settings.ts';
 import { describeHealthChanges, isHealthChange } from '../../domain/changes/health-observations.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { reportHealthChanges } from '../../state/changes/report-changes.ts';
-import { reportUnansweredQuestions } from '../../state/changes/report-questions.ts';
+import { remindOfUnansweredQuestions } from '../../state/changes/report-questions.ts';
 import { trackUserChanges, type UserChangeTrackerOptions } from '../../state/changes/user-changes.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { type ProgramRunner, runLocalProgram } from '../../talosctl/child-process.ts';
@@ -94,7 +94,7 @@ export function startNotifying(options: StartNotifyingOptions, shutdown: Shutdow
   const stops: (() => void)[] = [() => abortController.abort()];
   if (settings.questions && run)
     stops.push(
-      reportUnansweredQuestions({ run, awayMs: getIdleMs, timeoutMs: userIdleTimeoutMs, notify: notifyAboutCluster }),
+      remindOfUnansweredQuestions({ run, awayMs: getIdleMs, timeoutMs: userIdleTimeoutMs, notify: notifyAboutCluster }),
     );
   if (settings.health) {
     const own = trackUserChanges({ run, actions, now: Date.now });

@@ -1,5 +1,5 @@
 import type { ReadStream, WriteStream } from 'node:tty';
-import { openOutput } from '../../terminal/output.ts';
+import { openTerminalOutput } from '../../terminal/output.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { Dialogue, LineSource } from './dialogue.ts';
@@ -32,7 +32,7 @@ export function createTerminalLineSource(stdin: ReadStream): LineSource {
 export function openDialogue(shutdown: Shutdown): Dialogue {
   const stdin = process.stdin as ReadStream;
   const stdout = process.stdout as WriteStream;
-  const output = openOutput(stdout);
+  const output = openTerminalOutput(stdout);
   shutdown.onCleanUp('output', output.close);
   const hangUp = () => shutdown.begin({ kind: 'hangup' });
   stdout.on('error', hangUp);

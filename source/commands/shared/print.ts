@@ -1,10 +1,10 @@
 import {
   type ClusterSetup,
   findMissingPrerequisite,
+  formatMissingPrerequisite,
   listStartupWarnings,
   type MissingPrerequisite,
-  missingPrerequisiteLines,
-  practiceHint,
+  practiceClusterHint,
   resolveClusterSetup,
 } from '../../program/cluster-setup.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -48,10 +48,10 @@ export async function loadSetupForCommand(
   if (jump?.kind === 'lost') throw new AppError('jump-host', jump.failure.message, jump.failure.hint);
   const missing = findMissingPrerequisite(setup);
   if (missing?.kind === 'configuration') {
-    throw new AppError('configuration', missingPrerequisiteLines(missing).join('\n'), practiceHint);
+    throw new AppError('configuration', formatMissingPrerequisite(missing).join('\n'), practiceClusterHint);
   }
   for (const warning of listStartupWarnings(setup.settings, Date.now())) printWarning(warning);
-  if (missing) printWarning([...missingPrerequisiteLines(missing), practiceHint].join('\n'));
+  if (missing) printWarning([...formatMissingPrerequisite(missing), practiceClusterHint].join('\n'));
   return { setup, missing };
 }
 

@@ -8,7 +8,7 @@ import { withUniqueNames } from '../../domain/support/distinct-names.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
-import { openSupportFiles } from '../../program/support/support.ts';
+import { openSupportBundleCollector } from '../../program/support/support.ts';
 import {
   type BundleCollector,
   type BundleStatus,
@@ -127,7 +127,7 @@ async function collectSupportBundles(
   const nodes = await resolveSupportNodes(program, flags, setup);
   const engine = startEngine({ ...setup, keepUpdated: false });
   shutdown.onCleanUp('processes', engine.stop);
-  const files = openSupportFiles(engine);
+  const files = openSupportBundleCollector(engine);
   await files.open();
   const { version } = files.getState();
   const isEncrypted = flags.encrypts && canEncryptBundles(version);

@@ -48,7 +48,7 @@ function defineTabCommand<const T extends OptionSpecs>(tab: TabCommandSpec<T>): 
       },
       nodes: parseNodeArguments(takesNodes ? typed : (tab.nodesIn?.(typed) ?? [])),
     }),
-    run: async (program, request, shutdown) => (await import('./run.ts')).runTab(program, request, shutdown),
+    run: async (program, request, shutdown) => (await import('./run.ts')).runTabCommand(program, request, shutdown),
   });
 }
 

@@ -161,7 +161,7 @@ function withFailurePlaceholder(section: SheetSection, { state }: NodeTabReading
 }
 
 /** Prints one table per section, with a node column, followed by what could not be read. */
-export function tabTextOutput(
+export function buildTabTextOutput(
   nodes: readonly NodeTabReadings[],
   command: TabRequest,
   cluster: ClusterState,
@@ -198,7 +198,7 @@ function getValuesByPart({ state }: NodeTabReadings): Readonly<Record<string, un
 }
 
 /** The fields are listed in docs/dev/json.md. */
-export function tabJsonOutput(
+export function buildTabJsonOutput(
   nodes: readonly NodeTabReadings[],
   command: TabRequest,
   cluster: ClusterState,

@@ -12,7 +12,7 @@ import { tabsByName } from '../../views/tabs/tabs.ts';
 import { runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
 import type { TabRequest } from './command.ts';
-import { getSectionPartKeys, type NodeTabReadings, tabJsonOutput, tabTextOutput } from './output.ts';
+import { buildTabJsonOutput, buildTabTextOutput, getSectionPartKeys, type NodeTabReadings } from './output.ts';
 
 function listRequiredParts(nodes: readonly NodeRecord[], command: TabRequest, engine: Engine): readonly PartRequest[] {
   const tab = tabsByName[command.tab];
@@ -47,7 +47,7 @@ async function readTabOnNodes(
  * Prints a tab of the node screen for the requested nodes, or for all of them.
  * @throws AppError `configuration` if there is no talosconfig
  */
-export async function runTab(program: ProgramOptions, command: TabRequest, shutdown: Shutdown): Promise<void> {
+export async function runTabCommand(program: ProgramOptions, command: TabRequest, shutdown: Shutdown): Promise<void> {
   await runWithCluster(program, shutdown, async (setup) => {
     // Diagnostics need all nodes, because a node's etcd member is assessed against the other members.
     const isWhole = command.tab === 'diagnostics';
@@ -63,7 +63,7 @@ export async function runTab(program: ProgramOptions, command: TabRequest, shutd
     ]);
     const cluster = engine.store.getState();
     const current = readings.map((one) => ({ ...one, node: cluster.nodes.byId[one.node.address] ?? one.node }));
-    const output = program.json ? tabJsonOutput : tabTextOutput;
+    const output = program.json ? buildTabJsonOutput : buildTabTextOutput;
     return output(isWhole ? current : readings, command, cluster, Date.now());
   });
 }

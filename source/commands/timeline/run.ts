@@ -6,7 +6,7 @@ import { timelineReport } from '../../views/timeline/timeline.ts';
 import { parseTimeOption } from '../logs/query.ts';
 import { printWarning, runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
-import { reportJsonOutput, reportTextOutput } from '../views/run.ts';
+import { buildReportJson, buildReportText } from '../views/run.ts';
 import type { TimelineRequest } from './command.ts';
 
 const logReadTimeoutMs = 60_000;
@@ -30,6 +30,6 @@ export async function runTimeline(
     };
     if (timeout.aborted) printWarning('some nodes did not send their logs in time, so events may be missing');
     for (const warning of timelineReport.warnings?.(input) ?? []) printWarning(warning);
-    return (program.json ? reportJsonOutput : reportTextOutput)(timelineReport, input);
+    return (program.json ? buildReportJson : buildReportText)(timelineReport, input);
   });
 }

@@ -33,7 +33,7 @@ export function describeFolderCommand(command: readonly string[]): { readonly wh
  * Runs `talos-tui trust --folder`, which shows the folder's `configCommand` and allows it to run there. Without a
  * terminal nothing is asked, because calling `trust` counts as consent. Returns the exit code.
  */
-export async function trustFolderCommand(flags: SettingsFlags, isTerminal: boolean): Promise<number> {
+export async function runTrustFolder(flags: SettingsFlags, isTerminal: boolean): Promise<number> {
   const { folder, command, isTrusted, trust } = await findFolderCommand(flags);
   const commandText = quoteForShell(command);
   const { when, does } = describeFolderCommand(command);

@@ -6,7 +6,7 @@ import { updateFolderAfterUpgrade } from '../run/update-folder.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
 import { createQuestionOption } from '../shared/question.ts';
 
-const createPlainManifestsGuide = (dialogue: Dialogue): ManifestsPrompter => ({
+const createManifestsPrompter = (dialogue: Dialogue): ManifestsPrompter => ({
   say: dialogue.say,
   doing: (words) => dialogue.say([words]),
   async ask({ key, text, command, word, purpose, decline }) {
@@ -26,7 +26,7 @@ const createPlainManifestsGuide = (dialogue: Dialogue): ManifestsPrompter => ({
 });
 
 /** Offers to update the manifests, and then the user's folder. */
-export async function offerManifestUpdate(
+export async function offerPlainManifestsUpdate(
   session: PlainSession,
   setup: ClusterSetup,
   after: 'Kubernetes' | 'Talos' = 'Kubernetes',
@@ -34,7 +34,7 @@ export async function offerManifestUpdate(
   const { engine, opened, dialogue } = session;
   session.conclude();
   const end = await offerManifestsUpdate(
-    { engine, setup, upgrade: opened.upgrade, guide: createPlainManifestsGuide(dialogue) },
+    { engine, setup, upgrade: opened.upgrade, guide: createManifestsPrompter(dialogue) },
     after,
   );
   // The update gives the nodes a new kube-proxy image, so the folder may now be out of date.

@@ -68,7 +68,7 @@ function planToJson({ plan, isAnswered }: DryRunOutcome, heading: PlanClusterInf
 }
 
 /** The fields are listed in docs/dev/json.md. */
-export function upgradePlanJsonOutput(
+export function buildUpgradePlanJson(
   outcome: DryRunOutcome,
   heading: PlanClusterInfo,
   releases: ReleaseTable,

@@ -166,7 +166,7 @@ function verdictText({ plan, isAnswered }: DryRunOutcome): string {
 const toSingleLine = (line: string): string => sanitizeText(line).replaceAll('\n', ' ');
 
 /** Formats the plan for people. The last line gives the verdict, which matches the exit code. */
-export function upgradePlanTextOutput(
+export function buildUpgradePlanText(
   outcome: DryRunOutcome,
   clusterInfo: PlanClusterInfo,
 ): { text: string; exitCode: number } {

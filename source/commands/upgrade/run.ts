@@ -3,7 +3,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { builtInReleases, parseVersionInput, type ReleaseTable } from '../../domain/releases.ts';
-import { makePlan } from '../../domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { chooseDefaultTarget } from '../../domain/upgrade/targets.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, startEngine, waitForAllNodesRead } from '../../program/engine.ts';
@@ -19,8 +19,8 @@ import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { type CommandOutput, printWarning, runWithCluster } from '../shared/print.ts';
 import { isAnyNodeResponding, withUnreachableError } from '../shared/read-cluster.ts';
-import { upgradePlanJsonOutput } from './plan-json.ts';
-import { type DryRunOutcome, type PlanClusterInfo, upgradePlanTextOutput } from './plan-text.ts';
+import { buildUpgradePlanJson } from './plan-json.ts';
+import { buildUpgradePlanText, type DryRunOutcome, type PlanClusterInfo } from './plan-text.ts';
 
 /** A notice is printed after this long, because `talosctl health` waits up to a minute on an unhealthy cluster. */
 const slowNoticeDelayMs = 3000;
@@ -118,7 +118,7 @@ async function readUpgradePlan(
   const choices = adjusted?.choices ?? resolveChoices(withDefaultTarget({ ...context, target }, state), state);
   const known = withOwnCordons(surveyStore.getState(), context.setup.stateFolder);
   const input = buildPlanInput(state, known, choices, context.releases, Date.now());
-  return { ...adjusted, plan: makePlan(input), isAnswered: isAnyNodeResponding(state) };
+  return { ...adjusted, plan: buildUpgradePlan(input), isAnswered: isAnyNodeResponding(state) };
 }
 
 function getClusterInfo({ transport, faults }: ClusterSetup, state: ClusterState): PlanClusterInfo {
@@ -136,8 +136,8 @@ async function buildPlanOutput(job: DryRunContext, isJson: boolean, shutdown: Sh
     printWarning('reading the cluster; this takes up to a few minutes if something does not respond');
   const outcome = await readUpgradePlan(job, engine);
   const heading = getClusterInfo(job.setup, engine.store.getState());
-  if (isJson) return upgradePlanJsonOutput(outcome, heading, job.releases, outcome.json);
-  const { text, exitCode } = upgradePlanTextOutput(outcome, heading);
+  if (isJson) return buildUpgradePlanJson(outcome, heading, job.releases, outcome.json);
+  const { text, exitCode } = buildUpgradePlanText(outcome, heading);
   return { text: outcome.lines ? [...outcome.lines, '', text].join('\n') : text, exitCode };
 }
 

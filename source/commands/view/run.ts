@@ -2,9 +2,9 @@ import { setFlagsFromString } from 'node:v8';
 import {
   type ClusterSetup,
   findMissingPrerequisite,
+  formatMissingPrerequisite,
   type MissingPrerequisite,
-  missingPrerequisiteLines,
-  practiceHint,
+  practiceClusterHint,
   resolveClusterSetup,
 } from '../../program/cluster-setup.ts';
 import type { TerminalHandover } from '../../program/jump/jump-setup.ts';
@@ -73,7 +73,7 @@ async function showWelcomeScreen(
   screen.shutdown.begin({
     kind: 'quit',
     exitCode,
-    message: [...missingPrerequisiteLines(missing), practiceHint].join('\n'),
+    message: [...formatMissingPrerequisite(missing), practiceClusterHint].join('\n'),
   });
   return choice;
 }

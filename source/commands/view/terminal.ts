@@ -1,6 +1,6 @@
 import type { ReadStream, WriteStream } from 'node:tty';
 import { type InkTerminal, openInkTerminal } from '../../terminal/ink-terminal.ts';
-import { openOutput, type TerminalOutput } from '../../terminal/output.ts';
+import { openTerminalOutput, type TerminalOutput } from '../../terminal/output.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 
 export interface ViewTerminal {
@@ -16,7 +16,7 @@ export function takeOverTerminal(framesPerSecond: number, shutdown: Shutdown): V
   const colours = !process.env.NO_COLOR && !/^vt\d/.test(process.env.TERM ?? '');
   // Moves the cursor to the first column, as Ink expects. Entering the alternate screen does not move it.
   stdout.write('\r');
-  const output = openOutput(stdout);
+  const output = openTerminalOutput(stdout);
   const terminal = openInkTerminal({ stdin, stdout, output, framesPerSecond, environment: process.env });
   // Closing starts early, so that the terminal's last responses arrive while the screen and processes end.
   shutdown.onCleanUp('screen', () => void terminal.close());

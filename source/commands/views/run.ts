@@ -63,7 +63,7 @@ function formatSection(section: ReportSection): readonly string[] {
 }
 
 /** `part` is the key of the only section to print. If it is missing, all sections are printed. */
-export function reportTextOutput<Own>(report: CommandReport<Own>, input: ViewInput<Own>, part?: string): CommandOutput {
+export function buildReportText<Own>(report: CommandReport<Own>, input: ViewInput<Own>, part?: string): CommandOutput {
   const sections = report.sections(input).filter(({ key }) => part === undefined || key === part);
   const isAlone = part !== undefined && sections.every((section) => section.isAlone);
   const blocks = [
@@ -76,7 +76,7 @@ export function reportTextOutput<Own>(report: CommandReport<Own>, input: ViewInp
 }
 
 /** The fields are listed in docs/dev/json.md. */
-export const reportJsonOutput = <Own>(report: CommandReport<Own>, input: ViewInput<Own>): CommandOutput => ({
+export const buildReportJson = <Own>(report: CommandReport<Own>, input: ViewInput<Own>): CommandOutput => ({
   text: formatJsonOutput(report.json(input)),
   exitCode: report.exitCode(input),
 });
@@ -160,6 +160,6 @@ export async function runReportCommand(
       listsChecks: request.listsChecks === true,
     };
     for (const warning of report.warnings?.(input) ?? []) printWarning(warning);
-    return program.json ? reportJsonOutput(report, input) : reportTextOutput(report, input, request.part);
+    return program.json ? buildReportJson(report, input) : buildReportText(report, input, request.part);
   });
 }

@@ -50,5 +50,5 @@ export const stillCheckingMessage = (name: string): string =>
   `still checking whether ${name} responds; try again in a moment`;
 
 /** `reason` explains why Kubernetes cannot be read. */
-export const deathUnconfirmedMessage = (name: string, reason: string): string =>
+export const mayStillBeRunningMessage = (name: string, reason: string): string =>
   `Kubernetes cannot be read (${reason}), so ${name} may still be running behind a silent Talos API; continue only if you know that it is dead`;

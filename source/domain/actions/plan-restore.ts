@@ -1,4 +1,4 @@
-import { restoreEtcdCommand, wipeEtcdCommand } from '../etcd.ts';
+import { buildEtcdRestoreArgs, buildEtcdWipeArgs } from '../etcd.ts';
 import {
   getCorruptionScope,
   groupControlPlanes,
@@ -46,7 +46,7 @@ export function planWipeEtcd(
     key,
     address,
     name: `etcd on ${name}`,
-    command: buildNodeCommand(input, node, [...wipeEtcdCommand(hasEtcdPartition), '--wait=false']),
+    command: buildNodeCommand(input, node, [...buildEtcdWipeArgs(hasEtcdPartition), '--wait=false']),
     does: [
       `${name} wipes its ${hasEtcdPartition ? 'ETCD' : 'EPHEMERAL'} partition and restarts. Its machine configuration stays.`,
     ],
@@ -77,7 +77,7 @@ export function planRestoreEtcd(
     key,
     address,
     name: `etcd on ${name}`,
-    command: buildNodeCommand(input, node, restoreEtcdCommand(snapshot)),
+    command: buildNodeCommand(input, node, buildEtcdRestoreArgs(snapshot)),
     does: [
       `etcd starts on ${name} with the data of this snapshot.${hasSingleControlPlane(input.nodes) ? '' : ' The other control planes join it.'}`,
       'All Kubernetes changes since the snapshot are lost.',

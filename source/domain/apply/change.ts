@@ -67,7 +67,7 @@ export function buildApplyConfigCommand(method: ApplyMethod, trial: number): rea
   return ['apply-config', '--file', configDescriptorPath, '--mode', ...mode];
 }
 
-export const makePermanentCommand: readonly string[] = buildApplyConfigCommand('written', 0);
+export const permanentApplyArgs: readonly string[] = buildApplyConfigCommand('written', 0);
 
 /** A new Kubernetes image may take this long to become healthy. */
 export const imageTrialSeconds = 300;

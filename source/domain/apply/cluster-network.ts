@@ -5,7 +5,7 @@ import type { ConfigurationDocument } from '../drift/difference.ts';
 type ConfigurationDocuments = readonly ConfigurationDocument[];
 
 /** Kubernetes has already assigned addresses or names from these settings, and they remain after a change. */
-const leftoverTextByField = {
+const changeWarningByField = {
   podSubnets: 'nodes and pods keep addresses of the old pod subnet',
   serviceSubnets: 'Services keep addresses of the old service subnet',
   dnsDomain: 'pods and CoreDNS keep the old DNS domain',
@@ -29,7 +29,7 @@ export function listClusterNetworkWarnings(
   before: ConfigurationDocuments,
   after: ConfigurationDocuments,
 ): readonly string[] {
-  return Object.entries(leftoverTextByField).flatMap(([field, leftoverText]) => {
+  return Object.entries(changeWarningByField).flatMap(([field, leftoverText]) => {
     const newValues = getNetworkFieldValues(after, field);
     const isRetained = getNetworkFieldValues(before, field).every((value) => newValues.includes(value));
     return isRetained ? [] : [`${leftoverText}, so networking may break, also after the trial`];

@@ -29,14 +29,14 @@ export interface ConversionAttempt {
 const isSubpath = (path: string, other: string): boolean => path.startsWith(`${other}.`);
 
 /** Lists other subsystems' paths that are nested in this one's, e.g. node settings under the kubelet. */
-const listForeignPaths = ({ name, takes }: Subsystem): readonly string[] =>
+const listNestedSubsystemPaths = ({ name, takes }: Subsystem): readonly string[] =>
   convertibleSubsystems
     .filter((other) => other.name !== name)
     .flatMap((other) => other.takes.filter((path) => takes.some((own) => isSubpath(path, own))));
 
 /** Lists the subsystem's paths in the document. An empty section counts, because Talos checks for presence. */
 export function listPresentPaths(main: PlainObject, subsystem: Subsystem): readonly string[] {
-  const others = listForeignPaths(subsystem);
+  const others = listNestedSubsystemPaths(subsystem);
   return subsystem.takes.filter((path) => {
     const value = getValueAtPath(main, parseFieldPath(path));
     if (!isPlainObject(value)) return value !== undefined;
@@ -90,7 +90,9 @@ function tryConvertSubsystem(
     : [
         ...old.refusals,
         ...(documents.some(({ name }) => name === '') ? [`an entry of ${places.join(' or ')} has no name`] : []),
-        ...old.left(places, listForeignPaths(subsystem)).map((path) => `${path} has no equivalent in the new form`),
+        ...old
+          .left(places, listNestedSubsystemPaths(subsystem))
+          .map((path) => `${path} has no equivalent in the new form`),
         ...listFieldConflicts(documents, file),
       ];
   return { subsystem, places, documents, refusals: [...new Set(refusals)] };

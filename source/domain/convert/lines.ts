@@ -113,7 +113,7 @@ function explainNothingToConvert(report: ConversionReport): string {
     : 'nothing to convert';
 }
 
-export function conversionLines(report: ConversionReport): readonly ConversionPreviewLine[] {
+export function conversionPreviewLines(report: ConversionReport): readonly ConversionPreviewLine[] {
   const { folder, files, machines, unexamined, guesses } = report;
   const changed = listChangedFiles(report);
   const byHand = files.filter((file) => file.byHand !== null);

@@ -4,7 +4,7 @@ import { type ConversionAttempt, type ConvertibleFile, tryConvertFile } from './
 import { type DocumentContent, MovedValue } from './old-form.ts';
 import { conflictingPathsByKind, requiredFieldsByKind, requiredKindsByKind } from './rules.ts';
 import type { ConvertedRole, NewDocument } from './subsystem.ts';
-import { isAffectedBy, isPathWithin, listAffectedSubsystems, type Uncertainty } from './uncertainties.ts';
+import { isAffectedBy, isPathWithin, listAffectedSubsystems, type UnanalysableSettings } from './uncertainties.ts';
 
 export interface MachineToConvert {
   readonly name: string;
@@ -20,7 +20,7 @@ export interface MachineToConvert {
 }
 
 export interface FileToConvert extends ConvertibleFile {
-  readonly uncertainties?: readonly Uncertainty[];
+  readonly uncertainties?: readonly UnanalysableSettings[];
   /** A program generates the file, so its name means nothing to the user. */
   readonly isGenerated?: true;
 }

@@ -3,7 +3,7 @@ import type { ConversionAttempt } from './convert-file.ts';
 import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
 
 /** Settings that a file may change in a way that cannot be analysed. Nothing that depends on them is converted. */
-export interface Uncertainty {
+export interface UnanalysableSettings {
   /** These are old-form field paths or document kinds. An empty string matches everything. */
   readonly places: readonly string[];
   readonly reason: string;
@@ -12,7 +12,7 @@ export interface Uncertainty {
 export const isPathWithin = (place: string, other: string): boolean =>
   other === '' || place === other || place.startsWith(`${other}.`);
 
-export function isAffectedBy({ subsystem, documents }: ConversionAttempt, { places }: Uncertainty): boolean {
+export function isAffectedBy({ subsystem, documents }: ConversionAttempt, { places }: UnanalysableSettings): boolean {
   const needed = [
     ...subsystem.takes,
     ...documents.flatMap(({ kind }) => [kind, ...(conflictingPathsByKind[kind] ?? [])]),
@@ -20,13 +20,13 @@ export function isAffectedBy({ subsystem, documents }: ConversionAttempt, { plac
   return needed.some((one) => places.some((place) => isPathWithin(one, place) || isPathWithin(place, one)));
 }
 
-export const listAffectedSubsystems = ({ places }: Uncertainty): readonly string[] =>
+export const listAffectedSubsystems = ({ places }: UnanalysableSettings): readonly string[] =>
   convertibleSubsystems
     .filter(({ takes }) => takes.some((own) => places.some((place) => isPathWithin(place, own))))
     .map(({ name }) => name);
 
 /** Returns true if a whole section cannot be analysed, so it is unknown which subsystems the file sets in it. */
-export function coversWholeSection({ places }: Uncertainty): boolean {
+export function coversWholeSection({ places }: UnanalysableSettings): boolean {
   const all = convertibleSubsystems.flatMap(({ takes }) => takes);
   return places.some((place) => !all.includes(place) && all.some((own) => isPathWithin(own, place)));
 }

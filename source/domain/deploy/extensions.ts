@@ -8,12 +8,12 @@ interface ExtensionRule {
   isFor(machine: BareMachine): boolean;
 }
 
-const matchProcessor =
+const createProcessorMatcher =
   (maker: RegExp) =>
   ({ processors }: BareMachine): boolean =>
     processors.some(({ product }) => product !== null && maker.test(product));
 
-const matchPciCard =
+const createPciCardMatcher =
   (kind: RegExp, vendor: RegExp) =>
   ({ cards }: BareMachine): boolean =>
     cards.some((card) => kind.test(card.kind) && vendor.test(`${card.vendor} ${card.product}`));
@@ -21,7 +21,7 @@ const matchPciCard =
 const graphicsCardPattern = /display|vga|3d/i;
 const amdVendorPattern = /\bAMD\b|Advanced Micro Devices|\bATI\b|Radeon/i;
 
-const matchManufacturer =
+const createManufacturerMatcher =
   (maker: RegExp) =>
   ({ system }: BareMachine): boolean =>
     system !== null && maker.test(`${system.manufacturer ?? ''} ${system.product ?? ''}`);
@@ -32,43 +32,43 @@ const extensionRules: readonly ExtensionRule[] = [
     extension: 'siderolabs/amd-ucode',
     reason: 'AMD processor',
     architecture: 'amd64',
-    isFor: matchProcessor(/\bAMD\b/i),
+    isFor: createProcessorMatcher(/\bAMD\b/i),
   },
   {
     extension: 'siderolabs/amdgpu',
     reason: 'AMD graphics',
     architecture: 'amd64',
-    isFor: matchPciCard(graphicsCardPattern, amdVendorPattern),
+    isFor: createPciCardMatcher(graphicsCardPattern, amdVendorPattern),
   },
   {
     extension: 'siderolabs/i915',
     reason: 'Intel graphics',
     architecture: 'amd64',
-    isFor: matchPciCard(graphicsCardPattern, /Intel/i),
+    isFor: createPciCardMatcher(graphicsCardPattern, /Intel/i),
   },
   {
     extension: 'siderolabs/intel-ucode',
     reason: 'Intel processor',
     architecture: 'amd64',
-    isFor: matchProcessor(/Intel/i),
+    isFor: createProcessorMatcher(/Intel/i),
   },
   {
     extension: 'siderolabs/qemu-guest-agent',
     reason: 'virtual machine',
     architecture: null,
-    isFor: matchManufacturer(/\bQEMU\b|\bKVM\b|Apple Virtual|\bUTM\b|Proxmox/i),
+    isFor: createManufacturerMatcher(/\bQEMU\b|\bKVM\b|Apple Virtual|\bUTM\b|Proxmox/i),
   },
   {
     extension: 'siderolabs/realtek-firmware',
     reason: 'Realtek network card',
     architecture: 'amd64',
-    isFor: matchPciCard(/network/i, /Realtek/i),
+    isFor: createPciCardMatcher(/network/i, /Realtek/i),
   },
   {
     extension: 'siderolabs/vmtoolsd-guest-agent',
     reason: 'VMware',
     architecture: 'amd64',
-    isFor: matchManufacturer(/VMware/i),
+    isFor: createManufacturerMatcher(/VMware/i),
   },
 ];
 

@@ -19,9 +19,9 @@ const isContractAtLeast = (minor: string, contract: string): boolean =>
   compareMinors(getContractMinor(contract) ?? minor, minor) >= 0;
 
 /** Since 1.12, host name, addresses, name servers and virtual IP have documents that replace the old fields. */
-const hasNetworkDocuments = (contract: string): boolean => isContractAtLeast('1.12', contract);
+const supportsNetworkDocuments = (contract: string): boolean => isContractAtLeast('1.12', contract);
 /** Since 1.14, all the other settings used here also have their own documents. */
-export const hasAllDocumentKinds = (contract: string): boolean => isContractAtLeast('1.14', contract);
+export const supportsAllDocumentKinds = (contract: string): boolean => isContractAtLeast('1.14', contract);
 
 export const buildPatchDocument = (kind: string, fields: PatchDocument): PatchDocument => ({
   apiVersion: 'v1alpha1',
@@ -139,9 +139,9 @@ export function buildMachinePatch(
   const { contract } = choices.cluster;
   const network = getMachineNetwork(choices, choice, machine);
   const install = getInstallSettings(machine, choice, image);
-  if (hasAllDocumentKinds(contract)) return [buildInstallDocument(install), ...buildNetworkDocuments(network)];
+  if (supportsAllDocumentKinds(contract)) return [buildInstallDocument(install), ...buildNetworkDocuments(network)];
   const machineFields = { install: buildInstallFields(install) };
-  return hasNetworkDocuments(contract)
+  return supportsNetworkDocuments(contract)
     ? [{ machine: machineFields }, ...buildNetworkDocuments(network)]
     : [{ machine: { ...machineFields, network: buildNetworkFields(network) } }];
 }
@@ -149,7 +149,7 @@ export function buildMachinePatch(
 /** Builds `patches/controlplane.yaml`, which is empty if the Talos defaults are sufficient. */
 export function buildControlPlanePatch({ cluster }: DeployChoices): readonly PatchDocument[] {
   if (!cluster.schedules) return [];
-  return hasAllDocumentKinds(cluster.contract)
+  return supportsAllDocumentKinds(cluster.contract)
     ? [buildPatchDocument('KubeNodeConfig', { taints: { $patch: 'delete' } })]
     : [{ cluster: { allowSchedulingOnControlPlanes: true } }];
 }

@@ -2,7 +2,7 @@ import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigurationDocument } from '../drift/difference.ts';
 import { isPlainObject, type PlainObject } from '../plain-object.ts';
 import type { PatchDocument, SharedSettings } from './choices.ts';
-import { buildPatchDocument, hasAllDocumentKinds } from './patches.ts';
+import { buildPatchDocument, supportsAllDocumentKinds } from './patches.ts';
 
 /** The settings that differ from the `gen config` defaults, independent of the configuration form. */
 interface ClusterSettings {
@@ -160,6 +160,6 @@ function findVirtualAddress(documents: readonly ConfigurationDocument[]): string
  */
 export function extractSharedSettings(documents: readonly ConfigurationDocument[], contract: string): SharedSettings {
   const settings = readClusterSettings(documents);
-  const written = hasAllDocumentKinds(contract) ? buildNewFormPatches(settings) : buildOldFormPatches(settings);
+  const written = supportsAllDocumentKinds(contract) ? buildNewFormPatches(settings) : buildOldFormPatches(settings);
   return { ...written, virtualAddress: findVirtualAddress(documents) };
 }

@@ -21,7 +21,7 @@ const findMainLink = ({ node, getDetail }: DiagnosedNode): string | undefined =>
   )?.link;
 
 /** Lists the machines whose cluster endpoint differs from the majority. If only two exist and differ, both are listed. */
-function otherEndpoints(diagnosedNodes: readonly DiagnosedNode[]) {
+function listDifferingEndpoints(diagnosedNodes: readonly DiagnosedNode[]) {
   const entries = diagnosedNodes.flatMap((diagnosed) => {
     const own = isUnresponsive(diagnosed.node) ? null : getLastValue(diagnosed.getDetail('clusterEndpoint'));
     return own ? [{ diagnosedNode: diagnosed, own }] : [];
@@ -65,11 +65,11 @@ function findFailedRequestLine({ node, now, getDetail }: DiagnosedNode, endpoint
 
 /** Returns the addresses of nodes whose logs must be read to see whether their endpoint works. */
 export const findEndpointOutliers = (diagnosedNodes: readonly DiagnosedNode[]): ReadonlySet<string> =>
-  new Set(otherEndpoints(diagnosedNodes).map(({ diagnosedNode }) => diagnosedNode.node.address));
+  new Set(listDifferingEndpoints(diagnosedNodes).map(({ diagnosedNode }) => diagnosedNode.node.address));
 
 /** A different endpoint may be intended, e.g. at another site, so it is only reported if it fails. */
 const findWrongEndpoints = (diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorFinding[] =>
-  otherEndpoints(diagnosedNodes).flatMap(({ diagnosedNode, own, usual }) => {
+  listDifferingEndpoints(diagnosedNodes).flatMap(({ diagnosedNode, own, usual }) => {
     const line = findFailedRequestLine(diagnosedNode, own);
     if (line === undefined) return [];
     return buildSettingFinding(diagnosedNode, 'endpoint', {

@@ -9,7 +9,7 @@ import type { NodeFinding } from './finding.ts';
 import { getMessageSignature } from './recurring.ts';
 import { findCurrentStreak, formatTalosMessage, type MessageStreak, type TalosMessage } from './talos-log.ts';
 
-const minFailures = 4;
+const minRepeatedFailures = 4;
 const controllerLogLink = { log: 'controller-runtime' } as const;
 
 /** This detects errors in lines that have no log level. */
@@ -91,7 +91,7 @@ function findFailingControllers(messages: readonly TalosMessage[], diagnosed: Di
   return [...Map.groupBy(messages, ({ controller }) => controller).values()].flatMap((all) => {
     const logErrors = all.filter((one) => isControllerError(one) && !isApiAccessError(one));
     const streak = findCurrentStreak(logErrors, now);
-    if (streak && streak.count >= minFailures && streak.lastsMs >= minDurationMs) {
+    if (streak && streak.count >= minRepeatedFailures && streak.lastsMs >= minDurationMs) {
       const shouldReport = !isToleratedError(streak.last) || (isNodeWaiting(node) && !isRecentlyBooted(diagnosed));
       return shouldReport ? buildControllerFinding(streak.last, streak.since, 'keeps failing', node) : [];
     }
@@ -136,7 +136,9 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
   const byHost = Map.groupBy(failed, ({ error }) => noResponseUrlPattern.exec(error)?.[1] ?? '');
   const lasting = [...byHost].flatMap(([host, all]): readonly (MessageStreak & { host: string })[] => {
     const streak = findCurrentStreak(all, diagnosed.now);
-    return streak && streak.count >= minFailures && streak.lastsMs >= minApiOutageMs ? [{ ...streak, host }] : [];
+    return streak && streak.count >= minRepeatedFailures && streak.lastsMs >= minApiOutageMs
+      ? [{ ...streak, host }]
+      : [];
   });
   // An error about the cluster endpoint is more useful than one about KubePrism, which only forwards requests.
   const best =

@@ -41,10 +41,10 @@ import { groupMatchingFindings, mergeFindings } from './same-problem.ts';
 import { checkServices } from './services.ts';
 import { withoutTransientFindings } from './starting.ts';
 import { checkStaticPods } from './static-pods.ts';
-import { diskHealthChecks, fileSystemsCheck, volumesCheck } from './storage.ts';
+import { checkDiskHealth, checkFileSystems, checkVolumes } from './storage.ts';
 import { checkStorageData } from './storage-data.ts';
-import { failedJobFindings, stuckPodFindings, warningEventFindings } from './stuck-pods.ts';
-import { systemPodChecks } from './system-pods.ts';
+import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './stuck-pods.ts';
+import { checkSystemPods } from './system-pods.ts';
 import { checkTalosLog, withTalosLogEvidence } from './talos-log-check.ts';
 import { checkUnexpectedStops, findRebootsInEvents } from './unexpected-stops.ts';
 import { findUnexplainedProblems } from './unexplained.ts';
@@ -58,8 +58,8 @@ export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorChe
   ...checkEtcdMember(diagnosed),
   checkMemoryUsage(diagnosed),
   checkTalosDiagnostics(diagnosed),
-  fileSystemsCheck(diagnosed),
-  volumesCheck(diagnosed),
+  checkFileSystems(diagnosed),
+  checkVolumes(diagnosed),
   checkLinks(diagnosed),
   ...checkClock(diagnosed),
 ];
@@ -91,7 +91,7 @@ export const runAllNodeChecks = (
   checkKubeSpan(diagnosed, nodes),
   ...checkKernelLog(diagnosed),
   checkTalosLog(diagnosed),
-  ...diskHealthChecks(diagnosed),
+  ...checkDiskHealth(diagnosed),
   checkOutOfMemory(diagnosed),
   // A boot loader problem replaces the version check, whose advice to upgrade again would delete the working
   // installation.
@@ -135,9 +135,9 @@ function runKubernetesChecks({
       ...findLostNodes(objects, diagnosedNodes, now),
     ]),
     withExtraFindings(checkPodStartFailures(warnings, now), [
-      ...stuckPodFindings(events, notReady, now),
-      ...warningEventFindings(events, now),
-      ...failedJobFindings(events),
+      ...findStuckPodProblems(events, notReady, now),
+      ...findRepeatedWarnings(events, now),
+      ...findFailedJobs(events),
       ...diagnosedNodes
         .filter(({ node }) => !isStopping.has(node.address))
         .flatMap((diagnosed) => findRebootsInEvents(diagnosed, nodeEvents, changes)),
@@ -172,7 +172,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
     ...checkSettingsAcrossNodes(diagnosedNodes),
     checkVirtualIp(diagnosedNodes),
     ...runKubernetesChecks(cluster),
-    ...systemPodChecks(warnings, diagnosedNodes),
+    ...checkSystemPods(warnings, diagnosedNodes),
     ...checkStorageData(cluster.storage, diagnosedNodes, changes),
   ];
 }

@@ -11,7 +11,7 @@ import type { NodeRecord } from '../node.ts';
 import type { Container, StaticPod } from '../tabs/containers.ts';
 import type { Diagnostic } from '../tabs/diagnostics.ts';
 import type { NetworkLink } from '../tabs/network.ts';
-import type { TimeCheck, TimeStatus } from '../tabs/overview.ts';
+import type { ClockOffset, TimeStatus } from '../tabs/overview.ts';
 
 /** A peer from `get kubespanpeerstatuses`. */
 export interface KubeSpanPeer {
@@ -76,7 +76,7 @@ export interface NodeDetails {
   readonly links: readonly NetworkLink[];
   readonly addresses: readonly LinkAddress[];
   readonly timeStatus: TimeStatus;
-  readonly timeCheck: TimeCheck;
+  readonly timeCheck: ClockOffset;
   readonly staticPods: readonly StaticPod[];
   readonly kubeSpanPeers: readonly KubeSpanPeer[];
   readonly memoryActions: readonly OomAction[];
@@ -133,7 +133,7 @@ export function getUnresponsiveSince(diagnosed: Pick<DiagnosedNode, 'node' | 'ob
 }
 
 /** Wraps a node from the live view, which has no details. Only the doctor's page reads those. */
-export const withoutNodeDetails = (
+export const toBasicDiagnosedNode = (
   node: NodeRecord,
   now: number,
 ): Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'> => ({

@@ -1,6 +1,6 @@
 import { getEtcdService, isEtcdWaitingToJoin } from '../bootstrap.ts';
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
-import { getFreshEtcdStatus, hasEtcdPartition, wipeEtcdCommand } from '../etcd.ts';
+import { buildEtcdWipeArgs, getFreshEtcdStatus, hasEtcdPartition } from '../etcd.ts';
 import { getLastValue } from '../loaded.ts';
 import { isUnresponsive } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
@@ -16,7 +16,7 @@ function getWipeInstructions({ node, getDetail }: DiagnosedNode) {
   const hasOwnPartition = hasEtcdPartition(getLastValue(getDetail('volumes')) ?? []);
   return {
     what: hasOwnPartition ? 'its ETCD partition' : 'its EPHEMERAL partition (this deletes its local volumes)',
-    run: talosctlLine('-n', node.address, ...wipeEtcdCommand(hasOwnPartition)),
+    run: talosctlLine('-n', node.address, ...buildEtcdWipeArgs(hasOwnPartition)),
   };
 }
 

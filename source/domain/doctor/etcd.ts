@@ -81,7 +81,7 @@ interface NamedMemberProblem extends EtcdMemberProblem {
   readonly reason: HealthReason;
 }
 
-function nameMemberProblem(
+function toNamedMemberProblem(
   member: NamedMemberProblem['member'],
   problem: EtcdMemberProblem,
   kind: string,
@@ -109,7 +109,7 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
       const member = all.find(({ id }) => id === memberId) ?? nameless(memberId);
       const problem = buildAlarmProblem(alarm, 'learner' in member && member.learner ? null : member.address);
       const next = getClusterAlarmRemedy(raised, etcd);
-      return nameMemberProblem(
+      return toNamedMemberProblem(
         member,
         { ...problem, next },
         alarm,
@@ -121,9 +121,9 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
       .map((member) => {
         const { id, reason, problem = 'error' } = member;
         const hasStatus = problem !== 'silent' && problem !== 'not-started';
-        return nameMemberProblem(member, buildUnhealthyProblem(reason, hasStatus, removal(id)), problem);
+        return toNamedMemberProblem(member, buildUnhealthyProblem(reason, hasStatus, removal(id)), problem);
       }),
-    ...all.filter(({ learner }) => learner).map((member) => nameMemberProblem(member, learnerProblem, 'learner')),
+    ...all.filter(({ learner }) => learner).map((member) => toNamedMemberProblem(member, learnerProblem, 'learner')),
   ];
 }
 

@@ -73,7 +73,7 @@ const filterByEvent = (messages: readonly DiskMessage[], ...kinds: DiskEventKind
 const sliceAfterLastEvent = (messages: readonly DiskMessage[], ...ends: DiskEventKind[]): readonly DiskMessage[] =>
   messages.slice(messages.findLastIndex(({ event }) => ends.includes(event)) + 1);
 
-const day = 24 * 60;
+const minutesPerDay = 24 * 60;
 
 /** Pod volumes log errors on attach and detach, so report only lasting errors or a broken, attached file system. */
 function findPodVolumeProblem(
@@ -129,7 +129,11 @@ function assessLastingFailure(
   // Talos mounts STATE now and then, which says nothing about EPHEMERAL on the same disk.
   const sinceLastMount = all.filter(({ device, at }) => at >= (mounts.get(device) ?? 0));
   // A disk that nothing uses may have been pulled on purpose.
-  const open = filterLastMinutes(sinceLastMount, disk.use === 'system' || disk.isMounted ? Infinity : day, diagnosed);
+  const open = filterLastMinutes(
+    sinceLastMount,
+    disk.use === 'system' || disk.isMounted ? Infinity : minutesPerDay,
+    diagnosed,
+  );
   // A port that never had a working disk is disabled at every boot.
   const dead = filterByEvent(sliceAfterLastEvent(open, 'mounted'), 'dead').filter(
     ({ isDuringBoot, device }) => !isDuringBoot || device.startsWith('nvme'),
@@ -146,7 +150,7 @@ function assessLastingFailure(
     const text = `${title} has I/O errors${shutDown}`;
     return { name: 'disk', text, next: diskRemedies.lost, proof: [error, ...stopped] };
   }
-  const [corrupt] = filterLastMinutes(filterByEvent(open, 'corrupt'), stop ? Infinity : day, diagnosed);
+  const [corrupt] = filterLastMinutes(filterByEvent(open, 'corrupt'), stop ? Infinity : minutesPerDay, diagnosed);
   if (corrupt) {
     const text = `the file system on ${title} is corrupt${stop ? ' and has shut down' : ''}`;
     return { name: 'file-system', text, next: diskRemedies.corrupt, proof: [corrupt, ...stopped] };
@@ -163,7 +167,7 @@ function assessTransientErrors(
 ): DiskVerdict | null {
   // The kernel resets ports, and reads from empty card readers, while it probes them.
   const faults = all.filter(({ isDuringBoot, event }) => !isDuringBoot || (disk.use === 'system' && event === 'error'));
-  const errors = filterLastMinutes(filterByEvent(faults, 'error'), day, diagnosed);
+  const errors = filterLastMinutes(filterByEvent(faults, 'error'), minutesPerDay, diagnosed);
   const resets = filterLastMinutes(filterByEvent(faults, 'reset'), 30, diagnosed);
   const verdict = (what: string, proof: readonly DiskMessage[]): DiskVerdict => ({
     name: 'disk',

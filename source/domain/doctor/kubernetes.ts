@@ -109,7 +109,7 @@ export interface KubernetesRollback {
 }
 
 /** A Kubernetes upgrade may have caused findings about the kubelet or a static pod. */
-export const isKubernetesComponent = ({ key }: Pick<DoctorFinding, 'key'>): boolean =>
+export const isComponentFinding = ({ key }: Pick<DoctorFinding, 'key'>): boolean =>
   key === 'service:kubelet' || key.startsWith('static-pod:');
 
 /** Adds the advice to roll back to findings that a new Kubernetes patch release may have caused. */
@@ -118,13 +118,13 @@ export function withRollbackRemedy(
   node: NodeRecord,
   wayBack: KubernetesRollback | null,
 ): DoctorCheck {
-  if (!wayBack || !check.findings.some(isKubernetesComponent)) return check;
+  if (!wayBack || !check.findings.some(isComponentFinding)) return check;
   const { from, to } = wayBack;
   const version = getKubernetesVersion(node);
   // Kubelets are upgraded last, so the static pods may be new while the kubelet still has the old version.
   const isNew = ({ key }: DoctorFinding): boolean => version === to || (version === from && key !== 'service:kubelet');
   const findings = check.findings.map((one) =>
-    isKubernetesComponent(one) && isNew(one)
+    isComponentFinding(one) && isNew(one)
       ? {
           ...one,
           next: `${one.next} Or go back to the previous Kubernetes version.`,

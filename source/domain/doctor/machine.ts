@@ -6,7 +6,7 @@ import { listSymptoms } from '../health.ts';
 import { getLastValue, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../node.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
-import { describeTimeCheck, isClockOff, type TimeCheck } from '../tabs/overview.ts';
+import { type ClockOffset, describeClockOffset, isClockSkewed } from '../tabs/overview.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import {
   type DiagnosedNode,
@@ -15,7 +15,7 @@ import {
   type OomAction,
 } from './diagnosed-node.ts';
 import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type FindingLink, type NodeFinding } from './finding.ts';
-import { stuckBootFinding, stuckShutdownFinding } from './stuck-tasks.ts';
+import { findStuckBoot, findStuckShutdown } from './stuck-tasks.ts';
 
 type MachineCheckInput = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'object'>;
 
@@ -143,7 +143,7 @@ function findStageProblems(diagnosed: MachineCheckInput): readonly NodeFinding[]
     if (symptom.kind === 'condition') return [buildConditionFinding(symptom.name, symptom.reason, diagnosed)];
     if (symptom.kind !== 'stage' && symptom.kind !== 'not ready') return [];
     const [next, opens] = seeEventsAdvice;
-    const stuck = isGoingDown(diagnosed.node) ? stuckShutdownFinding(diagnosed) : stuckBootFinding(diagnosed);
+    const stuck = isGoingDown(diagnosed.node) ? findStuckShutdown(diagnosed) : findStuckBoot(diagnosed);
     const text = symptom.kind === 'stage' ? `stage ${symptom.stage}` : 'not ready; Talos gives no reason';
     return [stuck ?? { name: 'stage', key: 'stage', gravity: 'warning', text, next, opens }];
   });
@@ -237,12 +237,12 @@ export function findClockSkew(node: NodeRecord): readonly DoctorFinding[] {
 
 export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorCheck[] {
   const sync = getDetail('timeStatus');
-  const timeCheck: Loaded<TimeCheck> = getDetail('timeCheck');
+  const timeCheck: Loaded<ClockOffset> = getDetail('timeCheck');
   const isSyncOff = getLastValue(sync)?.syncDisabled === true;
   const skewFindings = findClockSkew(node);
   const compare = getLastValue(timeCheck);
   // A measured offset is more useful than a finding that the clock is not synchronised.
-  const isMeasured = skewFindings.length > 0 || (compare !== null && isClockOff(compare));
+  const isMeasured = skewFindings.length > 0 || (compare !== null && isClockSkewed(compare));
   const synchronised = buildNodeCheck(node, {
     name: 'time',
     command: 'get timestatus',
@@ -259,10 +259,10 @@ export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorC
     command: 'time',
     loaded: timeCheck,
     findings: (check) =>
-      isClockOff(check) && skewFindings.length === 0
-        ? [{ ...clockFindingFields, text: `its clock is ${describeTimeCheck(check)}` }]
+      isClockSkewed(check) && skewFindings.length === 0
+        ? [{ ...clockFindingFields, text: `its clock is ${describeClockOffset(check)}` }]
         : [],
-    fine: describeTimeCheck,
+    fine: describeClockOffset,
   });
   return [time, compared];
 }

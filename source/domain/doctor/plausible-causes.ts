@@ -36,14 +36,15 @@ function dependsOnController(effect: DoctorFinding, { key }: DoctorFinding): boo
   return !isEtcdFinding(effect) || !key.startsWith('controller:k8s.');
 }
 
-const canFollowStop = (effect: DoctorFinding): boolean => getServiceId(effect) === null || !isPermanentFailure(effect);
+const canResultFromShutdown = (effect: DoctorFinding): boolean =>
+  getServiceId(effect) === null || !isPermanentFailure(effect);
 
 function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean {
   const isService = getServiceId(effect) !== null;
   if (cause.name === 'dns') return dependsOnDns(effect);
   if (cause.name === 'controller') return dependsOnController(effect, cause);
   // A node that goes down stops its services. It does not crash them.
-  if (cause.name === 'stuck') return canFollowStop(effect);
+  if (cause.name === 'stuck') return canResultFromShutdown(effect);
   // At warning level these explain nothing: the disk still has space, and the API may be down only for this computer.
   if (cause.name === 'disk-full' || cause.name === 'api-down') return cause.gravity === 'bad';
   // A cluster-wide pull failure concerns pod images, not the images of Talos services.

@@ -157,7 +157,7 @@ const maxNodesPerService = 30;
 const maxServicesToRead = 6;
 
 /** Selects running services that are unhealthy, or that changed recently and long after the boot. */
-export function listHistoriesToRead(
+export function listServicesToInspect(
   nodes: readonly NodeRecord[],
   now: number,
 ): readonly { readonly id: string; readonly addresses: readonly string[] }[] {

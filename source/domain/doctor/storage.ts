@@ -15,7 +15,7 @@ const formatSize = (bytes: number | null): string => (bytes === null ? '–' : f
 const podVolumePrefix = '/var/lib/kubelet/';
 const userVolumePrefix = '/var/mnt/';
 
-function diskFullFindings(fileSystem: FileSystem): readonly NodeFinding[] {
+function findDiskFullProblems(fileSystem: FileSystem): readonly NodeFinding[] {
   const { fullness, places, usedPercent, availableBytes, totalBytes } = fileSystem;
   const [mountPoint = ''] = places;
   const isPodVolume = mountPoint.startsWith(podVolumePrefix);
@@ -38,12 +38,12 @@ function diskFullFindings(fileSystem: FileSystem): readonly NodeFinding[] {
   ];
 }
 
-export const fileSystemsCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
+export const checkFileSystems = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   buildNodeCheck(node, {
     name: 'file systems',
     command: 'mounts',
     loaded: getDetail('mounts'),
-    findings: (mounts) => listFileSystems(mounts).flatMap(diskFullFindings),
+    findings: (mounts) => listFileSystems(mounts).flatMap(findDiskFullProblems),
     fine: (mounts) => `${pluralize(listFileSystems(mounts).length, 'file system')} with free space`,
   });
 
@@ -69,7 +69,7 @@ const volumeRemedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): NodeFinding {
+function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): NodeFinding {
   const hasFailed = phase === 'failed' || error !== null;
   // The boot waits for the partitions in `machine.disks`, which are named after their device.
   const isBlockingBoot = name.startsWith('/dev/') && getLastValue(node.facts.machineStatus)?.stage === 'booting';
@@ -92,7 +92,7 @@ function volumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: No
 const isClosedOnPurpose = (node: NodeRecord, { phase, error }: VolumeStatus): boolean =>
   phase === 'closed' && error === null && isGoingDown(node);
 
-export const volumesCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
+export const checkVolumes = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   buildNodeCheck(node, {
     name: 'volumes',
     command: 'get volumestatus',
@@ -100,12 +100,12 @@ export const volumesCheck = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
     findings: (volumes) =>
       volumes
         .filter((one) => hasVolumeProblem(one) && !isContainerMetaVolume(node, one) && !isClosedOnPurpose(node, one))
-        .map((one) => volumeFinding(one, node)),
+        .map((one) => buildVolumeFinding(one, node)),
     fine: (volumes) => `${pluralize(volumes.length, 'volume')} ready`,
   });
 
 /** Checks the SMART status. A failing disk may still work, so it is not used to explain other findings. */
-export function diskHealthChecks(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+export function checkDiskHealth(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
   const loaded = diagnosed.getDetail('diskHealth');
   // Talos reports no SMART status before version 1.15.
   if (getLoadError(loaded)?.kind === 'unimplemented') return [];

@@ -129,7 +129,7 @@ function getRemedy({ state, id }: StuckPod, count: number): Pick<DoctorFinding, 
   };
 }
 
-function podGroupFindings(group: readonly StuckPod[], key: string): readonly DoctorFinding[] {
+function buildPodGroupFindings(group: readonly StuckPod[], key: string): readonly DoctorFinding[] {
   const name = group[0] && isClusterProblem(group, group[0].state) ? 'pods' : 'application';
   const pods = name === 'pods' ? group : group.filter(({ isApplication }) => isApplication);
   const [first] = pods;
@@ -159,7 +159,7 @@ function podGroupFindings(group: readonly StuckPod[], key: string): readonly Doc
  * Reports failing pods in any namespace. Failures of single applications have their own finding name, so they can be
  * muted separately. Pods on `notReadyNodes` are skipped, because the node explains their state.
  */
-export function stuckPodFindings(
+export function findStuckPodProblems(
   warnings: readonly PodWarning[],
   notReadyNodes: ReadonlySet<string>,
   now: number,
@@ -170,7 +170,7 @@ export function stuckPodFindings(
   // Unready pods come last, because they often just wait for a pod that cannot run.
   const ordered = pods.toSorted((a, b) => Number(a.state === 'not ready') - Number(b.state === 'not ready'));
   return [...Map.groupBy(ordered, ({ state, reason }) => `${state}:${reason}`)].flatMap(([key, group]) =>
-    podGroupFindings(group, key),
+    buildPodGroupFindings(group, key),
   );
 }
 
@@ -180,7 +180,7 @@ const platformObjectPattern =
 const handledElsewherePattern = /Rebooted|PodSecurity|failed calling webhook/;
 
 /** Reports warning events that Kubernetes has been repeating for minutes. */
-export function warningEventFindings(warnings: readonly PodWarning[], now: number): readonly DoctorFinding[] {
+export function findRepeatedWarnings(warnings: readonly PodWarning[], now: number): readonly DoctorFinding[] {
   const lasting = warnings.filter(
     ({ object, reason, message, at, lastAt }) =>
       !object.startsWith('Pod/') &&
@@ -215,7 +215,7 @@ export function warningEventFindings(warnings: readonly PodWarning[], now: numbe
 const minFailedRuns = 3;
 
 /** Kubernetes reports only once that it has given up on a job, and keeps that event for an hour. */
-export function failedJobFindings(warnings: readonly PodWarning[]): readonly DoctorFinding[] {
+export function findFailedJobs(warnings: readonly PodWarning[]): readonly DoctorFinding[] {
   const failed = warnings.filter(({ reason }) => reason === 'BackoffLimitExceeded');
   // A CronJob appends the scheduled time to the name of each run.
   const byJob = Map.groupBy(failed, ({ namespace, object }) => object.replace('Job', namespace).replace(/-\d{8}$/, ''));

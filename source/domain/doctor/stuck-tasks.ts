@@ -99,7 +99,7 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
 const shutdownTimeoutMs = 10 * 60_000;
 
 /** Reports a shutdown that has stopped making progress, usually because a volume cannot be unmounted. */
-export function stuckShutdownFinding(machine: NodeContext): NodeFinding | null {
+export function findStuckShutdown(machine: NodeContext): NodeFinding | null {
   const { node, now, getDetail } = machine;
   const { stage = '', changedAt } = getLastValue(node.facts.machineStatus) ?? {};
   const log = getLastValue(getDetail('kernelLog')) ?? [];
@@ -127,7 +127,7 @@ export function stuckShutdownFinding(machine: NodeContext): NodeFinding | null {
 }
 
 /** Reports a boot that is stuck at one task. The cause usually has a finding of its own. */
-export function stuckBootFinding(machine: NodeContext): NodeFinding | null {
+export function findStuckBoot(machine: NodeContext): NodeFinding | null {
   const { node, now, getDetail } = machine;
   if (getLastValue(node.facts.machineStatus)?.stage !== 'booting') return null;
   const log = getLastValue(getDetail('kernelLog')) ?? [];

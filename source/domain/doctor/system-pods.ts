@@ -77,7 +77,7 @@ function toFailingPods(
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 
-function systemPodFindings(diagnosed: DiagnosedNode, reported: readonly FailingPod[]): readonly DoctorFinding[] {
+function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly FailingPod[]): readonly DoctorFinding[] {
   const { node, getDetail } = diagnosed;
   const containers = getLastValue(getDetail('pods')) ?? [];
   // A node lists containers even while Kubernetes is down. After a drain, they may be stopped on purpose.
@@ -103,7 +103,7 @@ function systemPodFindings(diagnosed: DiagnosedNode, reported: readonly FailingP
 }
 
 /** Checks CoreDNS, the CNI, kube-proxy and the other system pods on the nodes that respond. */
-export function systemPodChecks(
+export function checkSystemPods(
   warnings: Loaded<readonly PodWarning[]>,
   diagnosedNodes: readonly DiagnosedNode[],
 ): readonly DoctorCheck[] {
@@ -112,7 +112,7 @@ export function systemPodChecks(
   return diagnosedNodes.flatMap((diagnosed) => {
     const { node, now } = diagnosed;
     const reported = (byNode.get(getKubernetesName(node) ?? '') ?? []).flatMap((one) => toFailingPods(one, all, now));
-    const findings = node.contact.state === 'answering' ? systemPodFindings(diagnosed, reported) : [];
+    const findings = node.contact.state === 'answering' ? findSystemPodProblems(diagnosed, reported) : [];
     return buildCheckIfFound('system pods', 'containers -k', findings);
   });
 }

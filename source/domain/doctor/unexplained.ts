@@ -27,7 +27,7 @@ const listAddresses = (nodes: readonly NodeRecord[]): readonly string[] => nodes
 export const isAwaitingResponse = (node: NodeRecord): boolean =>
   !isUnresponsive(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
 
-function unexplainedNodeFindings(node: NodeRecord): readonly DoctorFinding[] {
+function findUnexplainedOnNode(node: NodeRecord): readonly DoctorFinding[] {
   const { health, reasons } = assessNodeInDetail(node);
   if (health === 'healthy' || (health === 'unknown' && isAwaitingResponse(node))) return [];
   const isUnknown = health === 'unknown';
@@ -46,7 +46,7 @@ function unexplainedNodeFindings(node: NodeRecord): readonly DoctorFinding[] {
 }
 
 /** Even if no member reports a status, the service lists may show that too few members are left. */
-function noEtcdStatusFindings(
+function explainMissingEtcdStatus(
   { nodes, etcd }: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
 ): readonly DoctorFinding[] {
@@ -88,13 +88,13 @@ function noEtcdStatusFindings(
   ];
 }
 
-function unexplainedEtcdFindings(
+function findUnexplainedInEtcd(
   view: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
   findings: readonly DoctorFinding[],
 ) {
   const isReported = findings.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
-  if (view.etcd.members === null) return isReported ? [] : noEtcdStatusFindings(view, controlPlanes);
+  if (view.etcd.members === null) return isReported ? [] : explainMissingEtcdStatus(view, controlPlanes);
   const unhealthy = new Set(findings.map(({ node }) => node));
   const unreported = listEtcdMemberProblems(view.etcd).filter(
     ({ name, member: { address } }) => name !== 'etcd-alarm' && (address === null || !unhealthy.has(address)),
@@ -112,7 +112,7 @@ function unexplainedEtcdFindings(
   return [finding];
 }
 
-function apiDownFindings(
+function findApiOutage(
   { nodes, etcd, machines, warnings }: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
 ): readonly DoctorFinding[] {
@@ -150,10 +150,10 @@ export function findUnexplainedProblems(
 ): readonly DoctorFinding[] {
   const controlPlanes = view.nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const unhealthy = new Set(findings.map(({ node }) => node));
-  const ofNodes = view.nodes.filter(({ address }) => !unhealthy.has(address)).flatMap(unexplainedNodeFindings);
+  const ofNodes = view.nodes.filter(({ address }) => !unhealthy.has(address)).flatMap(findUnexplainedOnNode);
   return [
     ...ofNodes,
-    ...unexplainedEtcdFindings(view, controlPlanes, [...findings, ...ofNodes]),
-    ...apiDownFindings(view, controlPlanes),
+    ...findUnexplainedInEtcd(view, controlPlanes, [...findings, ...ofNodes]),
+    ...findApiOutage(view, controlPlanes),
   ];
 }

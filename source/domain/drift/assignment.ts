@@ -44,7 +44,7 @@ const sourceLabels: Readonly<Record<Exclude<AssignmentSource['kind'], 'recipe'>,
   nothing: 'a guess',
 };
 
-export function assignmentLines(patches: readonly PatchAssignment[]): readonly string[] {
+export function formatAssignments(patches: readonly PatchAssignment[]): readonly string[] {
   return patches.map(({ file, nodes, by }) => {
     const nodesText = typeof nodes === 'string' ? nodeGroupLabels[nodes] : nodes.join(', ') || 'no node';
     const source = by.kind === 'recipe' ? `${by.file}:${by.line}` : sourceLabels[by.kind];
@@ -53,7 +53,7 @@ export function assignmentLines(patches: readonly PatchAssignment[]): readonly s
 }
 
 /** Returns the lines to add to config.json to confirm the assignments. */
-export const configSnippetLines = (folder: string, patches: readonly PatchAssignment[]): readonly string[] => [
+export const formatConfigSnippet = (folder: string, patches: readonly PatchAssignment[]): readonly string[] => [
   `"configPatches": { ${JSON.stringify(folder)}: {`,
   ...patches.map(
     ({ file, nodes }, at) => `  ${JSON.stringify(file)}: ${JSON.stringify(nodes)}${at < patches.length - 1 ? ',' : ''}`,

@@ -43,7 +43,7 @@ function isSameCluster(
 }
 
 /** Before Talos 1.10, a node has only the active configuration. */
-export interface NodeConfigurations {
+export interface ActiveAndDiskConfigs {
   readonly active: NodeConfiguration | null;
   readonly disk: NodeConfiguration | null;
 }
@@ -52,7 +52,7 @@ export interface NodeConfigurations {
 export const getPersistedDocuments = ({
   active,
   disk,
-}: NodeConfigurations): readonly ConfigurationDocument[] | undefined =>
+}: ActiveAndDiskConfigs): readonly ConfigurationDocument[] | undefined =>
   disk?.documents ?? active?.documents ?? undefined;
 
 /** The versions that run on a node. Unknown ones are null. */
@@ -80,12 +80,12 @@ export interface NodeDrift {
 export const inferPendingKind = ({
   active,
   disk,
-}: Record<keyof NodeConfigurations, Pick<NodeConfiguration, 'updatedAt'> | null>): PendingConfigKind =>
+}: Record<keyof ActiveAndDiskConfigs, Pick<NodeConfiguration, 'updatedAt'> | null>): PendingConfigKind =>
   (active?.updatedAt ?? 0) > (disk?.updatedAt ?? 0) ? 'trial' : 'staged';
 
 /** The active configuration and the one on disk differ while a change is staged or on trial. */
 export function detectPendingConfig(
-  configurations: NodeConfigurations,
+  configurations: ActiveAndDiskConfigs,
   publicKeyOf: PublicKeyGetter,
 ): PendingConfigKind | null {
   const { active, disk } = configurations;
@@ -137,7 +137,7 @@ function diffRunningVersions(desired: RunningVersions, running: RunningVersions)
  */
 export function computeNodeDrift(
   folder: readonly ConfigurationDocument[],
-  configurations: NodeConfigurations,
+  configurations: ActiveAndDiskConfigs,
   running: RunningVersions,
   publicKeyOf: PublicKeyGetter,
   desired: RunningVersions = getDesiredVersions(folder),

@@ -60,7 +60,7 @@ export function editSchematic(
 }
 
 /** Hides any embedded machine configuration and other secrets, so that the lines can be displayed. */
-export const redactedSchematicLines = (schematic: string): readonly string[] =>
+export const formatRedactedSchematic = (schematic: string): readonly string[] =>
   schematic
     .replace(/^( {4}embeddedMachineConfiguration:).*\n(?:(?: {5}.*)?\n)*/m, '$1 (hidden)\n')
     .trimEnd()

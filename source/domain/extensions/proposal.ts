@@ -3,7 +3,7 @@ import { listOtherCustomizations } from '../deploy/extensions.ts';
 import { publicFactoryHost } from '../image-reference.ts';
 import type { UpgradeChoices } from '../preflight/plan.ts';
 import { describeSchematicEdits, type SchematicChange } from '../schematic-change.ts';
-import { redactedSchematicLines } from './edit-schematic.ts';
+import { formatRedactedSchematic } from './edit-schematic.ts';
 
 /** An entry in the Image Factory's list of extensions. */
 export interface OfficialExtension {
@@ -46,30 +46,30 @@ export function toUpgradeChoices(
   return { ...choices, target: { version: version ?? proposal.version, image: null, schematics } };
 }
 
-function schematicChangeLines(
+function formatSchematicChange(
   { nodes, from, to, edits, text }: ProposedSchematic,
   isDetailed: boolean,
 ): readonly string[] {
   if (edits.length === 0) return [`${formatNameList(nodes)}: nothing to change`];
   const others = listOtherCustomizations(text);
   const head = `${formatNameList(nodes)}: ${describeSchematicEdits(edits)}`;
-  if (isDetailed) return [head, `  schematic ${to}`, ...redactedSchematicLines(text).map((line) => `    ${line}`)];
+  if (isDetailed) return [head, `  schematic ${to}`, ...formatRedactedSchematic(text).map((line) => `    ${line}`)];
   const rest = others.length > 0 ? `, with ${others.join(', ')}` : '';
   return [head, `  schematic ${from?.slice(0, 8) ?? 'none'} → ${to.slice(0, 8)}${rest}`];
 }
 
 /** Describes the changes per node. `isDetailed` adds the text and the full ID of each new schematic. */
-export const proposalLines = (proposal: SchematicProposal, isDetailed: boolean): readonly string[] => [
-  ...proposal.schematics.flatMap((one) => schematicChangeLines(one, isDetailed)),
+export const formatSchematicProposal = (proposal: SchematicProposal, isDetailed: boolean): readonly string[] => [
+  ...proposal.schematics.flatMap((one) => formatSchematicChange(one, isDetailed)),
   ...proposal.problems,
 ];
 
-export const upgradeNoticeLines = ({ older, version }: SchematicProposal): readonly string[] =>
+export const formatExtraUpgradeNotice = ({ older, version }: SchematicProposal): readonly string[] =>
   older.length === 0
     ? []
     : [`The run also upgrades ${formatNameList(older)} to Talos ${version}, like the other nodes.`];
 
-export const uploadNoticeText = ({ factory }: SchematicProposal): string =>
+export const formatUploadNotice = ({ factory }: SchematicProposal): string =>
   factory === publicFactoryHost
     ? `The new schematics go to ${factory}. Anybody who knows an id can read its schematic there, with kernel arguments and any embedded configuration.`
     : `The new schematics go to ${factory}.`;

@@ -32,7 +32,7 @@ function getMemberTarget(address: string | null, nodes: readonly NodeRecord[]): 
 }
 
 /** Converts the doctor's findings about etcd members into health findings. */
-function memberProblemFindings(
+function listMemberFindings(
   etcd: EtcdSummary,
   nodes: readonly NodeRecord[],
   names: readonly DoctorFinding['name'][],
@@ -49,7 +49,7 @@ function memberProblemFindings(
     );
 }
 
-function quorumFindings(etcd: EtcdSummary): readonly HealthFinding[] {
+function listQuorumFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   const { error, findings } = checkEtcdQuorum(etcd);
   if (error) return [createHealthFinding('warning', error.message, etcdPageTarget, error.hint)];
   const lost = findings.map((one) => createHealthFinding('failed', one.text, etcdPageTarget, formatRemedyClause(one)));
@@ -63,14 +63,14 @@ function describeQuorum({ quorum, healthyVoters }: EtcdSummary): string {
 }
 
 /** Explains why the members' state is unknown. A read error fails the check, whereas unread members only warn. */
-function unknownEtcdFindings(etcd: EtcdSummary): readonly HealthFinding[] {
+function listUnknownEtcdFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   const failure = explainUnknownEtcdState(etcd);
   if (failure === null) return [];
   const state = failure.kind === 'permission' ? 'not allowed' : etcd.error ? 'failed' : 'warning';
   return [createHealthFinding(state, failure.message, etcdPageTarget, failure.hint)];
 }
 
-export function etcdHealthChecks(etcd: EtcdSummary, nodes: readonly NodeRecord[]): readonly HealthCheck[] {
+export function checkEtcdHealth(etcd: EtcdSummary, nodes: readonly NodeRecord[]): readonly HealthCheck[] {
   const { members, leaderId } = etcd;
   const isReading = members === null && checkEtcdQuorum(etcd).state === 'reading';
   const check = (id: EtcdCheckId, passed: string, findings: readonly HealthFinding[]): HealthCheck =>
@@ -78,15 +78,15 @@ export function etcdHealthChecks(etcd: EtcdSummary, nodes: readonly NodeRecord[]
       id,
       title: checkTitles[id],
       passed,
-      findings: isReading ? [] : members === null ? unknownEtcdFindings(etcd) : findings,
+      findings: isReading ? [] : members === null ? listUnknownEtcdFindings(etcd) : findings,
       reading: isReading ? 'reading etcd' : null,
     });
-  const memberFindings = memberProblemFindings(etcd, nodes, ['etcd-member', 'etcd-join']);
+  const memberFindings = listMemberFindings(etcd, nodes, ['etcd-member', 'etcd-join']);
   const leaderless = leaderId === null ? [createHealthFinding('failed', 'etcd has no leader', etcdPageTarget)] : [];
   return [
     check('etcd-members', pluralize(members?.length ?? 0, 'member'), memberFindings),
-    check('etcd-quorum', describeQuorum(etcd), quorumFindings(etcd)),
+    check('etcd-quorum', describeQuorum(etcd), listQuorumFindings(etcd)),
     check('etcd-leader', members?.find(({ id }) => id === leaderId)?.name ?? leaderId ?? '', leaderless),
-    check('etcd-alarms', 'none', memberProblemFindings(etcd, nodes, ['etcd-alarm'])),
+    check('etcd-alarms', 'none', listMemberFindings(etcd, nodes, ['etcd-alarm'])),
   ];
 }

@@ -1,6 +1,6 @@
 import { pluralize } from '../count-text.ts';
 import { checkApiServer } from '../doctor/api-server.ts';
-import { withoutNodeDetails } from '../doctor/diagnosed-node.ts';
+import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
 import { checkKubernetesNode } from '../doctor/kubernetes.ts';
 import { checkMachineStage, checkTalosApiContact, findClockSkew } from '../doctor/machine.ts';
@@ -67,7 +67,7 @@ function checkNodes(
 }
 
 /** `failure` is set if something prevents every read. */
-export function nodesRespondCheck(nodes: readonly NodeRecord[], failure: Failure | null): HealthCheck {
+export function checkNodesRespond(nodes: readonly NodeRecord[], failure: Failure | null): HealthCheck {
   const titles = { id: 'answers', title: 'nodes respond', passed: `${nodes.length} of ${nodes.length}` };
   if (failure) {
     const findings = [createHealthFinding('failed', failure.message, null, failure.hint)];
@@ -79,7 +79,7 @@ export function nodesRespondCheck(nodes: readonly NodeRecord[], failure: Failure
 }
 
 /** Reports a node that is unready only because of its services. The doctor lists that under the services alone. */
-function notReadyFindings(node: NodeRecord): readonly DoctorFinding[] {
+function listNotReadyFindings(node: NodeRecord): readonly DoctorFinding[] {
   const status = getLastValue(node.facts.machineStatus);
   if (status === null || status.ready || isUnresponsive(node)) return [];
   const unmet = status.unmetConditions.map(({ name, reason }) => `${name}: ${reason}`).join('; ');
@@ -97,28 +97,28 @@ function notReadyFindings(node: NodeRecord): readonly DoctorFinding[] {
 }
 
 /** Checks that every machine has booted, reports ready and has a correct clock. */
-export const machinesReadyCheck = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
+export const checkMachinesReady = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
   checkNodes(nodes, {
     id: 'stage',
     title: 'machines are ready',
     passed: `${nodes.length} of ${nodes.length}`,
     look(node) {
-      const stage = checkMachineStage(withoutNodeDetails(node, now));
+      const stage = checkMachineStage(toBasicDiagnosedNode(node, now));
       const findings = [...stage.findings, ...findClockSkew(node)];
-      const own = findings.length === 0 ? notReadyFindings(node) : findings;
+      const own = findings.length === 0 ? listNotReadyFindings(node) : findings;
       // This is only a fallback, because Talos usually reports an unready Kubernetes node itself.
-      const unready = checkKubernetesNode(withoutNodeDetails(node, now)).findings.filter(isProblemFinding);
+      const unready = checkKubernetesNode(toBasicDiagnosedNode(node, now)).findings.filter(isProblemFinding);
       return [{ ...stage, findings: own.length === 0 ? unready : own }];
     },
   });
 
-export const servicesUpCheck = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
+export const checkServicesUp = (nodes: readonly NodeRecord[], now: number): HealthCheck =>
   checkNodes(nodes, {
     id: 'services',
     title: 'services are up',
     passed: `on ${pluralize(nodes.length, 'node')}`,
     look(node) {
-      const check = checkServices(withoutNodeDetails(node, now));
+      const check = checkServices(toBasicDiagnosedNode(node, now));
       const problems = check.findings.filter(isProblemFinding);
       const down = (getLastValue(node.facts.services) ?? []).filter(isServiceDown);
       // The text has the full reason, because a health finding has no separate details.
@@ -131,7 +131,7 @@ export const servicesUpCheck = (nodes: readonly NodeRecord[], now: number): Heal
   });
 
 /** Returns a check only if an API server has a problem, since finding no problem does not prove that they work. */
-export function apiServersCheck(nodes: readonly NodeRecord[]): readonly HealthCheck[] {
+export function checkApiServersServing(nodes: readonly NodeRecord[]): readonly HealthCheck[] {
   const look: NodeChecker = (node) => checkApiServer({ node });
   const failing = nodes.filter((node) => !isUnresponsive(node) && look(node).length > 0);
   const titles = { id: 'api-servers', title: 'API servers are serving', passed: '' };

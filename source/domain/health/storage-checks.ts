@@ -26,7 +26,7 @@ export function describeUnknownStorage(storage: LoadedStorage): readonly string[
  * Only unavailable data fails the check, because missing replicas are normal after every reboot. If the user has muted
  * that finding (`isMuted`), it is only a warning.
  */
-export function storageHealthChecks(storage: LoadedStorage, isMuted: boolean): readonly HealthCheck[] {
+export function checkStorageHealth(storage: LoadedStorage, isMuted: boolean): readonly HealthCheck[] {
   const titles = (getLastValue(storage) ?? []).map(({ title }) => title);
   const degraded = listDamages(storage).filter((one) => one.gravity === 'degraded' && one.problem === undefined);
   const findings = [

@@ -6,8 +6,8 @@ import type { Failure } from '../failure.ts';
 import { getLastValue, getLoadError, isNotAllowed } from '../loaded.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../node.ts';
 import { compareVersions } from '../versions.ts';
-import { etcdHealthChecks } from './etcd-checks.ts';
-import { apiServersCheck, machinesReadyCheck, nodesRespondCheck, servicesUpCheck } from './node-checks.ts';
+import { checkEtcdHealth } from './etcd-checks.ts';
+import { checkApiServersServing, checkMachinesReady, checkNodesRespond, checkServicesUp } from './node-checks.ts';
 import { createHealthCheck, createHealthFinding, type HealthCheck, type HealthFinding } from './types.ts';
 
 /** This data comes from Talos only, without Kubernetes. */
@@ -20,7 +20,7 @@ export interface TalosHealthInput {
   readonly certificateNotAfter: number | null;
 }
 
-function certificateCheck(view: TalosHealthInput): HealthCheck {
+function checkTalosconfigCert(view: TalosHealthInput): HealthCheck {
   const { certificateNotAfter: notAfter } = view;
   const unknown = createHealthFinding('warning', 'expiry date unknown', null, `run: ${talosctlLine('config', 'info')}`);
   const findings = checkClientCertificate(view, findIssuerAddress(view.nodes)).findings.map((one) =>
@@ -49,7 +49,7 @@ function formatVersionGroups(byVersion: ReadonlyMap<string, readonly string[]>):
 }
 
 /** Mixed versions are only a warning, because they are normal during an upgrade. */
-function versionsCheck({ nodes }: TalosHealthInput): HealthCheck {
+function checkVersionsMatch({ nodes }: TalosHealthInput): HealthCheck {
   const responding = nodes.filter(({ contact }) => contact.state === 'answering');
   const known = responding.flatMap((node) => {
     const version = getLastValue(node.facts.version)?.talosVersion;
@@ -81,15 +81,15 @@ function versionsCheck({ nodes }: TalosHealthInput): HealthCheck {
 }
 
 /** Checks the cluster's health from Talos alone, without waiting for Kubernetes. */
-export function talosHealthChecks(view: TalosHealthInput): readonly HealthCheck[] {
+export function checkTalosHealth(view: TalosHealthInput): readonly HealthCheck[] {
   const { nodes, etcd, trouble } = view;
   return [
-    certificateCheck(view),
-    nodesRespondCheck(nodes, trouble),
-    machinesReadyCheck(nodes, view.now),
-    servicesUpCheck(nodes, view.now),
-    ...etcdHealthChecks(etcd, nodes),
-    ...apiServersCheck(nodes),
-    versionsCheck(view),
+    checkTalosconfigCert(view),
+    checkNodesRespond(nodes, trouble),
+    checkMachinesReady(nodes, view.now),
+    checkServicesUp(nodes, view.now),
+    ...checkEtcdHealth(etcd, nodes),
+    ...checkApiServersServing(nodes),
+    checkVersionsMatch(view),
   ];
 }

@@ -22,7 +22,7 @@ function getStepRemedy(step: string): string | null {
   return `check its pods: ${kubectlLine('-n', 'kube-system', 'get', 'pods', '-o', 'wide', '-l', `k8s-app=${label}`)}`;
 }
 
-function stepFindings(
+function listStepFindings(
   step: HealthStep,
   state: HealthFinding['state'],
   nodes: readonly NodeRecord[],
@@ -40,7 +40,7 @@ function stepFindings(
 }
 
 /** talosctl would wait for as long as a node is cordoned. A cordon is no fault, so this step only gets a warning. */
-function cordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): HealthCheck {
+function buildCordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): HealthCheck {
   const findings = cordoned.map((node) =>
     createHealthFinding(
       'warning',
@@ -65,12 +65,12 @@ function toStepCheck(step: HealthStep, isOver: boolean, nodes: readonly NodeReco
   if (step.state === 'passed') return { id: name, title: name, state: 'passed', summary: '', findings: [] };
   const state = step.state === 'failed' || isOver ? 'failed' : 'reading';
   // While talosctl is waiting, users can already inspect what it waits for.
-  const findings = stepFindings(step, state === 'failed' ? 'failed' : 'warning', nodes);
+  const findings = listStepFindings(step, state === 'failed' ? 'failed' : 'warning', nodes);
   return { id: name, title: name, state, summary: summarizeFindings(state, findings), findings };
 }
 
 /** Reports why `talosctl health` ended if no step failed. */
-function earlyExitCheck(problem: string): HealthCheck {
+function buildEarlyExitCheck(problem: string): HealthCheck {
   const findings = [createHealthFinding('failed', problem)];
   return {
     id: 'ended',
@@ -94,11 +94,11 @@ export function evaluateHealthSteps(
   const isLeftOut = ({ name, state }: HealthStep): boolean =>
     name === schedulableStepName && state !== 'passed' && cordoned.length > 0;
   const checks = steps.map((step) =>
-    isLeftOut(step) ? cordonedCheck(step, cordoned) : toStepCheck(step, isOver, nodes),
+    isLeftOut(step) ? buildCordonedCheck(step, cordoned) : toStepCheck(step, isOver, nodes),
   );
   // If only a cordon held talosctl up, its timeout needs no report of its own.
   const isExplained = steps.some(isLeftOut) && getWorstState(checks.map(({ state }) => state)) !== 'failed';
   const isSilent = isOver && steps.length === 0 && problem === null;
   const ending = problem ?? (isSilent ? 'it printed nothing' : null);
-  return ending === null || isExplained ? checks : [...checks, earlyExitCheck(ending)];
+  return ending === null || isExplained ? checks : [...checks, buildEarlyExitCheck(ending)];
 }

@@ -18,27 +18,27 @@ export interface LogSource {
   readonly moment?: LogMoment;
 }
 
-export function serviceLogSource(address: string, name: string): LogSource {
+export function createServiceLogSource(address: string, name: string): LogSource {
   return { kind: 'service', address, name };
 }
 
 /** These messages come from `talosctl dmesg`. */
-export function kernelLogSource(address: string): LogSource {
+export function createKernelLogSource(address: string): LogSource {
   return { kind: 'kernel', address, name: 'kernel' };
 }
 
 /** Reads an earlier boot's kernel messages from /var/log/kernel.log, by default those of the previous boot. */
-export function earlierBootLogSource(address: string, moment?: LogMoment): LogSource {
+export function createEarlierBootLogSource(address: string, moment?: LogMoment): LogSource {
   const kind = 'earlier-boot';
   return moment ? { kind, address, name: kind, moment } : { kind, address, name: 'previous-boot' };
 }
 
 /** These events come from `talosctl events`. */
-export function eventLogSource(address: string): LogSource {
+export function createEventLogSource(address: string): LogSource {
   return { kind: 'events', address, name: 'events' };
 }
 
-export function containerLogSource(address: string, name: string): LogSource {
+export function createContainerLogSource(address: string, name: string): LogSource {
   return { kind: 'container', address, name };
 }
 

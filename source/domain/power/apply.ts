@@ -101,7 +101,7 @@ export const kubernetesUpgradeFollowUps: readonly FollowUpStep[] = [
 ];
 
 /** Reports the nodes whose new configuration is blocked or skipped, and the fields that stay on them unchanged. */
-export function configurationFindings(
+export function checkConfigChanges(
   input: PlanInput,
   addresses: readonly string[],
   going: readonly NodeGoingDown[],
@@ -127,11 +127,11 @@ export function configurationFindings(
     ...own,
     ...(input.survey.upgradeFindings ?? []),
     ...groupFindingsByReason(input, left),
-    ...groupFindingsByReason(input, retained, removeFieldsRemedy()),
+    ...groupFindingsByReason(input, retained, formatRemoveFieldsRemedy()),
   ];
 }
 
-const removeFieldsRemedy = (): string =>
+const formatRemoveFieldsRemedy = (): string =>
   `to remove it, set "only on the node" to remove, or run: ${talosTuiLine('apply', '--remove')}`;
 
 /** Nodes with the same reason share one finding, because there may be hundreds. */

@@ -10,14 +10,14 @@ import { type RuleResult, repairPolicy } from '../preflight/policy.ts';
 import { checkKnownProblems } from '../preflight/problems.ts';
 import { isStorageCheckShown } from '../preflight/storage.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
-import { configurationFindings, findPendingChangeNode, isRebootFree, stagedRebootTask } from './apply.ts';
+import { checkConfigChanges, findPendingChangeNode, isRebootFree, stagedRebootTask } from './apply.ts';
 import {
-  describeQuorumWarning,
-  kubeletDrainFindings,
+  buildQuorumWarnings,
+  checkKubeletDrain,
+  checkPodImpact,
+  checkUnreadyNodes,
+  checkWipeOptions,
   listStoppingApiServers,
-  podImpactFindings,
-  unreadyNodeFindings,
-  wipeOptionFindings,
 } from './cluster-checks.ts';
 import { isEtcdMemberLost, isLastControlPlane, type NodeGoingDown, type NodeTakenDown } from './going-down.ts';
 import {
@@ -127,9 +127,7 @@ function runSharedRules(
     nodes: checkNodes(input, nodes, repairPolicy),
     endpoint: checkEndpoints(input, nodes, repairPolicy),
     etcd: checkEtcdMembers(input.etcd, nodes, repairPolicy),
-    quorum: checkQuorum(input.etcd, nodes, repairPolicy, (node, text) =>
-      describeQuorumWarning(input, task, node, text),
-    ),
+    quorum: checkQuorum(input.etcd, nodes, repairPolicy, (node, text) => buildQuorumWarnings(input, task, node, text)),
   };
 }
 
@@ -179,18 +177,18 @@ export function listPowerChecks(
     quorum: shared.quorum.findings,
     'api-servers': shared['api-servers'].findings,
     kubernetes: [
-      ...down.flatMap((one) => podImpactFindings(input, downTask, one)),
-      ...all((one) => kubeletDrainFindings(input, task, one)),
+      ...down.flatMap((one) => checkPodImpact(input, downTask, one)),
+      ...all((one) => checkKubeletDrain(input, task, one)),
       ...checkDrainDuration(input, task, going),
       ...checkAddOnConflicts(input, task, going),
-      ...unreadyNodeFindings(input, going),
+      ...checkUnreadyNodes(input, going),
     ],
     storage: checkStorageOutages(input, task, going),
     configuration:
       task.kind === 'apply'
-        ? configurationFindings(input, addresses, going)
+        ? checkConfigChanges(input, addresses, going)
         : all((one) => checkRollbackConfig(input, one)),
-    wipe: [...checkWipedReplicas(input, task, going), ...wipeOptionFindings(task, going)],
+    wipe: [...checkWipedReplicas(input, task, going), ...checkWipeOptions(task, going)],
   };
   const own = describePendingReads(input, task, going);
   const results: Partial<Record<PowerCheckId, RuleResult>> = shared;

@@ -16,7 +16,7 @@ import { isDrainedForKubelet } from './outages.ts';
 import { isEphemeralWiped, isSystemDiskWiped, type PowerTask } from './types.ts';
 
 /** Turns a warning from the quorum rule into a finding that is worded for this task. */
-export function describeQuorumWarning(
+export function buildQuorumWarnings(
   input: PlanInput,
   task: PowerTask,
   { record: { address }, endsCluster }: NodeGoingDown,
@@ -46,7 +46,7 @@ export function listStoppingApiServers(
 }
 
 /** Reports what would block the eviction of the node's pods during a drain. */
-function drainFindings(
+function checkDrainObstacles(
   report: KubernetesReport,
   task: PowerTask,
   { record: { address }, name }: NodeGoingDown,
@@ -63,10 +63,15 @@ function drainFindings(
 }
 
 /** Reports what would block the drain before a kubelet upgrade, during which the node stays up. */
-export function kubeletDrainFindings(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
+export function checkKubeletDrain(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
   const report = getLastValue(input.survey.cluster.kubernetes);
   if (!report || !isDrainedForKubelet(input, task, going)) return [];
-  return drainFindings(report, task, going, getKubernetesNodeName(input, { ...going, address: going.record.address }));
+  return checkDrainObstacles(
+    report,
+    task,
+    going,
+    getKubernetesNodeName(input, { ...going, address: going.record.address }),
+  );
 }
 
 /** Only os:admin may fetch the kubeconfig, so for other roles this failure is shown instead of the actual error. */
@@ -76,7 +81,7 @@ function getKubeconfigDenial(input: PlanInput): Failure | null {
 }
 
 /** Reports what happens to the node's pods, and what could not be checked. */
-export function podImpactFindings(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
+export function checkPodImpact(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
   const { record, name } = going;
   const about = { address: record.address };
   const drain = decideDrain(input, task, going);
@@ -100,8 +105,10 @@ export function podImpactFindings(input: PlanInput, task: PowerTask, going: Node
           ),
         ]
       : []),
-    ...(drain.isDrained && report ? drainFindings(report, task, going, own) : []),
-    ...(error && drain.blocker === null ? [apiUnreachableFinding(task, going, denied ?? error, drain.isDrained)] : []),
+    ...(drain.isDrained && report ? checkDrainObstacles(report, task, going, own) : []),
+    ...(error && drain.blocker === null
+      ? [buildApiUnreachableFinding(task, going, denied ?? error, drain.isDrained)]
+      : []),
   ];
 }
 
@@ -109,7 +116,7 @@ export function podImpactFindings(input: PlanInput, task: PowerTask, going: Node
  * The node may still reach the Kubernetes API even if we cannot. If it cannot either, Talos aborts a shutdown but
  * continues a reset (v1alpha1_sequencer.go).
  */
-function apiUnreachableFinding(
+function buildApiUnreachableFinding(
   task: PowerTask,
   { record: { address }, name }: NodeGoingDown,
   { kind, message, hint }: Failure,
@@ -130,7 +137,7 @@ function apiUnreachableFinding(
 }
 
 /** Warns about other nodes that are not Ready, because they cannot take the evicted pods. */
-export function unreadyNodeFindings(input: PlanInput, going: readonly NodeGoingDown[]): readonly Finding[] {
+export function checkUnreadyNodes(input: PlanInput, going: readonly NodeGoingDown[]): readonly Finding[] {
   const others = input.nodes
     .filter((node) => !going.some(({ record }) => record === node))
     .map((node) => ({ address: node.address, name: nodeName(node) }));
@@ -141,7 +148,7 @@ export function unreadyNodeFindings(input: PlanInput, going: readonly NodeGoingD
 }
 
 /** Reports contradictions and risks in the choice of what to wipe. */
-export function wipeOptionFindings(task: PowerTask, going: readonly NodeGoingDown[]): readonly Finding[] {
+export function checkWipeOptions(task: PowerTask, going: readonly NodeGoingDown[]): readonly Finding[] {
   if (task.kind !== 'reset') return [];
   const leavesMember = going.some(({ loss, endsCluster }) => loss.role !== 'worker' && !endsCluster);
   const member = leavesMember ? ', and its etcd member stays in the list' : '';

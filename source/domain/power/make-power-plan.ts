@@ -25,7 +25,7 @@ import {
 } from './types.ts';
 
 /** No other follow-up applies, because no node is left that could remove a member or a Node object. */
-const clusterGoneText = (): string =>
+const formatClusterGoneHint = (): string =>
   `The cluster is gone. To start a new one, run ${talosctlLine('bootstrap', '-n', 'ADDRESS')} on one control plane; to restore an etcd snapshot, add --recover-from=FILE.`;
 
 /** Lists what remains to be done after the last node. */
@@ -36,7 +36,7 @@ function listFollowUps(task: PowerTask, going: readonly NodeGoingDown[]): readon
     return [{ address: null, words }];
   }
   if (task.kind !== 'reset') return [];
-  if (going.some(({ endsCluster }) => endsCluster)) return [{ address: null, words: clusterGoneText() }];
+  if (going.some(({ endsCluster }) => endsCluster)) return [{ address: null, words: formatClusterGoneHint() }];
   return going.flatMap(({ record, name, loss }) => {
     const isMember = loss.memberId !== null && !task.graceful && isEphemeralWiped(task);
     const kubernetes = getLastValue(record.facts.kubernetes)?.name ?? null;

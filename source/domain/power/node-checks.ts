@@ -1,5 +1,5 @@
 import { formatNameList } from '../count-text.ts';
-import { withoutNodeDetails } from '../doctor/diagnosed-node.ts';
+import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { checkServices } from '../doctor/services.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
 import { getMinorVersion, getNextMinor, isAtLeastMinor } from '../minor-versions.ts';
@@ -18,7 +18,7 @@ import { chooseTalosctl } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
-import { findDefaultVersionChanges, pinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
+import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { isRebootFree, stagedRebootTask } from './apply.ts';
 import type { NodeGoingDown } from './going-down.ts';
 import { checkRollbackVersion } from './rollback.ts';
@@ -46,7 +46,7 @@ export function isBootingDefaultEntry(input: PlanInput, task: PowerTask, address
 
 /** Returns a warning for each service that is not up. */
 const warnUnhealthyServices = (node: NodeRecord, name: string, now: number): readonly Finding[] =>
-  checkServices(withoutNodeDetails(node, now)).findings.map(({ text, next }) =>
+  checkServices(toBasicDiagnosedNode(node, now)).findings.map(({ text, next }) =>
     makeFinding('warning', `${name}: ${text}`, next, { address: node.address }),
   );
 
@@ -130,8 +130,8 @@ export function checkRollbackConfig(input: PlanInput, { record, name }: NodeGoin
   const unknown = `unknown whether a rollback changes the Kubernetes version of ${name}`;
   return [
     ...(reason === null ? [] : [makeFinding('blocked', reason, remedy, { address, key: 'documents' })]),
-    ...findDefaultVersionChanges(input, [{ address: record.address, to: previous }]).map(({ kind, message }) =>
-      makeFinding('blocked', `${name}: ${message}`, `${pinImagesRemedy()}, or ${remedy}`, {
+    ...findKubeDefaultChanges(input, [{ address: record.address, to: previous }]).map(({ kind, message }) =>
+      makeFinding('blocked', `${name}: ${message}`, `${formatPinImagesRemedy()}, or ${remedy}`, {
         address,
         key: `kubernetes-version/${kind}`,
       }),

@@ -25,7 +25,7 @@ const listRemainingServers = (
   servers.filter((server) => !isServerOnNode(server, node) && !node.gone.includes(server.address ?? ''));
 
 /** Returns e.g. "the API server of ryzen is not serving: its pod is not ready", or null if it is serving. */
-export function apiServerProblemText({ name, state, reason }: ApiServerStatus): string | null {
+export function formatApiServerProblem({ name, state, reason }: ApiServerStatus): string | null {
   if (state === 'serving') return null;
   return `the API server of ${name} ${state === 'down' ? 'is not serving' : 'may not be serving'}: ${reason}`;
 }
@@ -74,7 +74,7 @@ export function checkApiServers(input: PlanInput, nodes: readonly StoppingContro
   });
   const warnings = (servers ?? [])
     .filter((server) => nodes.some((node) => !node.gone.includes(server.address ?? '')))
-    .flatMap((server) => apiServerProblemText(server) ?? [])
+    .flatMap((server) => formatApiServerProblem(server) ?? [])
     .map((reason) => makeFinding('warning', reason, null));
   return { findings: [...blockers, ...warnings], reading: null };
 }

@@ -22,7 +22,7 @@ interface RoutedNode extends Pick<NodePlan, 'address' | 'name' | 'role'> {
 
 interface EndpointRoute extends RoutedNode, ReturnType<typeof chooseEndpointForNode> {}
 
-const addEndpointRemedy = (): string =>
+const formatAddEndpointRemedy = (): string =>
   `add another control plane as an endpoint: ${talosctlLine('config', 'endpoint', 'ADDRESS…')}`;
 
 const virtualIpsSubjectText = 'the virtual IPs in the machine configuration';
@@ -36,7 +36,9 @@ function checkLostRoutes(
   const none = routes.filter(({ kind }) => kind === 'none');
   const itself = routes.filter(({ kind }) => kind === 'the node itself');
   return [
-    ...createGroupFinding(none, (names) => makeFinding('blocked', `no endpoint reaches ${names}`, addEndpointRemedy())),
+    ...createGroupFinding(none, (names) =>
+      makeFinding('blocked', `no endpoint reaches ${names}`, formatAddEndpointRemedy()),
+    ),
     ...createGroupFinding(itself, (names) =>
       isSingle
         ? makeFinding(
@@ -47,14 +49,14 @@ function checkLostRoutes(
         : makeFinding(
             policy.needsOtherEndpoint ? 'blocked' : 'warning',
             `the only endpoint for ${names} is the node itself, which goes down`,
-            addEndpointRemedy(),
+            formatAddEndpointRemedy(),
           ),
     ),
   ];
 }
 
 /** A virtual IP moves when its holder goes down, and talosctl then fails or hangs (T#14041, T#11830). */
-function blockHeldVirtualIps(
+function checkHeldVirtualIps(
   routes: readonly EndpointRoute[],
   isSingle: boolean,
   policy: NodeDownPolicy,
@@ -65,7 +67,7 @@ function blockHeldVirtualIps(
       `the endpoint ${endpoint} is a virtual IP that ${name} may hold; it will move to another node`,
       isSingle
         ? `use the node's own address as the endpoint: ${talosctlLine('config', 'endpoint', address)}`
-        : addEndpointRemedy(),
+        : formatAddEndpointRemedy(),
       { address, key: `virtual-ip/${endpoint}` },
     ),
   );
@@ -74,7 +76,7 @@ function blockHeldVirtualIps(
 function warnUncertainRoutes(routes: readonly EndpointRoute[], words: string): readonly Finding[] {
   return [...Map.groupBy(routes, ({ endpoint }) => endpoint)].flatMap(([endpoint, same]) =>
     createGroupFinding(same, (names) =>
-      makeFinding('warning', `${names}: the endpoint ${endpoint} ${words}`, addEndpointRemedy()),
+      makeFinding('warning', `${names}: the endpoint ${endpoint} ${words}`, formatAddEndpointRemedy()),
     ),
   );
 }
@@ -122,7 +124,7 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
   return {
     findings: [
       ...(undecided.size > 0 ? [] : checkLostRoutes(lost, isSingle, policy)),
-      ...blockHeldVirtualIps(virtual.filter(isHeld), isSingle, policy),
+      ...checkHeldVirtualIps(virtual.filter(isHeld), isSingle, policy),
       ...warnUncertainRoutes(
         virtual.filter((route) => !isHeld(route)),
         'is a virtual IP, a load balancer or an unknown node: the connection may drop',

@@ -8,7 +8,7 @@ import { makeFinding } from './finding.ts';
 import type { DownNode, NodeDownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
 
-const describePendingReads: RuleResult = { findings: [], reading: 'etcd status and members' };
+const stillReadingResult: RuleResult = { findings: [], reading: 'etcd status and members' };
 
 const isReading = ({ isPending, list }: EtcdSummary): boolean => isPending || list === 'loading';
 
@@ -49,7 +49,7 @@ function findOverridableProblem(
 
 /** Checks for members that are unknown, unhealthy or learners, and for alarms. */
 export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], policy: NodeDownPolicy): RuleResult {
-  if (isReading(etcd)) return describePendingReads;
+  if (isReading(etcd)) return stillReadingResult;
   const hasControlPlane = nodes.some(({ loss }) => loss.role !== 'worker');
   const findings = listEtcdProblems(etcd).flatMap((problem) => {
     const { kind, reason, remedy, member } = problem;
@@ -118,7 +118,7 @@ export function checkQuorum<N extends DownNode>(
   policy: NodeDownPolicy,
   warn: (node: N, warning: string) => readonly Finding[],
 ): RuleResult {
-  if (isReading(etcd)) return describePendingReads;
+  if (isReading(etcd)) return stillReadingResult;
   const all = nodes.flatMap((node) => {
     const risk = checkLastMember(etcd, node) ?? findQuorumRisk(etcd, node, policy);
     const warnings = risk ? [] : findEtcdBlockers(etcd, node.loss).warnings.flatMap((one) => warn(node, one));

@@ -96,7 +96,7 @@ function findBlockingBudgets(pod: Pod, budgets: readonly DisruptionBudget[]): re
   return canEvict ? [] : [budget];
 }
 
-export function evictionRemedy({ isIrreversible = false }: BlockedEviction): string {
+export function getEvictionRemedy({ isIrreversible = false }: BlockedEviction): string {
   return isIrreversible
     ? 'delete all but one of these budgets: Kubernetes never evicts a pod with several'
     : 'add a replica, or wait until the others are Ready';

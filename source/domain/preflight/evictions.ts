@@ -1,6 +1,6 @@
 import { formatNameList } from '../count-text.ts';
 import { formatDuration } from '../duration.ts';
-import { evictionRemedy } from './disruptions.ts';
+import { getEvictionRemedy } from './disruptions.ts';
 import { makeFinding } from './finding.ts';
 import type { BlockedEviction, Finding, KubernetesReport } from './survey.ts';
 
@@ -21,8 +21,8 @@ export function listRefusedEvictions(
     );
   const defaultRemedy = (eviction: BlockedEviction): string =>
     systems.length === storage.length || eviction.isIrreversible
-      ? evictionRemedy(eviction)
-      : `resolve the Storage check first: an operator may lift this budget after the cordon. If none does, ${evictionRemedy(eviction)}`;
+      ? getEvictionRemedy(eviction)
+      : `resolve the Storage check first: an operator may lift this budget after the cordon. If none does, ${getEvictionRemedy(eviction)}`;
   return blocked
     .filter((eviction) => eviction.node === node && !isKnown(eviction))
     .map((eviction) => {

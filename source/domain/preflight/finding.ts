@@ -106,5 +106,5 @@ export function pickNextBlockerPerNode(findings: readonly Finding[]): readonly F
 }
 
 /** This blocker belongs to no node, so it cannot be overridden. */
-export const clusterBlocker = (reason: string, remedy: string | null) => makeFinding('blocked', reason, remedy);
-export const clusterWarning = (reason: string, remedy: string | null) => makeFinding('warning', reason, remedy);
+export const makeClusterBlocker = (reason: string, remedy: string | null) => makeFinding('blocked', reason, remedy);
+export const makeClusterWarning = (reason: string, remedy: string | null) => makeFinding('warning', reason, remedy);

@@ -1,5 +1,5 @@
 import { pluralize } from '../count-text.ts';
-import { withoutNodeDetails } from '../doctor/diagnosed-node.ts';
+import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { checkKubernetesNode } from '../doctor/kubernetes.ts';
 import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { KubernetesNode } from '../node.ts';
@@ -32,7 +32,7 @@ export function filterNodesWithFinding<T extends Pick<NodePlan, 'address' | 'nam
   const isSo = ({ ready, cordoned }: (typeof listed)[number]) => (what === 'cordon' ? cordoned : !ready);
   const names = new Set(listed.filter(isSo).map(({ name }) => name));
   const found = input.nodes
-    .flatMap((node) => checkKubernetesNode(withoutNodeDetails(node, input.now)).findings)
+    .flatMap((node) => checkKubernetesNode(toBasicDiagnosedNode(node, input.now)).findings)
     .filter(({ name }) => name === what);
   const addresses = new Set(found.map(({ node }) => node));
   return nodes.filter((node) => addresses.has(node.address) || names.has(getKubernetesNodeName(input, node)));

@@ -1,6 +1,6 @@
 import { apiServerFindingKey } from '../doctor/api-server.ts';
 import { runBasicNodeChecks } from '../doctor/diagnose.ts';
-import { withoutNodeDetails } from '../doctor/diagnosed-node.ts';
+import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { collectFindings, type DoctorFinding } from '../doctor/finding.ts';
 import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
 import { getLastValue } from '../loaded.ts';
@@ -14,9 +14,9 @@ const isNodeRunning = (node: NodeRecord): boolean =>
 
 /** Unlike the doctor, a plan also counts problems that are muted or are normal just after a boot. */
 function listNodeProblems(node: NodeRecord, { now, etcd, problems = [] }: PlanInput): readonly DoctorFinding[] {
-  const own = collectFindings(runBasicNodeChecks({ ...withoutNodeDetails(node, now), member: undefined, etcd })).filter(
-    isProblemFinding,
-  );
+  const own = collectFindings(
+    runBasicNodeChecks({ ...toBasicDiagnosedNode(node, now), member: undefined, etcd }),
+  ).filter(isProblemFinding);
   const isNew = (one: DoctorFinding): boolean => one.node === node.address && !own.some(({ key }) => key === one.key);
   return [...own, ...problems.filter(isNew)];
 }

@@ -23,7 +23,7 @@ export const getStorageSystems = ({ survey }: PlanInput): readonly StorageReadin
 export const isStorageCheckShown = (input: PlanInput, findings: readonly Finding[]): boolean =>
   findings.length > 0 || getStorageSystems(input).length > 0;
 
-export const storagePassedText = (input: PlanInput): string =>
+export const formatStoragePassed = (input: PlanInput): string =>
   `healthy: ${formatNameList(getStorageSystems(input).map(({ title }) => title))}`;
 
 /** Above this count, concerns of one kind are merged into one finding, as a node may have dozens of volumes. */

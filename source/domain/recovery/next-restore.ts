@@ -52,11 +52,12 @@ function buildRestoreContext(observation: RestoreObservation, memory: RestorePro
 }
 
 /** Returns the first step that applies to at least one control plane. */
-const firstApplicableStep = (...steps: readonly Extract<RestoreStep, { planes: unknown }>[]): RestoreStep | null =>
+const findFirstApplicableStep = (...steps: readonly Extract<RestoreStep, { planes: unknown }>[]): RestoreStep | null =>
   steps.find(({ planes }) => planes.length > 0) ?? null;
 
-const waitStep = (what: RestoreWaitReason, planes: readonly NodeRecord[]) => ({ kind: 'wait', what, planes }) as const;
-const blockedStep = (obstacle: RestoreBlocker, planes: readonly NodeRecord[]) =>
+const createWaitStep = (what: RestoreWaitReason, planes: readonly NodeRecord[]) =>
+  ({ kind: 'wait', what, planes }) as const;
+const createBlockedStep = (obstacle: RestoreBlocker, planes: readonly NodeRecord[]) =>
   ({ kind: 'blocked', obstacle, planes }) as const;
 
 /** A wiped machine that rejoins a corrupt etcd receives the corrupt data but raises no alarm of its own. */
@@ -72,9 +73,9 @@ function waitForRestarts({ observation, away, where, hasLeader, withData }: Rest
     (node) => observation.orders.wipes.has(node.address) && !isRestartingAfterWipe(observation, node),
   );
   const restarting = [...leaving, ...away.filter((node) => isRestartingAfterWipe(observation, node))];
-  return firstApplicableStep(
-    blockedStep('hangs', hanging),
-    waitStep('restart', hasLeader && withData.length > 0 ? [] : restarting),
+  return findFirstApplicableStep(
+    createBlockedStep('hangs', hanging),
+    createWaitStep('restart', hasLeader && withData.length > 0 ? [] : restarting),
   );
 }
 
@@ -106,19 +107,19 @@ function checkPreconditions({
         !(hasLeader && withData.length > 0 && isRestartingAfterWipe(observation, node) && !withData.includes(node)),
     );
   const unread = open(staying.filter(isUnread));
-  return firstApplicableStep(
-    blockedStep(
+  return findFirstApplicableStep(
+    createBlockedStep(
       'init',
       staying.filter((node) => getControlPlaneDetails(observation, node).isInit),
     ),
-    blockedStep('container', withData.filter(isContainerNode)),
-    blockedStep('pull failed', where('pull failed')),
-    waitStep('clock', open(staying.filter(isWaitingForTimeSync))),
-    waitStep('start', open(where('starting'))),
-    waitStep('image', open(where('pulling'))),
+    createBlockedStep('container', withData.filter(isContainerNode)),
+    createBlockedStep('pull failed', where('pull failed')),
+    createWaitStep('clock', open(staying.filter(isWaitingForTimeSync))),
+    createWaitStep('start', open(where('starting'))),
+    createWaitStep('image', open(where('pulling'))),
     getMsSinceProgress(observation, memory) < restoreTimeoutsMs.broken
-      ? waitStep('status', unread)
-      : blockedStep('unread', unread),
+      ? createWaitStep('status', unread)
+      : createBlockedStep('unread', unread),
   );
 }
 
@@ -137,9 +138,11 @@ function filterRecentlyRestored(
 function waitForRestoredEtcd({ observation, memory, where, withData }: RestoreContext): RestoreStep | null {
   const planes = filterRecentlyRestored(observation, where('reports', 'mute'), restoreTimeoutsMs.settle);
   const limitMs = memory.isRestored ? restoreTimeoutsMs.broken : restoreTimeoutsMs.join;
-  return firstApplicableStep(
-    getMsSinceProgress(observation, memory) < limitMs ? waitStep('leader', planes) : { kind: 'leaderless', planes },
-    waitStep(
+  return findFirstApplicableStep(
+    getMsSinceProgress(observation, memory) < limitMs
+      ? createWaitStep('leader', planes)
+      : { kind: 'leaderless', planes },
+    createWaitStep(
       'order',
       withData.length > 0 ? [] : filterRecentlyRestored(observation, where('empty'), restoreTimeoutsMs.order),
     ),
@@ -149,9 +152,9 @@ function waitForRestoredEtcd({ observation, memory, where, withData }: RestoreCo
 /** An etcd that reports nothing may be starting, or even healthy. */
 function waitForEtcdStatus({ observation, memory, where, withData, hasLeader }: RestoreContext): RestoreStep | null {
   const isEarly = !hasLeader && getMsSinceProgress(observation, memory) < restoreTimeoutsMs.broken;
-  return firstApplicableStep(
-    waitStep('status', isEarly ? where('mute') : []),
-    blockedStep('healthy', withData.filter(isHealthyWithoutStatus)),
+  return findFirstApplicableStep(
+    createWaitStep('status', isEarly ? where('mute') : []),
+    createBlockedStep('healthy', withData.filter(isHealthyWithoutStatus)),
   );
 }
 
@@ -176,7 +179,7 @@ function findUnacceptedRisk(context: RestoreContext): RestoreStep | null {
     ['no checksum', observation.snapshot.isCopy ? responding : []],
   ];
   const open = risks.filter(([risk]) => !memory.accepted.includes(risk));
-  return firstApplicableStep(...open.map(([risk, planes]) => ({ kind: 'accept', risk, planes }) as const));
+  return findFirstApplicableStep(...open.map(([risk, planes]) => ({ kind: 'accept', risk, planes }) as const));
 }
 
 /** Returns the saved data if it is newer than the user's snapshot. Corrupt data is never offered. */
@@ -195,7 +198,7 @@ function nextPreparationStep(context: RestoreContext): RestoreStep | null {
   const planes = withData.filter(
     (node) => !hasDedicatedEtcdVolume(observation, node) && !memory.measured.has(node.address),
   );
-  return firstApplicableStep({ kind: 'measure', planes });
+  return findFirstApplicableStep({ kind: 'measure', planes });
 }
 
 /** A control plane with old data refuses the restore or forms a second cluster, so all are wiped first. */

@@ -1,7 +1,7 @@
 import {
-  deathUnconfirmedMessage,
   findMachineNodeObjects,
   getMachineIdentifiers,
+  mayStillBeRunningMessage,
   stillCheckingMessage,
 } from '../actions/dead-machine.ts';
 import type { ActionRequest } from '../actions/types.ts';
@@ -65,7 +65,7 @@ const notReadyTimeoutMs = 120_000;
 
 type BlockedStep = Extract<ReplacementStep, { readonly kind: 'blocked' }>;
 
-const blockedStep = (cause: BlockedStep['cause'], message: string): BlockedStep => ({
+const createBlockedStep = (cause: BlockedStep['cause'], message: string): BlockedStep => ({
   kind: 'blocked',
   cause,
   message,
@@ -112,17 +112,17 @@ function findReplacementBlocker(
 ): BlockedStep | null {
   const { node, member, listed, findBlockers } = observation;
   const name = nodeName(node);
-  if (node.contact.state === 'answering') return blockedStep('responds', describeRespondingNode(name, member));
-  if (!hasContactTimedOut(node, now)) return blockedStep('refused', stillCheckingMessage(name));
+  if (node.contact.state === 'answering') return createBlockedStep('responds', describeRespondingNode(name, member));
+  if (!hasContactTimedOut(node, now)) return createBlockedStep('refused', stillCheckingMessage(name));
   const isOutOfEtcd = getNodeRole(node) === 'worker' || history.removed.some(({ kind }) => kind === 'remove member');
   if (listed === null && !isOutOfEtcd) {
-    return blockedStep(
+    return createBlockedStep(
       'etcd unknown',
       `the etcd member list cannot be read, so ${name} may still be a member; if etcd has lost quorum, run: ${talosTuiLine('doctor')}`,
     );
   }
   const reasons = new Set(listPendingRemovals(observation, history).flatMap((request) => findBlockers(request)));
-  return reasons.size === 0 ? null : blockedStep('refused', [...reasons].join('; '));
+  return reasons.size === 0 ? null : createBlockedStep('refused', [...reasons].join('; '));
 }
 
 /**
@@ -142,7 +142,7 @@ export function nextReplacementStep(
   if (!request) {
     if (readError === null) return { kind: 'join' };
     const message = `Kubernetes cannot be read (${readError}), so the Node object of ${name} may be left; try again later`;
-    return blockedStep('kubernetes unknown', message);
+    return createBlockedStep('kubernetes unknown', message);
   }
   const isReady = findOwnNodeObjects(observation).some(({ ready }) => ready);
   const { waitsSince } = history;
@@ -153,13 +153,13 @@ export function nextReplacementStep(
     return { kind: 'wait', message, request };
   }
   if (isReady) {
-    return blockedStep(
+    return createBlockedStep(
       'ready',
       `${name} is still Ready in Kubernetes, so it is probably running and only its Talos API does not respond; check its console and firewall, or switch it off first`,
     );
   }
   if (readError !== null && !history.isDeathConfirmed) {
-    return { kind: 'ask', message: deathUnconfirmedMessage(name, readError), request };
+    return { kind: 'ask', message: mayStillBeRunningMessage(name, readError), request };
   }
   return { kind: request.kind === 'remove member' && !history.hasSnapshot ? 'snapshot' : 'remove', request };
 }

@@ -6,21 +6,21 @@ import type { MessageLine } from '../lines.ts';
 import { joinNodeNames, nodeName } from '../node.ts';
 import type { RecoveryUiMode } from './guide.ts';
 import type { RestoreObservation, RestoreOutcome } from './restore-state.ts';
-import { directTalosctlLine, etcdServiceMessages, talosTuiCommandLine } from './restore-text.ts';
+import { directTalosctlLine, listEtcdServiceMessages, talosTuiCommandLine } from './restore-text.ts';
 import { getRecoveryKeyLabel } from './session.ts';
 
 type RestoreEndOfKind<Kind extends RestoreOutcome['kind']> = Extract<RestoreOutcome, { readonly kind: Kind }>;
 
-const retryHint = (uiMode: RecoveryUiMode): string =>
+const formatRetryHint = (uiMode: RecoveryUiMode): string =>
   uiMode === 'screen' ? `press ${actionKeyLabel('retry', 'r')} to start again` : 'run this again';
 
-const replaceKeyHint = (): string => `select it in the node list and press ${getRecoveryKeyLabel('replace')}`;
+const formatReplaceKeyHint = (): string => `select it in the node list and press ${getRecoveryKeyLabel('replace')}`;
 
-function restoreBlockerLines(
+function describeRestoreBlocker(
   { obstacle, planes }: RestoreEndOfKind<'blocked'>,
   uiMode: RecoveryUiMode,
 ): readonly MessageLine[] {
-  const again = retryHint(uiMode);
+  const again = formatRetryHint(uiMode);
   const names = joinNodeNames(planes);
   switch (obstacle) {
     case 'init':
@@ -42,7 +42,7 @@ function restoreBlockerLines(
       ];
     case 'pull failed':
       return [
-        ...etcdServiceMessages(planes),
+        ...listEtcdServiceMessages(planes),
         `etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then ${again}:`,
         ...planes.map((node) => directTalosctlLine(node, 'reboot', '--wait=false')),
       ];
@@ -55,7 +55,7 @@ function restoreBlockerLines(
   }
 }
 
-function quorumReturnedLines(
+function describeQuorumReturned(
   observation: RestoreObservation,
   { planes, missing }: RestoreEndOfKind<'quorum returned'>,
   uiMode: RecoveryUiMode,
@@ -80,7 +80,7 @@ function quorumReturnedLines(
 }
 
 /** Describes how the restore ended and what the user should do now. */
-export function restoreOutcomeLines(
+export function describeRestoreOutcome(
   observation: RestoreObservation,
   end: RestoreOutcome,
   uiMode: RecoveryUiMode = 'shell',
@@ -93,29 +93,29 @@ export function restoreOutcomeLines(
       return [
         'etcd has quorum: there is nothing to restore.',
         isOnScreen
-          ? `To replace a dead control plane, ${replaceKeyHint()}.`
+          ? `To replace a dead control plane, ${formatReplaceKeyHint()}.`
           : `If a control plane is dead, replace it: ${talosTuiLine('replace', 'NODE')}`,
         `A control plane that was off during a restore cannot join with its old data: ${isOnScreen ? `the doctor (${actionKeyLabel('health', 'h')})` : talosTuiLine('doctor')} says how to wipe it.`,
       ];
     case 'quorum returned':
-      return quorumReturnedLines(observation, end, uiMode);
+      return describeQuorumReturned(observation, end, uiMode);
     case 'unreachable':
       return [
-        `The state of etcd is unknown, because no control plane responds. Start ${isAlone ? 'it' : 'one of them'}, then ${retryHint(uiMode)}.`,
+        `The state of etcd is unknown, because no control plane responds. Start ${isAlone ? 'it' : 'one of them'}, then ${formatRetryHint(uiMode)}.`,
       ];
     case 'blocked':
-      return restoreBlockerLines(end, uiMode);
+      return describeRestoreBlocker(end, uiMode);
     case 'leaderless':
       if (isAlone) {
         return [
           `etcd on ${joinNodeNames(end.planes)} was restored, but is not working.`,
-          `Check its log, then ${retryHint(uiMode)}:`,
+          `Check its log, then ${formatRetryHint(uiMode)}:`,
           ...end.planes.map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
         ];
       }
       return [
         `etcd on ${joinNodeNames(end.planes)} was restored, and has no leader now. The others may still have their old data.`,
-        `Start every control plane that has joined it, if one is off. Then ${retryHint(uiMode)}.`,
+        `Start every control plane that has joined it, if one is off. Then ${formatRetryHint(uiMode)}.`,
       ];
     case 'finished':
       return [
@@ -125,7 +125,7 @@ export function restoreOutcomeLines(
         'Do the same in the namespaces of your operators, e.g. for storage and certificates.',
         ...end.planes.flatMap((node) =>
           isOnScreen
-            ? [`To remove what is left of ${nodeName(node)}, ${replaceKeyHint()}.`]
+            ? [`To remove what is left of ${nodeName(node)}, ${formatReplaceKeyHint()}.`]
             : [`To remove what is left of ${nodeName(node)}:`, talosTuiCommandLine('replace', nodeName(node))],
         ),
       ];

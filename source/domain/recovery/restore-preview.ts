@@ -1,12 +1,12 @@
 import { toCanonicalHost } from '../address.ts';
 import { talosTuiLine } from '../command-line.ts';
-import { restoreEtcdCommand, type SnapshotToRestore, wipeEtcdCommand } from '../etcd.ts';
+import { buildEtcdRestoreArgs, buildEtcdWipeArgs, type SnapshotToRestore } from '../etcd.ts';
 import { hasSingleControlPlane } from '../etcd-members.ts';
 import type { MessageLine } from '../lines.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { hasDedicatedEtcdVolume } from './control-plane-state.ts';
 import { isEtcdUsable, nextRestoreStep } from './next-restore.ts';
-import { restoreOutcomeLines } from './restore-end.ts';
+import { describeRestoreOutcome } from './restore-end.ts';
 import {
   type RestoreObservation,
   type RestoreProgress,
@@ -15,13 +15,13 @@ import {
   withAnswer,
 } from './restore-state.ts';
 import {
+  describeFailedRestores,
+  describeFailedSave,
   describeRestoreWait,
   directTalosctlLine,
+  explainRestoreQuestion,
   explainWipe,
-  failedRestoreLines,
-  joinAdviceLines,
-  restoreQuestionLines,
-  saveFailedLines,
+  formatJoinAdvice,
   talosTuiCommandLine,
 } from './restore-text.ts';
 import { describeWipeLosses } from './wipe-loss.ts';
@@ -62,25 +62,25 @@ export interface ManualRestoreSnapshot extends SnapshotToRestore {
   readonly before: readonly MessageLine[];
 }
 
-function saveInstructionLines(saves: readonly SaveStep[]): readonly MessageLine[] {
+function formatSaveInstructions(saves: readonly SaveStep[]): readonly MessageLine[] {
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
     ...(running.length === 0 ? [] : ['Save what each control plane still has. It may be newer than your snapshot:']),
     ...running.map(({ plane }) =>
       talosTuiCommandLine('etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(plane.address)),
     ),
-    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => saveFailedLines(plane)),
+    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => describeFailedSave(plane)),
   ];
 }
 
-function stepInstructionLines(
+function formatStepInstructions(
   observation: RestoreObservation,
   preview: RestorePreview,
   snapshot: ManualRestoreSnapshot,
 ): readonly MessageLine[] {
   const { step } = preview;
   const wipe = (node: NodeRecord): MessageLine =>
-    directTalosctlLine(node, ...wipeEtcdCommand(hasDedicatedEtcdVolume(observation, node) ?? false));
+    directTalosctlLine(node, ...buildEtcdWipeArgs(hasDedicatedEtcdVolume(observation, node) ?? false));
   switch (step.kind) {
     case 'wipe':
       return [
@@ -95,17 +95,17 @@ function stepInstructionLines(
         'etcd has no data on any control plane that responds.',
         ...snapshot.before,
         `Restore the snapshot on ${nodeName(step.plane)}, and on no other one:`,
-        directTalosctlLine(step.plane, ...restoreEtcdCommand(snapshot)),
+        directTalosctlLine(step.plane, ...buildEtcdRestoreArgs(snapshot)),
         `${hasSingleControlPlane(observation.nodes) ? '' : 'The others join it. One that is off now must be wiped before it joins. '}When \`${talosTuiLine('etcd')}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
       ];
     case 'wait':
       return [
-        ...failedRestoreLines(observation),
+        ...describeFailedRestores(observation),
         `Nothing can be done yet: ${describeRestoreWait(step)}.`,
         'Run this again in a moment, or on a terminal without --dry-run.',
       ];
     case 'advise':
-      return joinAdviceLines(observation, step);
+      return formatJoinAdvice(observation, step);
     case 'restart kubelet':
       return [
         'etcd is restored. Restart the kubelet of each worker, starting with:',
@@ -114,20 +114,20 @@ function stepInstructionLines(
     case 'measure':
       return [];
     default:
-      return restoreOutcomeLines(observation, step);
+      return describeRestoreOutcome(observation, step);
   }
 }
 
 /** Tells the user what to do now, with the commands for this cluster. */
-export function restorePreviewLines(
+export function formatRestorePreview(
   observation: RestoreObservation,
   preview: RestorePreview,
   snapshot: ManualRestoreSnapshot,
 ): readonly MessageLine[] {
   return [
-    ...preview.questions.flatMap((question) => restoreQuestionLines(observation, question)),
-    ...saveInstructionLines(preview.saves),
-    ...stepInstructionLines(observation, preview, snapshot),
+    ...preview.questions.flatMap((question) => explainRestoreQuestion(observation, question)),
+    ...formatSaveInstructions(preview.saves),
+    ...formatStepInstructions(observation, preview, snapshot),
   ];
 }
 
@@ -138,12 +138,12 @@ export function listRestoreWarnings(
 ): readonly string[] {
   const risks = questions
     .filter(({ kind }) => kind !== 'give up')
-    .flatMap((one) => restoreQuestionLines(observation, one).slice(0, 1));
+    .flatMap((one) => explainRestoreQuestion(observation, one).slice(0, 1));
   const stepWarnings =
     step.kind === 'wipe'
       ? [...explainWipe(observation, step), ...describeWipeLosses(observation, memory, step.planes)]
       : step.kind === 'blocked' || step.kind === 'quorum returned'
-        ? restoreOutcomeLines(observation, step)
+        ? describeRestoreOutcome(observation, step)
         : step.kind === 'wait'
           ? [describeRestoreWait(step)]
           : [];

@@ -3,7 +3,7 @@ import { formatTimeSince } from '../age.ts';
 import { getEtcdService } from '../bootstrap.ts';
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { pluralize } from '../count-text.ts';
-import { wipeEtcdCommand } from '../etcd.ts';
+import { buildEtcdWipeArgs } from '../etcd.ts';
 import { getCorruptionScope, groupControlPlanes } from '../etcd-members.ts';
 import { unnamedCorruptionRemedy } from '../etcd-text.ts';
 import type { MessageLine } from '../lines.ts';
@@ -37,7 +37,7 @@ export const talosTuiCommandLine = (...args: readonly string[]): MessageLine => 
 
 type RestoreStepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 
-export const etcdServiceMessages = (planes: readonly NodeRecord[]): readonly string[] =>
+export const listEtcdServiceMessages = (planes: readonly NodeRecord[]): readonly string[] =>
   planes.map((node) => `${nodeName(node)}: ${getEtcdService(node)?.message ?? 'etcd is not listed yet'}`);
 
 export function describeRestoreWait({ what, planes }: RestoreStepOfKind<'wait'>): string {
@@ -46,7 +46,7 @@ export function describeRestoreWait({ what, planes }: RestoreStepOfKind<'wait'>)
     case 'restart':
       return `waiting for ${names} to restart`;
     case 'start':
-      return `waiting for etcd to start on ${etcdServiceMessages(planes).join('; ')}`;
+      return `waiting for etcd to start on ${listEtcdServiceMessages(planes).join('; ')}`;
     case 'clock':
       return `waiting for time sync on ${names}: etcd does not start without it, so check the time server`;
     case 'image':
@@ -62,7 +62,7 @@ export function describeRestoreWait({ what, planes }: RestoreStepOfKind<'wait'>)
   }
 }
 
-function lostNodeWarningLines({ orders, now }: RestoreObservation, plane: NodeRecord): readonly MessageLine[] {
+function formatLostNodeWarning({ orders, now }: RestoreObservation, plane: NodeRecord): readonly MessageLine[] {
   const { restore } = orders;
   return [
     `${nameWithAddress(plane)} is not responding.`,
@@ -80,7 +80,7 @@ function lostNodeWarningLines({ orders, now }: RestoreObservation, plane: NodeRe
   ];
 }
 
-function riskWarningLines(
+function formatRiskWarning(
   observation: RestoreObservation,
   { risk, planes }: RestoreStepOfKind<'accept'>,
 ): readonly MessageLine[] {
@@ -103,7 +103,7 @@ function riskWarningLines(
         `etcd crashes or does not respond on ${names}.`,
         ...planes.flatMap((node) => {
           const { crashLine } = getControlPlaneDetails(observation, node);
-          return crashLine === null ? etcdServiceMessages([node]) : [`${nodeName(node)}: ${crashLine}`];
+          return crashLine === null ? listEtcdServiceMessages([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
         'A restore repairs a damaged database, but not a wrong setting in cluster.etcd, or a full or failing disk. Check the log first:',
         ...planes.slice(0, 1).map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
@@ -121,12 +121,12 @@ function riskWarningLines(
 }
 
 /** Returns the background that the user needs to answer the question. */
-export function restoreQuestionLines(
+export function explainRestoreQuestion(
   observation: RestoreObservation,
   question: RestoreQuestion,
 ): readonly MessageLine[] {
-  if (question.kind === 'give up') return lostNodeWarningLines(observation, question.plane);
-  if (question.kind === 'accept') return riskWarningLines(observation, question);
+  if (question.kind === 'give up') return formatLostNodeWarning(observation, question.plane);
+  if (question.kind === 'accept') return formatRiskWarning(observation, question);
   const { revision } = observation.snapshot;
   const { at } = question.saved;
   return [
@@ -147,7 +147,7 @@ export const confirmationByRisk: Readonly<Record<RestoreRisk, readonly [word: st
 };
 
 /** Explains why a control plane does not join the restored etcd, and what to do about it. */
-export function joinAdviceLines(
+export function formatJoinAdvice(
   observation: RestoreObservation,
   { plane, problem }: RestoreStepOfKind<'advise'>,
   uiMode: RecoveryUiMode = 'shell',
@@ -159,7 +159,7 @@ export function joinAdviceLines(
       return [
         `etcd on ${name} has data from before the restore, so it cannot join. Do not start another old control plane: together they would form a second cluster.`,
         `Wipe it in another terminal.${isApart ? '' : ' This also deletes its local volumes and images.'}`,
-        directTalosctlLine(plane, ...wipeEtcdCommand(isApart)),
+        directTalosctlLine(plane, ...buildEtcdWipeArgs(isApart)),
       ];
     }
     case 'gave up':
@@ -184,7 +184,7 @@ export function joinAdviceLines(
 /** With more kubelets than this, confirming each restart is tedious, so other tools are suggested. */
 const maxManualKubeletRestarts = 10;
 
-export const kubeletRestartLines = ({ left }: RestoreStepOfKind<'restart kubelet'>): readonly string[] => [
+export const describeKubeletRestarts = ({ left }: RestoreStepOfKind<'restart kubelet'>): readonly string[] => [
   `Each kubelet must restart to notice the restore: ${pluralize(left, 'worker')} left.`,
   ...(left > maxManualKubeletRestarts
     ? [
@@ -194,13 +194,13 @@ export const kubeletRestartLines = ({ left }: RestoreStepOfKind<'restart kubelet
 ];
 
 /** Explains how to copy the database of a control plane whose etcd cannot provide a snapshot. */
-export const saveFailedLines = (plane: NodeRecord): readonly MessageLine[] => [
+export const describeFailedSave = (plane: NodeRecord): readonly MessageLine[] => [
   `Nothing could be saved on ${nodeName(plane)}. To keep its database file, copy it before the wipe:`,
   directTalosctlLine(plane, 'copy', '/var/lib/etcd/member/snap/db', `etcd-${nodeName(plane)}`),
 ];
 
 /** Reports each control plane on which a restore has failed, no matter who started it. */
-export const failedRestoreLines = (observation: RestoreObservation): readonly string[] =>
+export const describeFailedRestores = (observation: RestoreObservation): readonly string[] =>
   groupControlPlanes(observation.nodes)
     .responding.filter((node) => getNodeEtcdState(observation, node) === 'restore failed')
     .flatMap((node) => [
@@ -218,7 +218,7 @@ export function explainWipe(
   );
   return [
     ...again.map((node) => `${nodeName(node)} started again with old data, so it must be wiped again.`),
-    ...failedRestoreLines(observation),
+    ...describeFailedRestores(observation),
     ...(hasLeader && planes.length > 1
       ? [
           'Wipe the control planes in quick succession: while the corrupt etcd has a leader, a wiped machine rejoins it and must be wiped again.',

@@ -30,7 +30,7 @@ export function listFoldersLostInWipe({ folders }: DiskUsageTree, volumes: reado
 const isImageStoreWiped = (observation: RestoreObservation, node: NodeRecord): boolean =>
   !getControlPlaneDetails(observation, node).volumes?.some(({ name, path }) => name === 'CRI' && path !== null);
 
-function imagePullWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
+function listImagePullWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
   const pulling = planes.filter((node) => isImageStoreWiped(observation, node));
   if (pulling.length === 0) return [];
   const image = pulling.map((node) => getControlPlaneDetails(observation, node).etcdImage).find((one) => one !== null);
@@ -40,7 +40,7 @@ function imagePullWarnings(observation: RestoreObservation, planes: readonly Nod
 }
 
 /** A wipe reboots the machine with the configuration on its disk, so a staged or trial configuration matters. */
-function pendingConfigWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
+function listPendingConfigWarnings(observation: RestoreObservation, planes: readonly NodeRecord[]): readonly string[] {
   return planes
     .flatMap((node) =>
       checkPendingConfig(getControlPlaneDetails(observation, node).configuration, {
@@ -62,7 +62,7 @@ export function describeWipeLosses(
     apart.length === 0
       ? []
       : [`Only the ETCD partition is wiped on ${joinNodeNames(apart)}. Local volumes and images stay.`];
-  const rebootWarnings = pendingConfigWarnings(observation, planes);
+  const rebootWarnings = listPendingConfigWarnings(observation, planes);
   if (shared.length === 0) return [...partitionWarnings, ...rebootWarnings];
   const losses = shared.flatMap((node) => {
     const others = measured.get(node.address);
@@ -73,7 +73,7 @@ export function describeWipeLosses(
     ...partitionWarnings,
     `The restore wipes all of EPHEMERAL on ${joinNodeNames(shared)}: not only etcd, but also local volumes, images and logs. A volume whose replicas are all on wiped control planes (e.g. Longhorn or Rook) loses every replica. The snapshot does not contain volumes.`,
     ...losses,
-    ...imagePullWarnings(observation, shared),
+    ...listImagePullWarnings(observation, shared),
     ...rebootWarnings,
   ];
 }

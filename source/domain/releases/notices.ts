@@ -32,7 +32,13 @@ export function buildReleaseNotice(behind: VersionLag, muted: readonly string[])
 export const shouldShowNotice = ({ notices }: ReleaseNotice): boolean => notices.length > 0;
 
 /** Returns the texts that may follow the version, longest first, from "withdrawn ↑ v1.13.14" down to "↑". */
-export function releaseBadgeVariants({ notices, version, patches, latest, newest }: ReleaseNotice): readonly string[] {
+export function listReleaseBadgeVariants({
+  notices,
+  version,
+  patches,
+  latest,
+  newest,
+}: ReleaseNotice): readonly string[] {
   const [fact] = notices;
   if (fact === undefined) return [];
   // An unsupported minor is pointed to the newest release, because no patch would make it supported again.

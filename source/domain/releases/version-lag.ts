@@ -99,7 +99,7 @@ export function listClusterVersionLags(
 }
 
 /** Returns e.g. "at least 13 patches behind", or null if no newer patch is known. */
-export function patchesBehindText({ patches, isAtLeast }: VersionLag): string | null {
+export function formatPatchesBehind({ patches, isAtLeast }: VersionLag): string | null {
   if (patches === 0) return null;
   return `${isAtLeast ? 'at least ' : ''}${patches} ${patches === 1 ? 'patch' : 'patches'} behind`;
 }
@@ -107,7 +107,7 @@ export function patchesBehindText({ patches, isAtLeast }: VersionLag): string | 
 /** Returns e.g. "Talos v1.13.1 was withdrawn and is 13 patches behind v1.13.14; 1.13 is no longer supported". */
 export function describeVersionLag(lag: VersionLag): string {
   const { product, version, minor, latest, isWithdrawn, isUnsupported } = lag;
-  const patches = patchesBehindText(lag);
+  const patches = formatPatchesBehind(lag);
   const facts = [...(isWithdrawn ? ['was withdrawn'] : []), ...(patches ? [`is ${patches} ${latest}`] : [])];
   const support = isUnsupported ? `; ${minor} is no longer supported` : '';
   return `${product} ${version} ${facts.join(' and ') || 'has no known newer patch'}${support}`;

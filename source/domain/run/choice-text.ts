@@ -1,6 +1,6 @@
 import { formatCountOfTotal } from '../count-text.ts';
 import { formatCoarseDuration } from '../duration.ts';
-import { evictionRemedy } from '../preflight/disruptions.ts';
+import { getEvictionRemedy } from '../preflight/disruptions.ts';
 import type { BlockedEviction } from '../preflight/survey.ts';
 import { summarizeStorageBlockers } from '../storage/blockers.ts';
 import { getConditionLabel } from './condition-text.ts';
@@ -101,7 +101,7 @@ export function describeDrainDelay(
       isIrreversible && evictions.some(({ namespace, name }) => `${namespace}/${name}` === pod),
   );
   const [wait = '', ...others] = stuckDrainHints;
-  const first = stuck ? `Waiting does not help: ${evictionRemedy(stuck)}.` : wait;
+  const first = stuck ? `Waiting does not help: ${getEvictionRemedy(stuck)}.` : wait;
   return { pods, options: pods.length > 0 ? [first, ...others] : [] };
 }
 

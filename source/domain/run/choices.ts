@@ -1,6 +1,6 @@
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { isLeftCordoned } from './health.ts';
-import { isAppliedExternally, isTrialHeldByPods } from './kinds/apply.ts';
+import { isAppliedExternally, isTrialWaitingForPods } from './kinds/apply.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { getLeftoverCordons } from './leftovers.ts';
@@ -8,7 +8,7 @@ import {
   getCurrentStep,
   getKubeUpgrade,
   getTaskAt,
-  haltRun,
+  haltRunForUser,
   isAwaitingStorage,
   isInFinalCheck,
   resumeWatchingNode,
@@ -18,8 +18,8 @@ import {
   withStorageWait,
 } from './transitions.ts';
 import type {
-  NodeBeforeStep,
   NodeCondition,
+  NodeStateBeforeStep,
   PendingConfirmation,
   RunEffect,
   RunEventOfType,
@@ -87,7 +87,7 @@ function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUse
   const canStillChange =
     isAtTarget || !stableConditions.includes(condition) || (condition === 'untouched' && isCordonLeft);
   if (state.step?.end === null) return ['watch', 'end talosctl', 'abort'];
-  const isOnTrial = condition === 'on trial' || condition === 'on trial, without an end' || isTrialHeldByPods(turn);
+  const isOnTrial = condition === 'on trial' || condition === 'on trial, without an end' || isTrialWaitingForPods(turn);
   const offers: readonly (readonly [RunUserChoice, boolean])[] = [
     ['retry', retryableConditions.includes(condition) && !isAtTarget && canRetry?.(turn) !== false],
     ['watch', state.step !== null && canStillChange],
@@ -119,11 +119,11 @@ export function handleChecked(state: RunState, { blocked, found }: RunEventOfTyp
   const turn = getCurrentStep(state);
   // A blocked `keep` does not halt the run. The trial ends by itself, and the node is watched until then.
   if (state.action === 'keep' && blocked.length > 0) return resumeWatchingNode(state, blocked);
-  if (!turn || blocked.length > 0) return haltRun(state, blocked);
+  if (!turn || blocked.length > 0) return haltRunForUser(state, blocked);
   const { node } = turn;
-  if (!found) return haltRun(state, [`${node.name} could not be checked, or there is no command for it`]);
+  if (!found) return haltRunForUser(state, [`${node.name} could not be checked, or there is no command for it`]);
   const reason = findConfirmationBlocker(state, node, found);
-  if (reason !== null) return haltRun(state, [reason]);
+  if (reason !== null) return haltRunForUser(state, [reason]);
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
   const asked: PendingConfirmation = {
@@ -138,7 +138,7 @@ function getOriginalNodeState(
   state: RunState,
   turn: CurrentStep,
   { before }: PendingConfirmation,
-): Partial<NodeBeforeStep> {
+): Partial<NodeStateBeforeStep> {
   const { node, own } = turn;
   // Follow-up actions concern the same configuration, so it is carried over.
   const configuration = before.configuration ?? own.before?.configuration;
@@ -159,7 +159,7 @@ function findConfirmationBlocker({ action }: RunState, node: RunPlanNode, found:
 }
 
 /** It does not matter who upgraded the node. If only the image changes, the version proves nothing. */
-function isAlreadyAtTarget(node: RunPlanNode, before: NodeBeforeStep): boolean {
+function isAlreadyAtTarget(node: RunPlanNode, before: NodeStateBeforeStep): boolean {
   const isSameImage = node.schematic === null || before.schematic === node.schematic;
   return node.fromVersion !== node.toVersion && before.version === node.toVersion && isSameImage;
 }

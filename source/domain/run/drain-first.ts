@@ -37,7 +37,7 @@ function describeBudgetWait(step: StepCommand, report: KubernetesReport, node: s
 }
 
 /** Describes what the user accepts by continuing after a failed drain. */
-function failedDrainWarning({ action }: StepCommand, reason: string): string {
+function formatFailedDrainWarning({ action }: StepCommand, reason: string): string {
   const wipe = action === 'reset' ? ', and the data that they keep on this node is wiped' : '';
   return `${reason}; the pods that are left stop with the node${wipe}`;
 }
@@ -56,7 +56,7 @@ export function withDrainFirst(
 ): PendingConfirmation {
   const step = { action, command: pending.command };
   if (run.failedDrain?.isOverridden && isDrainedByTalos(step)) {
-    return { ...pending, warnings: [failedDrainWarning(step, run.failedDrain.reason), ...pending.warnings] };
+    return { ...pending, warnings: [formatFailedDrainWarning(step, run.failedDrain.reason), ...pending.warnings] };
   }
   if (!report) return pending;
   const storageWaits = describeDrainWaits(report, node);

@@ -5,7 +5,7 @@ import { parseKernelMessages } from '../doctor/kernel-log.ts';
 import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
 import { getLastValue } from '../loaded.ts';
 import { getBootTime } from '../transitions.ts';
-import type { FaultBaseline, WorkloadReport } from './types.ts';
+import type { DoctorFindingsBaseline, WorkloadReport } from './types.ts';
 
 /** The doctor's rules need these node details to find the faults that stop a run. */
 export const faultCheckParts = ['kernelLog', 'volumes', 'links', 'wantedLinks', 'diskHealth'] as const;
@@ -21,23 +21,24 @@ const getFaultId = ({ key, subject = '' }: DoctorFinding): string => `${key} ${s
 
 const shouldStopRun = ({ name }: DoctorFinding): boolean => findingRulesByName[name].afterStep === 'stop';
 
-const kernelLogOf = ({ getDetail }: DiagnosedNode): readonly string[] => getLastValue(getDetail('kernelLog')) ?? [];
+const getKernelLogLines = ({ getDetail }: DiagnosedNode): readonly string[] =>
+  getLastValue(getDetail('kernelLog')) ?? [];
 
-const lastBootMessage = (diagnosed: DiagnosedNode) =>
-  parseKernelMessages(kernelLogOf(diagnosed)).findLast(({ isDuringBoot }) => isDuringBoot);
+const findLastBootMessage = (diagnosed: DiagnosedNode) =>
+  parseKernelMessages(getKernelLogLines(diagnosed)).findLast(({ isDuringBoot }) => isDuringBoot);
 
 /**
  * Whether this may be an error that the kernel logs once at every boot. Disk and link errors never qualify, since they
  * repeat and so would have shown even in a wrapped log. An oops is too serious to excuse.
  */
 function isBootError({ name, since, cannotBeMuted }: DoctorFinding, diagnosed: DiagnosedNode): boolean {
-  const bootEnd = toLocalClock(diagnosed.node, lastBootMessage(diagnosed)?.at);
+  const bootEnd = toLocalClock(diagnosed.node, findLastBootMessage(diagnosed)?.at);
   const isLoggedOnce = ['driver', 'hardware', 'kernel'].includes(name) && !cannotBeMuted;
   return isLoggedOnce && since != null && bootEnd != null && since <= bootEnd;
 }
 
 /** Records a machine's faults before it goes down, so that they are not blamed on the step. */
-export function recordExistingFaults(diagnosed: DiagnosedNode): FaultBaseline {
+export function recordExistingFaults(diagnosed: DiagnosedNode): DoctorFindingsBaseline {
   // Checking as of the boot time also catches old log entries, which the next boot will probably repeat.
   const checks = [diagnosed, { ...diagnosed, now: getBootTime(diagnosed.node) ?? diagnosed.now }].flatMap(
     runFaultChecks,
@@ -45,7 +46,7 @@ export function recordExistingFaults(diagnosed: DiagnosedNode): FaultBaseline {
   return {
     read: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
     found: [...new Set(checks.flatMap(({ findings }) => findings.filter(shouldStopRun).map(getFaultId)))],
-    ...(kernelLogOf(diagnosed).length > 0 && !lastBootMessage(diagnosed) && { isLogWrapped: true }),
+    ...(getKernelLogLines(diagnosed).length > 0 && !findLastBootMessage(diagnosed) && { isLogWrapped: true }),
   };
 }
 
@@ -53,7 +54,11 @@ export function recordExistingFaults(diagnosed: DiagnosedNode): FaultBaseline {
  * Reports the faults that a machine has after its reboot but did not have before. They keep it from being done.
  * @param isLate - true once the time allowed for a volume or link to come up has passed
  */
-export function assessNewFaults(existing: FaultBaseline, diagnosed: DiagnosedNode, isLate: boolean): WorkloadReport {
+export function assessNewFaults(
+  existing: DoctorFindingsBaseline,
+  diagnosed: DiagnosedNode,
+  isLate: boolean,
+): WorkloadReport {
   const checks = runFaultChecks(diagnosed).filter(({ command }) => existing.read.includes(command));
   const faults = checks
     .flatMap(({ findings }) => findings)

@@ -1,9 +1,9 @@
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import { getLastValue } from '../loaded.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
-import { apiServerProblemText } from '../preflight/api-servers.ts';
+import { formatApiServerProblem } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import type { FirstStatusTimes } from '../storage/blockers.ts';
+import type { StatusTimesAfterReturn } from '../storage/blockers.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { findFinalStorageBlockers, type StorageReadResult } from './storage-wait.ts';
 import { getTaskAt } from './transitions.ts';
@@ -42,7 +42,7 @@ function findEtcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
 
 function findApiServerProblems({ survey }: PlanInput): readonly ClusterProblem[] {
   return (getLastValue(survey.cluster.apiServers) ?? []).flatMap((server) => {
-    const text = server.state === 'down' ? apiServerProblemText(server) : null;
+    const text = server.state === 'down' ? formatApiServerProblem(server) : null;
     return text === null ? [] : [{ key: `api-server/${server.name}`, address: server.address, text }];
   });
 }
@@ -99,7 +99,7 @@ export interface FinalCheckRound {
   readonly keys: readonly string[];
   readonly kind: keyof typeof problemTimeoutsMs;
   readonly waitedMs: number;
-  readonly marks: FirstStatusTimes;
+  readonly marks: StatusTimesAfterReturn;
   readonly isFinal: boolean;
 }
 

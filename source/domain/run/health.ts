@@ -1,6 +1,6 @@
 import { isServiceDown } from '../health.ts';
 import type { KubernetesNode, MachineStatus, NodeExtensions, TalosService, VersionInfo } from '../node.ts';
-import type { NodeBeforeStep, RunNodeObservation, StepVerdict, TalosctlExit, WorkloadKind } from './types.ts';
+import type { NodeStateBeforeStep, RunNodeObservation, StepVerdict, TalosctlExit, WorkloadKind } from './types.ts';
 
 /** These values are read from a node in one pass. A value that it did not report is undefined. */
 export interface ObservedFacts {
@@ -40,7 +40,7 @@ export function buildObservation(facts: ObservedFacts): RunNodeObservation {
 }
 
 /** Returns null if neither the boot id, the boot marker nor the version shows whether the node has rebooted. */
-export function hasRebooted(before: NodeBeforeStep, now: RunNodeObservation): boolean | null {
+export function hasRebooted(before: NodeStateBeforeStep, now: RunNodeObservation): boolean | null {
   if (before.bootId !== null && now.bootId !== null) return before.bootId !== now.bootId;
   if (before.bootMarker !== null && now.bootMarker !== null) return before.bootMarker !== now.bootMarker;
   return now.version !== null && now.version !== before.version ? true : null;
@@ -54,7 +54,7 @@ export function getOtherBootVersion(seen: RunNodeObservation | null): string | n
 export const isSuccessfulExit = (end: TalosctlExit | null): boolean => end?.kind === 'code' && end.code === 0;
 
 /** Whether the node is cordoned now but was not before. */
-export function isLeftCordoned(before: NodeBeforeStep | null, now: RunNodeObservation | null): boolean {
+export function isLeftCordoned(before: NodeStateBeforeStep | null, now: RunNodeObservation | null): boolean {
   return before?.cordoned === false && now?.cordoned === true;
 }
 
@@ -66,7 +66,7 @@ const talosConditionByWorkload: Partial<Record<WorkloadKind, string>> = {
 
 /** Ignores the cordon and anything that was already broken. An unknown state counts as unhealthy. */
 export function listHealthProblems(
-  before: Pick<NodeBeforeStep, 'cordoned' | 'workloads'>,
+  before: Pick<NodeStateBeforeStep, 'cordoned' | 'workloads'>,
   expected: { readonly isMember: boolean },
   now: RunNodeObservation,
 ): readonly string[] {
@@ -97,7 +97,7 @@ function listEtcdMemberProblems(
 }
 
 function listKubernetesProblems(
-  before: Pick<NodeBeforeStep, 'cordoned'>,
+  before: Pick<NodeStateBeforeStep, 'cordoned'>,
   { kubernetesReady }: RunNodeObservation,
 ): readonly string[] {
   if (kubernetesReady === true) return [];
@@ -105,7 +105,7 @@ function listKubernetesProblems(
   return before.cordoned === null ? [] : ['unknown whether it is ready in Kubernetes'];
 }
 
-export function listCordonProblems(before: NodeBeforeStep, { cordoned }: RunNodeObservation): readonly string[] {
+export function listCordonProblems(before: NodeStateBeforeStep, { cordoned }: RunNodeObservation): readonly string[] {
   if (cordoned === before.cordoned) return [];
   if (cordoned === null) return ['unknown whether it is cordoned'];
   if (!cordoned) return before.cordoned === true ? ['its earlier cordon is gone'] : [];
@@ -113,12 +113,12 @@ export function listCordonProblems(before: NodeBeforeStep, { cordoned }: RunNode
 }
 
 /** The endpoint is named because the route through it may be all that is failing. */
-export const notRespondingVerdict = ({ through }: RunNodeObservation): StepVerdict =>
-  pendingVerdict('does not answer', [
+export const createNoResponseVerdict = ({ through }: RunNodeObservation): StepVerdict =>
+  createPendingVerdict('does not answer', [
     through === undefined ? 'not responding' : `not responding through the endpoint ${through}`,
   ]);
 
-export const pendingVerdict = (condition: StepVerdict['condition'], reasons: readonly string[]): StepVerdict => ({
+export const createPendingVerdict = (condition: StepVerdict['condition'], reasons: readonly string[]): StepVerdict => ({
   condition,
   reasons,
   isFinal: false,

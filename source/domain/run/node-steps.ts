@@ -176,7 +176,8 @@ interface StepActivity {
 /** These steps follow automatically once the node is back, so the first one still waiting is shown as running. */
 const rowsAfterBoot: readonly StepRowName[] = ['boot', 'services', 'uncordon', 'verify'];
 
-const stopRunningRow = (row: StepRow): StepRow => (row.state === 'running' ? { ...row, state: 'not seen' } : row);
+const markRunningRowNotSeen = (row: StepRow): StepRow =>
+  row.state === 'running' ? { ...row, state: 'not seen' } : row;
 
 /** `talosctl rollback` exits immediately, and the node reboots afterwards. */
 function isRollbackRebooting({ name, state }: StepRow, { action, end }: StepAttempt): boolean {
@@ -197,7 +198,7 @@ function findRunningRowIndex(rows: readonly StepRow[], step: StepAttempt): numbe
 
 /** Marks at most one row as running while the node is in progress, and none afterwards. */
 function withSingleRunningRow(rows: readonly StepRow[], { isAtWork, step }: StepActivity): readonly StepRow[] {
-  if (!isAtWork) return rows.map(stopRunningRow);
+  if (!isAtWork) return rows.map(markRunningRowNotSeen);
   const at = findRunningRowIndex(rows, step);
   return rows.map((row, index) => {
     if (index !== at) return row.state === 'running' ? { ...row, state: 'waiting' } : row;

@@ -1,6 +1,6 @@
 import type { AcceptedStorageBlocker } from '../storage/blockers.ts';
 import { isPowerTask } from './kinds.ts';
-import type { ReducedStorageBlocker, RunOverride, RunPlan, RunState, RunTask } from './types.ts';
+import type { HealedStorageBlocker, RunOverride, RunPlan, RunState, RunTask } from './types.ts';
 
 /** All steps of a run share the same overrides. */
 export const getActiveOverrides = ({ task, choices }: RunPlan): readonly RunOverride[] =>
@@ -25,7 +25,7 @@ export function withoutOverrides(plan: RunPlan, ended: readonly RunOverride[]): 
 }
 
 /** Shrinks or drops accepted storage problems that have healed, so that they block the run if they get worse again. */
-export function withReducedStorageBlockers(state: RunState, reduced: readonly ReducedStorageBlocker[]): RunState {
+export function withHealedBlockers(state: RunState, reduced: readonly HealedStorageBlocker[]): RunState {
   const extents = new Map(reduced.map(({ key, extent }) => [key, extent]));
   const retain = <T extends AcceptedStorageBlocker>(all: readonly T[]): readonly T[] =>
     all.flatMap((one) => {

@@ -134,15 +134,15 @@ export function getCommandTraits(action: RunAction, command: readonly string[]):
  * upgrade, the result is `no` if the server refused and unknown otherwise. A rollback returns before the node goes
  * down, so its success proves nothing.
  */
-export function inferInstalled(progress: ReportedProgress, action: RunAction, end: TalosctlExit): InstallStatus {
+export function inferInstallStatus(progress: ReportedProgress, action: RunAction, end: TalosctlExit): InstallStatus {
   const isRefused = progress.problems.some((problem) => problem.isRefusal);
   if (action !== 'upgrade') return isRefused ? 'no' : 'not known';
   const install = getStepState(progress, 'install');
   if (install === 'done') return 'yes';
   if (install === 'failed' || isRefused) return 'no';
   return progress.generation === 'legacy'
-    ? inferLegacyInstalled(progress)
-    : inferClientInstalled(progress, install, end);
+    ? inferLegacyInstallStatus(progress)
+    : inferClientInstallStatus(progress, install, end);
 }
 
 /** Whether talosctl disappeared during the drain. It has not requested the reboot, and nothing else will. */
@@ -156,13 +156,13 @@ const getStepState = ({ steps }: ReportedProgress, name: ProgressStepName): Prog
   steps.find((step) => step.name === name)?.state ?? null;
 
 /** The node continues without talosctl, so only a failure before the install step proves that nothing was installed. */
-function inferLegacyInstalled(progress: ReportedProgress): InstallStatus {
+function inferLegacyInstallStatus(progress: ReportedProgress): InstallStatus {
   const before: readonly ProgressStepName[] = ['pull', 'drain', 'stop'];
   return before.some((name) => getStepState(progress, name) === 'failed') ? 'no' : 'not known';
 }
 
 /** talosctl runs the steps itself and never drains or reboots before the installation is done. */
-function inferClientInstalled(
+function inferClientInstallStatus(
   { steps }: ReportedProgress,
   install: ProgressState | null,
   end: TalosctlExit,

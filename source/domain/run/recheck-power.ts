@@ -16,7 +16,7 @@ import type { Check, PlanInput, UpgradePlan } from '../preflight/plan.ts';
 import { chooseTalosctl, planCommandOnNode } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
-import { findDefaultVersionChanges, pinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
+import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { captureStateBeforeStep, getCordonState } from './cordons.ts';
 import { findApiServerBlocker, listNodesTakenDown } from './etcd.ts';
 import type { CurrentStep } from './kinds/kind.ts';
@@ -120,7 +120,7 @@ export function recheckPowerStep(
 
 type RestartAction = Extract<RunAction, 'reboot' | 'rollback'>;
 
-interface RestartContext extends RecheckContext {
+interface RebootOrRollbackContext extends RecheckContext {
   readonly record: NodeRecord;
   readonly role: NodeRole | null;
 }
@@ -132,7 +132,7 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
   if (!record) {
     return { blocked: [`${node.name} is no longer a node of this cluster`], found: null, checks: [] };
   }
-  const restart: RestartContext = { ...context, record, role: getNodeRole(record) ?? node.role };
+  const restart: RebootOrRollbackContext = { ...context, record, role: getNodeRole(record) ?? node.role };
   const etcd = checkEtcdForRestart(restart);
   const own = [...findSessionBlockers(input), ...findNodeBlockers(restart, action)];
   const blocked = [
@@ -148,7 +148,7 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
   };
 }
 
-function findApiServerBlockers({ run, node, input, role }: RestartContext): readonly string[] {
+function findApiServerBlockers({ run, node, input, role }: RebootOrRollbackContext): readonly string[] {
   const servers = getLastValue(input.survey.cluster.apiServers) ?? [];
   return role === 'worker' ? [] : withoutNulls(findApiServerBlocker(run, node, input.etcd, servers));
 }
@@ -160,18 +160,18 @@ function findSessionBlockers({ readOnly, trouble }: PlanInput): readonly string[
   return [...(readOnly ? ['this session is read-only'] : []), ...(trouble ? [trouble.message] : [])];
 }
 
-const runNodeRules = ({ record, node, input }: RestartContext): readonly Finding[] => [
+const checkStageAndEndpoints = ({ record, node, input }: RebootOrRollbackContext): readonly Finding[] => [
   ...checkStage(record, input.now, repairPolicy),
   ...checkEndpoints(input, [node], repairPolicy).findings,
 ];
 
 /** A rollback is allowed in stage `booting`, because a node stuck there needs one. */
-function findNodeBlockers(restart: RestartContext, action: RestartAction): readonly string[] {
+function findNodeBlockers(restart: RebootOrRollbackContext, action: RestartAction): readonly string[] {
   const { record, node, input } = restart;
   if (record.contact.state !== 'answering') return [`${node.name} is not responding`];
   const { reading } = checkEndpoints(input, [node], repairPolicy);
   return [
-    ...runNodeRules(restart)
+    ...checkStageAndEndpoints(restart)
       .filter((one) => !isWarning(one) && !(action === 'rollback' && one.key === 'stage/booting'))
       .map(formatFindingWithRemedy),
     ...(reading === null ? [] : [`still reading ${reading}`]),
@@ -180,13 +180,13 @@ function findNodeBlockers(restart: RestartContext, action: RestartAction): reado
 }
 
 /** Only this node goes down, so no other nodes are counted as taken down or removed by the run. */
-function checkEtcdForRestart({ input, record, node, role }: RestartContext): EtcdBlockers {
+function checkEtcdForRestart({ input, record, node, role }: RebootOrRollbackContext): EtcdBlockers {
   const memberId = role === 'worker' ? null : findNodeMemberId(record, input.etcd);
   return findEtcdBlockers(input.etcd, { name: node.name, role, memberId, leaves: false, down: [], left: [] });
 }
 
 /** On a control plane, a rollback also brings back the old etcd, which newer members may not accept. */
-function findRollbackBlockers({ run, node, record, role, input }: RestartContext): readonly string[] {
+function findRollbackBlockers({ run, node, record, role, input }: RebootOrRollbackContext): readonly string[] {
   const { name, address, fromVersion, toVersion } = node;
   const version = getTalosVersion(record);
   // The node boots the version that it already runs, so its configuration and etcd are unaffected.
@@ -213,13 +213,13 @@ function findRollbackBlockers({ run, node, record, role, input }: RestartContext
     : [...elsewhere, 'no other control plane runs the old etcd version, so the old etcd would not start'];
 }
 
-const listRollbackKubeChanges = ({ input, node, record }: RestartContext) =>
+const listRollbackKubeChanges = ({ input, node, record }: RebootOrRollbackContext) =>
   getTalosVersion(record) === node.fromVersion
     ? []
-    : findDefaultVersionChanges(input, [{ address: record.address, to: node.fromVersion }]);
+    : findKubeDefaultChanges(input, [{ address: record.address, to: node.fromVersion }]);
 
 /** As with etcd, an API server may return to its old minor only while another control plane still runs that minor. */
-function findKubeDowngradeBlockers(restart: RestartContext): readonly string[] {
+function findKubeDowngradeBlockers(restart: RebootOrRollbackContext): readonly string[] {
   const { input, node, record } = restart;
   const isOldAround = input.nodes.some(
     (other) =>
@@ -229,11 +229,11 @@ function findKubeDowngradeBlockers(restart: RestartContext): readonly string[] {
   );
   return listRollbackKubeChanges(restart)
     .filter(({ kind, parts }) => kind === 'back' && parts.includes('kube-apiserver') && !isOldAround)
-    .map(({ message }) => `${node.name}: ${message}; ${pinImagesRemedy()}`);
+    .map(({ message }) => `${node.name}: ${message}; ${formatPinImagesRemedy()}`);
 }
 
 function buildRestartConfirmation(
-  restart: RestartContext,
+  restart: RebootOrRollbackContext,
   action: RestartAction,
   etcdWarnings: readonly string[],
 ): RecheckResult['found'] {
@@ -249,7 +249,7 @@ function buildRestartConfirmation(
     // Nothing is drained, so no pods move.
     meanwhile: describeAvailability(input.etcd, goingDown, input.nodes, null),
     warnings: [
-      ...runNodeRules(restart)
+      ...checkStageAndEndpoints(restart)
         .filter(isWarning)
         .map(({ reason }) => reason),
       ...checkSurveyPendingConfig(input.survey, node).map(({ reason }) => reason),
@@ -261,7 +261,7 @@ function buildRestartConfirmation(
 }
 
 /** 30 minutes is talosctl's default; a rollback does not wait (docs/dev/talos.md, "Reboot, shutdown, reset"). */
-function buildRestartArgs({ input, record }: RestartContext, action: RestartAction): readonly string[] {
+function buildRestartArgs({ input, record }: RebootOrRollbackContext, action: RestartAction): readonly string[] {
   if (action === 'rollback') return ['rollback'];
   const { version } = chooseTalosctl(getTalosVersion(record), input.survey.cluster.programs);
   const isNewProgram = isAtLeastMinor('1.13', getLastValue(version)) === true;
@@ -269,7 +269,7 @@ function buildRestartArgs({ input, record }: RestartContext, action: RestartActi
 }
 
 /** The reboot that finishes an upgrade also starts the new etcd, and a rollback may change the Kubernetes version. */
-function listVersionWarnings(restart: RestartContext, action: RestartAction): readonly string[] {
+function listVersionWarnings(restart: RebootOrRollbackContext, action: RestartAction): readonly string[] {
   if (action === 'rollback') return listRollbackKubeChanges(restart).map(({ message }) => message);
   const check = restart.plan.checks.find(({ id }) => id === 'etcd-version');
   return check?.findings.map(({ reason }) => reason) ?? [];

@@ -3,7 +3,7 @@ import { buildPowerPlan } from '../power/make-power-plan.ts';
 import type { Check, CheckId, NodePlan, PlanInput, UpgradeOverride } from '../preflight/plan.ts';
 import type { Finding, PlanSurvey } from '../preflight/survey.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
-import { makePlan } from '../upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
 import { captureStateBeforeStep, getCordonState, mapLoaded, uncordonInReport, withoutCordon } from './cordons.ts';
 import { listNodesTakenDown } from './etcd.ts';
@@ -112,7 +112,7 @@ export function recheckStep(
   const turn = getCurrentStep(run);
   if (!turn) throw new RangeError('every step is over');
   if (isPowerTask(turn.task)) return recheckPowerStep(run, turn.node, turn.task, action, input, bootId);
-  const plan = makePlan(narrowInputToNode(run, turn, input));
+  const plan = buildUpgradePlan(narrowInputToNode(run, turn, input));
   const context: RecheckContext = { ...turn, run, input, plan, bootId };
   if (action === 'upgrade') return recheckUpgrade(context);
   // An upgrade can only be repaired by a reboot or a rollback.
@@ -129,11 +129,11 @@ function checkRemainingNodes(run: RunState, input: PlanInput): readonly RunCheck
   }
   const leftOut = input.nodes.map(({ address }) => address).filter((address) => !rest.includes(address));
   const target = { ...choices.target, version: step?.to ?? null };
-  return makePlan({ ...input, choices: { ...choices, target, sequence: rest, leftOut } }).checks;
+  return buildUpgradePlan({ ...input, choices: { ...choices, target, sequence: rest, leftOut } }).checks;
 }
 
 /** Returns, for each override, whether its blocker is gone. Storage overrides are tracked by the storage wait. */
-export function flagObsoleteOverrides(run: RunState, input: PlanInput): readonly boolean[] {
+export function getOverrideObsoleteFlags(run: RunState, input: PlanInput): readonly boolean[] {
   const overrides = getActiveOverrides(run.plan);
   const checks = overrides.length === 0 ? [] : checkRemainingNodes(run, input);
   const isRead = checks.every(({ status }) => status !== 'reading');

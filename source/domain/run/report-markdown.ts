@@ -27,7 +27,7 @@ function escapeText(value: string): string {
 }
 
 /** The fence must be longer than any run of backticks inside the value. */
-function makeBacktickFence(value: string, minLength: number): string {
+function buildBacktickFence(value: string, minLength: number): string {
   const longest = Math.max(0, ...(value.match(/`+/g) ?? []).map((run) => run.length));
   return '`'.repeat(Math.max(minLength, longest + 1));
 }
@@ -35,7 +35,7 @@ function makeBacktickFence(value: string, minLength: number): string {
 /** Formats the value as inline code. A value that may contain `|` must not be put in a table this way. */
 function inlineCode(value: string): string {
   const content = toSingleLine(value);
-  const fence = makeBacktickFence(content, 1);
+  const fence = buildBacktickFence(content, 1);
   if (content === '') return '–';
   const needsSpace = content.startsWith('`') || content.endsWith('`');
   return needsSpace ? `${fence} ${content} ${fence}` : `${fence}${content}${fence}`;
@@ -43,7 +43,7 @@ function inlineCode(value: string): string {
 
 function codeBlockLines(value: string, language: string): readonly string[] {
   const content = value.split('\n').map((line) => line.replace(unprintablePattern, ' '));
-  const fence = makeBacktickFence(value, 3);
+  const fence = buildBacktickFence(value, 3);
   return [`${fence}${language}`, ...content, fence];
 }
 
@@ -96,7 +96,7 @@ const formatStepName = ({ name, task, part }: ReportNode, nodes: readonly Report
 
 const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
-const isUnreached = ({ state, commands, reasons }: ReportNode): boolean =>
+const isStepNotReached = ({ state, commands, reasons }: ReportNode): boolean =>
   state === 'waiting' && commands.length === 0 && reasons.length === 0;
 
 /** Beyond this many steps that the run did not reach, one sentence replaces their table rows. */
@@ -118,9 +118,9 @@ function nodeTableLines(nodes: readonly ReportNode[]): readonly string[] {
   };
   const titles = ['Node', 'Address', ...(hasVersions ? ['Before', 'After'] : []), 'Time', 'Condition'];
   const heading = [tableRow(titles), tableRow(titles.map(() => '---'))];
-  const unreached = nodes.filter(isUnreached);
+  const unreached = nodes.filter(isStepNotReached);
   if (unreached.length <= maxUnreachedRows) return [...heading, ...nodes.map(row)];
-  const rows = nodes.filter((node) => !isUnreached(node)).map(row);
+  const rows = nodes.filter((node) => !isStepNotReached(node)).map(row);
   const unit = getRunUnit(nodes);
   const names = formatNameList([...new Set(unreached.map(({ name }) => escapeText(name)))]);
   return [

@@ -23,7 +23,7 @@ import {
   isRunComplete,
 } from './transitions.ts';
 import type {
-  NodeBeforeStep,
+  NodeStateBeforeStep,
   RunNodeObservation,
   RunNodeState,
   RunPlanNode,
@@ -50,7 +50,7 @@ function describeWorkingPhase({ node }: CurrentStep, { plan, step, action, pause
   return pauseWanted ? `${text}; pauses afterwards: ${pauseWanted.join('; ')}` : text;
 }
 
-function describeBetweenPhase({ node }: CurrentStep, state: RunState): string {
+function describeWaitBetweenNodes({ node }: CurrentStep, state: RunState): string {
   if (isInFinalCheck(state)) return 'checking the cluster after the last node';
   if (isAwaitingStorage(state)) return `${node.name} is next: waiting for storage`;
   const { plan } = state;
@@ -105,7 +105,7 @@ export function describeRunPhase(state: RunState): string {
     case 'working':
       return describeWorkingPhase(turn, state);
     case 'between':
-      return describeBetweenPhase(turn, state);
+      return describeWaitBetweenNodes(turn, state);
     case 'paused':
       return ['paused', state.reasons.join('; ')].filter(Boolean).join(': ');
     case 'failed':
@@ -123,7 +123,7 @@ export interface RunConfirmationText {
   readonly why: string;
 }
 
-function typeNameHint({ role, confirmation }: RunPlanNode): string {
+function formatTypeNameHint({ role, confirmation }: RunPlanNode): string {
   if (confirmation === 'cluster') return 'To confirm the last control plane, type the cluster name.';
   return `To confirm ${role === 'worker' ? 'it' : 'a control plane'}, type its name.`;
 }
@@ -140,7 +140,9 @@ export function getRunConfirmationText(state: RunState): RunConfirmationText | n
       ? `Only ${node.name} will be ${getActionParticiple(state.action, state.plan)}.`
       : `After ${node.name}, the same follows on ${formatNameList(row)}, unless something fails.`;
   const reason =
-    word === 'y' && node.role === 'worker' ? `To confirm a worker, type y. ${what}` : `${typeNameHint(node)} ${what}`;
+    word === 'y' && node.role === 'worker'
+      ? `To confirm a worker, type y. ${what}`
+      : `${formatTypeNameHint(node)} ${what}`;
   const purpose =
     task.kind === 'reset' && state.action === 'reset'
       ? `wipe ${describeWipeTargets(task)}`
@@ -149,7 +151,7 @@ export function getRunConfirmationText(state: RunState): RunConfirmationText | n
   return { word, prompt: `Type ${word} to ${purpose}`, purpose, why: reason };
 }
 
-const listHealthyParts = (seen: RunNodeObservation, before: NodeBeforeStep | null): readonly string[] => [
+const listHealthyParts = (seen: RunNodeObservation, before: NodeStateBeforeStep | null): readonly string[] => [
   ...(seen.servicesDown?.length === 0 ? ['services'] : []),
   ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
   ...(seen.kubernetesReady === true ? ['Ready'] : []),
@@ -163,7 +165,7 @@ const listHealthyParts = (seen: RunNodeObservation, before: NodeBeforeStep | nul
 export function describeVerifiedFacts(
   node: RunPlanNode,
   seen: RunNodeObservation | null,
-  before: NodeBeforeStep | null = null,
+  before: NodeStateBeforeStep | null = null,
 ): string {
   if (seen === null) return 'verified';
   const isBootIdKnown = seen.bootId !== null && before?.bootId !== null;

@@ -1,7 +1,7 @@
 import { handleChecked, handleConfirmed, listAvailableChoices } from './choices.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
-import { withoutOverrides, withReducedStorageBlockers } from './overrides.ts';
+import { withHealedBlockers, withoutOverrides } from './overrides.ts';
 import { advanceStep, stopWaitingForNode } from './step.ts';
 import {
   endRun,
@@ -9,7 +9,7 @@ import {
   getCurrentStep,
   getStepDisturbances,
   getTaskAt,
-  haltRun,
+  haltRunForUser,
   isAwaitingStorage,
   isInFinalCheck,
   moveToNextStep,
@@ -62,12 +62,12 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
     case 'abort':
       return endRun(state, 'aborted', describeRunLeftovers(state));
     default:
-      return handleStepChoice(state, choice);
+      return handleAttemptChoice(state, choice);
   }
 }
 
 /** These choices concern an existing step. None of them starts talosctl. */
-function handleStepChoice(
+function handleAttemptChoice(
   state: RunState,
   choice: Extract<RunUserChoice, 'watch' | 'uncordon' | 'end talosctl'>,
 ): RunTransition {
@@ -135,12 +135,14 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
         ? proceedToNextPhase({ ...state, isGatePassed: true })
         : withoutEffects(state);
     case 'gate failed':
-      return isExpectedResponse(state, 'between', event) ? haltRun(state, [event.reason]) : withoutEffects(state);
+      return isExpectedResponse(state, 'between', event)
+        ? haltRunForUser(state, [event.reason])
+        : withoutEffects(state);
     case 'storage awaited':
     case 'storage whole':
       return handleStorageEvent(state, event);
     case 'storage improved':
-      return withoutEffects(withReducedStorageBlockers(state, event.reduced));
+      return withoutEffects(withHealedBlockers(state, event.reduced));
     case 'cluster checked':
       return handleClusterChecked(state, event);
     case 'checked':
@@ -158,7 +160,7 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
     case 'paused':
       return pauseRun(state, ['paused by you'], []);
     case 'continued':
-      return handleContinued(state);
+      return handleUnpaused(state);
     case 'resumed':
       return handleResumed(state);
     default:
@@ -205,7 +207,7 @@ function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): 
 /** An earlier etcd snapshot is kept, because a repeated preparation may only pull images and take no new snapshot. */
 function handlePrepared(state: RunState, { problems, snapshot }: RunEventOfType<'prepared'>): RunTransition {
   const next = { ...state, snapshot: snapshot ?? state.snapshot };
-  return problems.length > 0 ? haltRun(next, problems) : proceedToNextPhase({ ...next, isPrepared: true });
+  return problems.length > 0 ? haltRunForUser(next, problems) : proceedToNextPhase({ ...next, isPrepared: true });
 }
 
 /** The trial was not kept in time, so the prompt is withdrawn and the node is observed again. */
@@ -245,7 +247,7 @@ function pauseRun(state: RunState, reasons: readonly string[], disturbances: rea
         disturbances: union(getStepDisturbances(state), disturbances),
       });
     default:
-      return haltRun(state, reasons, disturbances);
+      return haltRunForUser(state, reasons, disturbances);
   }
 }
 
@@ -253,7 +255,7 @@ const union = (some: readonly string[], others: readonly string[]): readonly str
   ...new Set([...some, ...others]),
 ];
 
-function handleContinued(state: RunState): RunTransition {
+function handleUnpaused(state: RunState): RunTransition {
   if (state.phase === 'working') return withoutEffects({ ...state, pauseWanted: null });
   return state.phase === 'paused' ? proceedToNextPhase(state) : withoutEffects(state);
 }

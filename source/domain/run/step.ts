@@ -1,5 +1,5 @@
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
-import { hasRebooted, isLeftCordoned, isSuccessfulExit, pendingVerdict } from './health.ts';
+import { createPendingVerdict, hasRebooted, isLeftCordoned, isSuccessfulExit } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import {
@@ -117,7 +117,7 @@ function handleObservation(state: RunState, observation: RunNodeObservation, cur
   const updated = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
   const next = withNodeState(updated, { seen: observation, condition, reasons, needsReboot });
   if (state.phase === 'failed') return withoutEffects(next);
-  if (isDone && step.end !== null) return moveToNextStep(next, toDonePatch(step));
+  if (isDone && step.end !== null) return moveToNextStep(next, buildDoneNodeState(step));
   const follows = stepDefinitionByKind[task.kind].follows?.(condition, step) ?? null;
   if (follows !== null) return proceedToNextPhase({ ...next, action: follows });
   if (condition === 'reverted' && step.isRevertChosen) return moveToNextStep(next, { state: 'skipped' });
@@ -134,12 +134,12 @@ function getObservationEffects(
 ): readonly RunEffect[] {
   const { node, own, step } = current;
   const hasChanged = own.seen === null || own.condition !== verdict.condition;
-  if (!hasChanged) return getRecordonEffects(current, now);
+  if (!hasChanged) return getRestoreCordonEffects(current, now);
   const isOurCordon = isDrainedWithoutReboot(current, verdict, now) || isCordonFromOwnDrain(current, verdict.condition);
   return [
     ...getGracePeriodEffects(current, verdict, now),
     ...(isOurCordon ? [{ type: 'uncordon' as const, address: node.address, ticket: step.ticket }] : []),
-    ...getRecordonEffects(current, now),
+    ...getRestoreCordonEffects(current, now),
   ];
 }
 
@@ -176,13 +176,16 @@ function handleTimeout(state: RunState, current: ActiveStep): RunTransition {
     return withoutEffects(failCurrentNode(withNodeState(state, { condition: 'does not answer', reasons })));
   }
   return isGoalReached(current)
-    ? moveToNextStep(state, toDonePatch(current.step))
+    ? moveToNextStep(state, buildDoneNodeState(current.step))
     : withoutEffects(failCurrentNode(state));
 }
 
 const isGoalReached = ({ task, own }: ActiveStep): boolean => own.condition === stepDefinitionByKind[task.kind].wanted;
 
-const toDonePatch = ({ end }: StepAttempt): Partial<RunNodeState> => ({ state: 'done', isTalosctlLeft: end === null });
+const buildDoneNodeState = ({ end }: StepAttempt): Partial<RunNodeState> => ({
+  state: 'done',
+  isTalosctlLeft: end === null,
+});
 
 const notAppliedConditions: readonly NodeCondition[] = [
   'untouched',
@@ -217,7 +220,7 @@ function getGracePeriodEffects(
 }
 
 /** talosctl's uncordon also removes an administrator's cordon, so the run restores that cordon whenever it disappears. */
-function getRecordonEffects(current: ActiveStep, now: RunNodeObservation): readonly RunEffect[] {
+function getRestoreCordonEffects(current: ActiveStep, now: RunNodeObservation): readonly RunEffect[] {
   const { node, own, step } = current;
   /** Whether the step would be finished if only the administrator's cordon were back. */
   const isLost = (then: RunNodeObservation): boolean =>
@@ -248,7 +251,7 @@ function withWorkloadVerdict(
   if (!isHealthy && verdict.condition !== 'not well') return verdict;
   const { state, problems } = now.workloads ?? { state: 'starting', problems: ['its pods are unknown'] };
   if (state === 'steady') return verdict;
-  if (state === 'settling') return isHealthy ? pendingVerdict('on its way', problems) : verdict;
+  if (state === 'settling') return isHealthy ? createPendingVerdict('on its way', problems) : verdict;
   // While the node itself is unhealthy, pod problems mostly follow from that, so only the first is shown.
   const reasons = isHealthy ? problems : [...verdict.reasons, ...problems.slice(0, 1)];
   return { condition: 'not well', reasons, isFinal: state === 'broken' };
@@ -257,6 +260,6 @@ function withWorkloadVerdict(
 function assessStep(current: ActiveStep, now: RunNodeObservation): StepVerdict {
   const { task, own } = current;
   return own.before === null
-    ? pendingVerdict('on its way', [])
+    ? createPendingVerdict('on its way', [])
     : stepDefinitionByKind[task.kind].judge({ ...current, before: own.before, now });
 }

@@ -2,13 +2,13 @@ import type { PlanInput } from '../preflight/plan.ts';
 import {
   type AcceptedStorageBlocker,
   damageToBlocker,
-  type FirstStatusTimes,
   findOutdatedStatuses,
   getStorageReadProblem,
   hazardToBlocker,
   isBlockerAccepted,
   listStorageBlockers,
   makeUnreadableBlocker,
+  type StatusTimesAfterReturn,
   type StorageBlocker,
   type StorageBlockerScope,
 } from '../storage/blockers.ts';
@@ -17,7 +17,7 @@ import type { DataDamage, StorageReading, StorageState } from '../storage/types.
 import { mapLoaded } from './cordons.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { getCurrentStep, getTaskAt, isAwaitingStorage, isStorageWatched } from './transitions.ts';
-import type { ReducedStorageBlocker, RunPlan, RunState } from './types.ts';
+import type { HealedStorageBlocker, RunPlan, RunState } from './types.ts';
 
 /** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */
 export type StorageReadResult =
@@ -56,7 +56,7 @@ function isDrainPlanned({ plan, at, action }: RunState): boolean {
 }
 
 /** Adds planned storage systems that are no longer listed, as unreadable. A new API server may not serve them yet. */
-function withMissingSystems({ plan }: RunState, readings: readonly StorageReading[]): readonly StorageReading[] {
+function addMissingStorageSystems({ plan }: RunState, readings: readonly StorageReading[]): readonly StorageReading[] {
   const missing = (plan.storage?.systems ?? [])
     .filter(({ id }) => !readings.some((one) => one.id === id))
     .map((system) => ({ ...system, problem: 'Kubernetes no longer lists it' }));
@@ -75,7 +75,7 @@ function findBlockersInScope(
     run,
     'problem' in result
       ? [makeUnreadableBlocker('kubernetes', 'the storage', result.problem)]
-      : listStorageBlockers(withMissingSystems(run, result.readings), scope),
+      : listStorageBlockers(addMissingStorageSystems(run, result.readings), scope),
   );
 }
 
@@ -159,7 +159,7 @@ export function findBlockersAfterDrain(run: RunState, result: StorageReadResult)
 }
 
 /** Finds storage problems after the last node. If machines stay down, only unavailable data counts. */
-export function findFinalStorageBlockers(run: RunState, result: StorageReadResult, before: FirstStatusTimes) {
+export function findFinalStorageBlockers(run: RunState, result: StorageReadResult, before: StatusTimesAfterReturn) {
   const unavailable = filterUnaccepted(
     run,
     listDamages(result)
@@ -180,9 +180,9 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
 }
 
 /** Lists the accepted blockers that have gone or shrunk. Those of an unreadable system are left as they are. */
-export function listReducedBlockers(run: RunState, result: StorageReadResult): readonly ReducedStorageBlocker[] {
+export function listHealedBlockers(run: RunState, result: StorageReadResult): readonly HealedStorageBlocker[] {
   if ('problem' in result) return [];
-  const readings = withMissingSystems(run, result.readings);
+  const readings = addMissingStorageSystems(run, result.readings);
   const unread = readings.filter((one) => getStorageReadProblem(one) !== null).map(({ id }) => id);
   const present = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   const extents = new Map(present.map(({ key, extent }) => [key, extent]));
@@ -197,8 +197,8 @@ export function listReducedBlockers(run: RunState, result: StorageReadResult): r
 export function evaluateStorageWait(
   run: RunState,
   result: StorageReadResult,
-  before: FirstStatusTimes,
-): { readonly awaited: readonly StorageBlocker[]; readonly marks: FirstStatusTimes } {
+  before: StatusTimesAfterReturn,
+): { readonly awaited: readonly StorageBlocker[]; readonly marks: StatusTimesAfterReturn } {
   const awaited = findNodeStorageBlockers(run, result);
   if ('problem' in result || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
   const { obstacles, marks } = findOutdatedStatuses(result.readings, before);

@@ -105,7 +105,7 @@ export function proceedToNextPhase(state: RunState, isWaitOver = false): RunTran
 }
 
 /** Waits for the user, in the phase `failed` if the node has failed and `paused` otherwise. */
-export function haltRun(state: RunState, reasons: readonly string[], disturbances = reasons): RunTransition {
+export function haltRunForUser(state: RunState, reasons: readonly string[], disturbances = reasons): RunTransition {
   const hasFailed = getCurrentStep(state)?.own.state === 'failed';
   return withoutEffects({ ...state, phase: hasFailed ? 'failed' : 'paused', asked: null, reasons, disturbances });
 }
@@ -153,7 +153,11 @@ export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): R
   }
   const skipped = describeSkippedStep(next);
   if (state.pauseWanted || skipped.length > 0) {
-    return haltRun(next, [...(state.pauseWanted ?? []), ...skipped], [...getStepDisturbances(state), ...skipped]);
+    return haltRunForUser(
+      next,
+      [...(state.pauseWanted ?? []), ...skipped],
+      [...getStepDisturbances(state), ...skipped],
+    );
   }
   return state.phase === 'paused' ? withoutEffects(next) : proceedToNextPhase(next);
 }

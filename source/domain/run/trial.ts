@@ -51,7 +51,7 @@ export function describeTrialCountdown(state: RunState, remainingMs: number): st
  * Whether somebody else has ended the trial, by applying another configuration or writing this one to the disk, so that
  * it no longer reverts. Returns null if the configuration cannot be read.
  */
-export function isTrialChanged(
+export function isTrialEndedExternally(
   { from, to }: ConfigReplacement,
   now: RunNodeObservation['configuration'],
 ): boolean | null {

@@ -91,7 +91,7 @@ export interface StorageWaitState {
 }
 
 /** This is an accepted blocker that has shrunk. `extent` is null if it is gone. */
-export interface ReducedStorageBlocker {
+export interface HealedStorageBlocker {
   readonly key: string;
   readonly extent: number | null;
 }
@@ -116,11 +116,11 @@ export interface WorkloadBaseline {
   /** These workloads were already broken, so they do not count. */
   readonly broken: readonly WorkloadId[];
   /** Journals of older versions lack this field. */
-  readonly faults?: FaultBaseline | undefined;
+  readonly faults?: DoctorFindingsBaseline | undefined;
 }
 
 /** This records what the doctor found on a node before it went down. */
-export interface FaultBaseline {
+export interface DoctorFindingsBaseline {
   /** These commands identify the doctor checks that could be read. Only those checks are compared later. */
   readonly read: readonly string[];
   /** These are the keys of the findings of those checks. */
@@ -136,7 +136,7 @@ export interface WorkloadReport {
   readonly problems: readonly string[];
 }
 
-export interface NodeBeforeStep {
+export interface NodeStateBeforeStep {
   readonly version: string;
   readonly bootId: string | null;
   readonly bootMarker: string | null;
@@ -168,7 +168,7 @@ export interface ConfigReplacement {
 
 /** This is what the user is asked to confirm: what would happen to the node, and its current state. */
 export interface PendingConfirmation {
-  readonly before: NodeBeforeStep;
+  readonly before: NodeStateBeforeStep;
   /** Exactly this command runs, and nothing else. */
   readonly command: PlannedCommand;
   /** If true, the command targets a different address of the node than planned (see `resolveCommandTarget`). */
@@ -336,7 +336,7 @@ export interface RunNodeState {
   /** This is copied from the node's last verdict. */
   readonly needsReboot?: true | undefined;
   /** This is the node's state before the current attempt. Its cordon and etcd member date from before the first attempt. */
-  readonly before: NodeBeforeStep | null;
+  readonly before: NodeStateBeforeStep | null;
   /** This is the latest observation since the node's last step started or ended, if there is one. */
   readonly seen: RunNodeObservation | null;
   /** This says what the last finished upgrade left on the disk. */
@@ -448,7 +448,7 @@ export type RunEvent =
   | ({ readonly type: 'gate failed'; readonly reason: string } & EffectResponse)
   | ({ readonly type: 'storage awaited'; readonly awaited: readonly StorageBlocker[] } & EffectResponse)
   | ({ readonly type: 'storage whole' } & EffectResponse)
-  | { readonly type: 'storage improved'; readonly reduced: readonly ReducedStorageBlocker[] }
+  | { readonly type: 'storage improved'; readonly reduced: readonly HealedStorageBlocker[] }
   /** This is one round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({
       readonly type: 'cluster checked';

@@ -123,7 +123,7 @@ function indexWorkloads(workloads: readonly Workload[]): ReadonlyMap<string, Wor
  * Records what must work again after the node's reboot.
  * @param earlier - the baseline from before a failed attempt, so that whatever the attempt broke is still expected
  */
-export function recordWorkloadBaseline(reading: WorkloadReading, earlier?: WorkloadBaseline): WorkloadBaseline {
+export function buildWorkloadBaseline(reading: WorkloadReading, earlier?: WorkloadBaseline): WorkloadBaseline {
   const now = indexWorkloads(reading.workloads);
   const expected = new Map<string, WorkloadIdentity>(earlier?.ready.map((one) => [getWorkloadKey(one), one]));
   for (const [key, one] of now) if (one.problem === null) expected.set(key, one);

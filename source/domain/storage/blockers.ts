@@ -78,7 +78,7 @@ export function listStorageBlockers(
 }
 
 /** Maps each storage system to the first status timestamp (`checkedAt`) that was read after the last node came back. */
-export type FirstStatusTimes = ReadonlyMap<string, number>;
+export type StatusTimesAfterReturn = ReadonlyMap<string, number>;
 
 /**
  * Finds systems whose status may predate the return of the last node. The cluster's clock may differ from the local
@@ -86,8 +86,8 @@ export type FirstStatusTimes = ReadonlyMap<string, number>;
  */
 export function findOutdatedStatuses(
   readings: readonly StorageReading[],
-  before: FirstStatusTimes,
-): { readonly obstacles: readonly StorageBlocker[]; readonly marks: FirstStatusTimes } {
+  before: StatusTimesAfterReturn,
+): { readonly obstacles: readonly StorageBlocker[]; readonly marks: StatusTimesAfterReturn } {
   const marks = new Map(before);
   const blockers = readings.flatMap((reading) => {
     const { id, title } = reading;

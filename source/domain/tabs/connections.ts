@@ -165,7 +165,7 @@ export function groupByPort(connections: readonly Connection[]): readonly PortGr
 }
 
 /** The remote machine with the most connections comes first. */
-export function groupByPeer(connections: readonly Connection[]): readonly PeerGroup[] {
+export function groupByRemoteAddress(connections: readonly Connection[]): readonly PeerGroup[] {
   const listeningPorts = getListeningPorts(connections);
   const others = connections.filter((one) => !isListening(one));
   return [...Map.groupBy(others, ({ remote }) => remote.address)]

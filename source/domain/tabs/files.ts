@@ -85,7 +85,7 @@ function getRelativePath(folder: string, path: string): string | null {
 }
 
 /** Checks whether the disk usage that was read for `folder` is deep enough to include the subdirectories of `path`. */
-export function isCoveredByUsage(folder: string, path: string): boolean {
+export function isWithinUsageDepth(folder: string, path: string): boolean {
   const relative = getRelativePath(folder, path);
   return relative !== null && (relative === '.' || relative.split('/').length < diskUsageDepth);
 }

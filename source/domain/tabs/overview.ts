@@ -44,7 +44,7 @@ export interface LoadAverage {
  * This is the result of `talosctl time`, for which the node queries its first time server. The offset is approximate,
  * because the duration of that query is not subtracted (v1alpha1_time.go in machined).
  */
-export interface TimeCheck {
+export interface ClockOffset {
   readonly server: string;
   /** This is how far the node is ahead of the server. It is negative if the node is behind. */
   readonly aheadMs: number;
@@ -53,12 +53,12 @@ export interface TimeCheck {
 /** Above this offset, etcd warns about its members' clocks (rafthttp/probing_status.go in etcd). */
 const clockToleranceMs = 1000;
 
-export const isClockOff = ({ aheadMs }: TimeCheck): boolean => Math.abs(aheadMs) > clockToleranceMs;
+export const isClockSkewed = ({ aheadMs }: ClockOffset): boolean => Math.abs(aheadMs) > clockToleranceMs;
 
 /** From this clock offset up, the network delay is too small to be worth mentioning. */
 const largeClockOffsetMs = 120_000;
 
-export function describeTimeCheck({ server, aheadMs }: TimeCheck): string {
+export function describeClockOffset({ server, aheadMs }: ClockOffset): string {
   const offsetMs = Math.abs(aheadMs);
   const side = aheadMs > 0 ? 'ahead of' : 'behind';
   if (offsetMs >= largeClockOffsetMs) return `${formatTimeSince(0, offsetMs)} ${side} ${server}`;

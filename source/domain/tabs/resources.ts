@@ -9,11 +9,11 @@ export interface ResourceType {
   readonly namespace: string;
   /** A sensitive type may contain secrets, so its values stay hidden until the user asks for them. */
   readonly isSensitive: boolean;
-  readonly columns: readonly PrintColumn[];
+  readonly columns: readonly ResourceTypeColumn[];
 }
 
 /** Describes a column that `get` prints for a type, besides the common ones. */
-export interface PrintColumn {
+export interface ResourceTypeColumn {
   readonly title: string;
   /** This is a path as in `ResourceField`, or null if the column's expression is more than a field name. */
   readonly path: string | null;
@@ -39,7 +39,7 @@ export interface ResourceYaml {
 }
 
 /** An argument for `get` is safe if it is not a flag and has only printable characters. */
-export function isSafeArgument(word: string): boolean {
+export function isSafeGetArgument(word: string): boolean {
   return word !== '' && word.length <= 253 && !word.startsWith('-') && !/[\p{C}\s]/u.test(word);
 }
 
@@ -71,7 +71,7 @@ const freeFormKeyPattern =
   /^(contents?|stringData|binaryData|userData|kubeconfig|env|environment|variables|\w*headers?)$/i;
 
 /** Checks whether a field or column with this name holds secret values, in any resource type. */
-export const isSecretKey = (key: string): boolean => secretKeyPattern.test(key) || freeFormKeyPattern.test(key);
+export const isSecretFieldName = (key: string): boolean => secretKeyPattern.test(key) || freeFormKeyPattern.test(key);
 
 /**
  * Matches credentials in a URL, e.g. `https://user:password@host`, `?jointoken=…` or `&sig=…`. Every repetition in
@@ -97,11 +97,11 @@ const secretTextPatterns = [
   pemSecretPattern,
 ];
 
-export const isSecretText = (text: string): boolean => secretTextPatterns.some((pattern) => pattern.test(text));
+export const containsSecret = (text: string): boolean => secretTextPatterns.some((pattern) => pattern.test(text));
 
 /** Checks for a flag such as `--token`, which means that the next argument is a secret. */
 export const isSecretFlag = (word: unknown): boolean =>
-  typeof word === 'string' && /^--?\w/.test(word) && isSecretKey(word.replace(/^-+/, ''));
+  typeof word === 'string' && /^--?\w/.test(word) && isSecretFieldName(word.replace(/^-+/, ''));
 
 export interface ResourceField {
   /** Examples are "status.ready" and "routes[0].via". The path is empty if the spec is a single value. */
@@ -208,5 +208,5 @@ export function listNewChanges(
 }
 
 export function isSecretField({ path, text }: ResourceField): boolean {
-  return path.split(/[.[\]]/).some(isSecretKey) || isSecretText(text);
+  return path.split(/[.[\]]/).some(isSecretFieldName) || containsSecret(text);
 }

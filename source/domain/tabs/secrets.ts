@@ -1,5 +1,5 @@
 import { getFieldsForKind, type KnownConfigField } from './known-fields.ts';
-import { isSecretFlag, isSecretKey, isSecretText } from './resources.ts';
+import { containsSecret, isSecretFieldName, isSecretFlag } from './resources.ts';
 
 export const hiddenSecretText = '●●● hidden';
 
@@ -29,17 +29,17 @@ function isPublicCertificate(encoded: string): boolean {
 }
 
 export const isLikelySecret = (text: string): boolean =>
-  isSecretText(text) || (longBase64Pattern.test(text) && !isPublicCertificate(text.trimStart()));
+  containsSecret(text) || (longBase64Pattern.test(text) && !isPublicCertificate(text.trimStart()));
 
 type FieldMap = Readonly<Record<string, unknown>>;
 
-const isFields = (value: unknown): value is FieldMap =>
+const isFieldMap = (value: unknown): value is FieldMap =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Date);
 
 /** Hides every value except booleans and empty ones. */
 function hideAllValues(value: unknown, placeholder = hiddenSecretText): unknown {
   if (Array.isArray(value)) return value.map((one) => hideAllValues(one, placeholder));
-  if (isFields(value)) return mapFields(value, (_, one) => hideAllValues(one, placeholder));
+  if (isFieldMap(value)) return mapFields(value, (_, one) => hideAllValues(one, placeholder));
   return value === null || value === '' || typeof value === 'boolean' ? value : placeholder;
 }
 
@@ -52,7 +52,7 @@ function mapFields(fields: FieldMap, change: (key: string, value: unknown) => un
 
 /** Keeps the name visible, both in `NAME=value` and in a container's `{name: NAME, value: …}`. */
 function hideEnvVariableValue(variable: unknown): unknown {
-  if (isFields(variable) && typeof variable.name === 'string')
+  if (isFieldMap(variable) && typeof variable.name === 'string')
     return { ...(hideAllValues(variable) as FieldMap), name: variable.name };
   // The `=` must be followed by a value. A text that ends with `=` is a base64 key, not a variable name.
   const name = typeof variable === 'string' ? /^[A-Z_]\w{0,200}=(?!=|$)/i.exec(variable)?.[0] : undefined;
@@ -64,23 +64,23 @@ const isEnvVariableList = (key: string, value: unknown): value is readonly unkno
 
 /** Detects pairs such as `{name: X-Api-Key, value: …}`, at any level. */
 const isNamedSecret = ({ name }: FieldMap, key: string): boolean =>
-  key === 'value' && typeof name === 'string' && isSecretKey(name);
+  key === 'value' && typeof name === 'string' && isSecretFieldName(name);
 
 /** Hides secrets in free-form data, e.g. a Kubernetes component's configuration, judging by field names and values. */
 export function withoutLikelySecrets(value: unknown): unknown {
   if (typeof value === 'string') return isLikelySecret(value) ? hiddenSecretText : value;
   if (Array.isArray(value))
     return value.map((one, at) => (isSecretFlag(value[at - 1]) ? hideAllValues(one) : withoutLikelySecrets(one)));
-  if (!isFields(value)) return value;
+  if (!isFieldMap(value)) return value;
   return mapFields(value, (key, one) => {
     if (isEnvVariableList(key, one)) return one.map(hideEnvVariableValue);
-    return isSecretKey(key) || isNamedSecret(value, key) ? hideAllValues(one) : withoutLikelySecrets(one);
+    return isSecretFieldName(key) || isNamedSecret(value, key) ? hideAllValues(one) : withoutLikelySecrets(one);
   });
 }
 
 function redactSubfields(value: unknown, field: KnownConfigField, placeholder: string): unknown {
   if (Array.isArray(value)) return value.map((one) => redactSubfields(one, field, placeholder));
-  if (!isFields(value)) return hideAllValues(value, placeholder);
+  if (!isFieldMap(value)) return hideAllValues(value, placeholder);
   return mapFields(value, (key, one) => {
     const known = field.fields?.get(key) ?? field.fields?.get('*');
     if (known === undefined) return hideAllValues(one, placeholder);
@@ -97,15 +97,15 @@ function redactValue(value: unknown, field: KnownConfigField, placeholder: strin
     return redactSubfields(value, field, field.rule === 'secret' ? hiddenSecretText : placeholder);
   if (field.rule === 'secret') return hideAllValues(value);
   if (Array.isArray(value)) return value.map((one) => redactValue(one, field, placeholder));
-  if (isFields(value)) return hideAllValues(value, placeholder);
+  if (isFieldMap(value)) return hideAllValues(value, placeholder);
   // Even a harmless field is hidden if its value contains a secret, e.g. a URL with a password.
-  return typeof value === 'string' && isSecretText(value) ? hiddenSecretText : value;
+  return typeof value === 'string' && containsSecret(value) ? hiddenSecretText : value;
 }
 
 /** Returns `value` without its secrets, treating it as the field `key` of `parent`. */
 export function redactField(parent: KnownConfigField, key: string, value: unknown): unknown {
   const whole = redactValue({ [key]: value }, parent, hiddenUnknownFieldText);
-  return isFields(whole) ? Object.values(whole)[0] : whole;
+  return isFieldMap(whole) ? Object.values(whole)[0] : whole;
 }
 
 /**
@@ -113,12 +113,12 @@ export function redactField(parent: KnownConfigField, key: string, value: unknow
  * stay hidden.
  */
 export function withoutSecrets(document: unknown): unknown {
-  const kind = isFields(document) && 'kind' in document ? document.kind : null;
+  const kind = isFieldMap(document) && 'kind' in document ? document.kind : null;
   return redactValue(document, getFieldsForKind(kind), hiddenUnknownFieldText);
 }
 
 /** Holds a machine configuration as lines, with and without its secrets. Neither has control characters. */
-export interface ConfigurationText {
+export interface FullAndRedactedConfig {
   /** This is the text as Talos stores it, with comments and secrets. */
   readonly whole: readonly string[];
   /** This omits comments and secrets. If the YAML is invalid or too long, it is null and nothing may be shown. */

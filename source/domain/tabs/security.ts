@@ -54,7 +54,7 @@ export const insecureKernelArgEffects: Readonly<Record<string, string>> = {
 };
 
 /** Only these settings are retained from the kernel command line, because the rest may contain tokens. */
-export interface KernelProtection {
+export interface KernelSecurityArgs {
   /** The entries are keys of `insecureKernelArgEffects`. */
   readonly weakening: readonly string[];
   /** This is the value of `lockdown=`, either "integrity" or "confidentiality", or null if it is not set. */
@@ -62,7 +62,7 @@ export interface KernelProtection {
 }
 
 /** Takes the words of the kernel command line. If an argument appears twice, the last one counts. */
-export function extractKernelProtection(words: readonly string[]): KernelProtection {
+export function extractKernelSecurityArgs(words: readonly string[]): KernelSecurityArgs {
   const last = new Map(words.map((word) => [word.split('=')[0] ?? '', word]));
   const lockdown = last.get('lockdown')?.slice('lockdown='.length) ?? '';
   return {

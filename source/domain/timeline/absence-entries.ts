@@ -1,5 +1,5 @@
 import { minuteMs } from '../duration.ts';
-import { getLeavingStage, isPlannedAbsence, type MachineAbsence } from './absences.ts';
+import { getShutdownStage, isPlannedAbsence, type MachineAbsence } from './absences.ts';
 import { type EntryDraft, mergeDraftSeries, type TimelineContext, toEntryNodes } from './drafts.ts';
 import type { KnownBoot } from './known-boots.ts';
 import { getMachineKey } from './notes.ts';
@@ -40,7 +40,7 @@ function getAbsenceOperation(absence: MachineAbsence): string {
   const { ours, boot } = absence;
   if (boot?.cause === 'upgrade' || ours.some(({ kind }) => kind === 'upgrade')) return 'upgrade';
   const logged = boot?.cause === 'requested' ? boot.detail : null;
-  return ours.at(-1)?.kind ?? logged ?? operationByStage[getLeavingStage(absence) ?? ''] ?? 'reboot';
+  return ours.at(-1)?.kind ?? logged ?? operationByStage[getShutdownStage(absence) ?? ''] ?? 'reboot';
 }
 
 function describeInitiator({ ours, boot }: MachineAbsence): string {
@@ -243,7 +243,7 @@ export function draftAbsenceEntry(absence: MachineAbsence, context: TimelineCont
 }
 
 /** Merges the repeated stops of one machine into a single incident. */
-export function joinBootLoops(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
+export function mergeBootLoopEntries(drafts: readonly EntryDraft[]): readonly EntryDraft[] {
   const stops = drafts.filter(({ series }) => series?.name === 'stopped');
   const seriesByKey = new Map(stops.map(({ key, series }) => [key, series]));
   const loops = mergeDraftSeries(

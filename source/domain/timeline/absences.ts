@@ -96,11 +96,11 @@ export function findAbsences(
 }
 
 /** Returns the stage in which the machine was observed going down, or null if it was not observed. */
-export const getLeavingStage = ({ spell: period }: MachineAbsence): string | null =>
+export const getShutdownStage = ({ spell: period }: MachineAbsence): string | null =>
   period?.parts.find(({ what }) => what === 'leaving')?.subject ?? null;
 
 /** Our own commands and observations take precedence over the kernel log, whose shutdown lines may have been lost. */
 export const isPlannedAbsence = (absence: MachineAbsence): boolean =>
   absence.ours.length > 0 ||
-  getLeavingStage(absence) !== null ||
+  getShutdownStage(absence) !== null ||
   !['unexpected', 'unknown'].includes(absence.boot?.cause ?? 'unknown');

@@ -99,7 +99,7 @@ const isSameBootTime = (a: number | null | undefined, b: number | null | undefin
   typeof a === 'number' && typeof b === 'number' && Math.abs(a - b) <= 2000;
 
 /** Splits a saved kernel log into its boots, oldest first. The lines are not sanitised. */
-export function splitBoots(text: string): readonly BootLog[] {
+export function splitKernelLogByBoot(text: string): readonly BootLog[] {
   const groups: KernelLogLine[][] = [];
   for (const line of parseKernelLogLines(text)) {
     const group = groups.at(-1);

@@ -1,4 +1,4 @@
-import { type BootLog, type KernelLogLine, splitBoots } from './boot-log.ts';
+import { type BootLog, type KernelLogLine, splitKernelLogByBoot } from './boot-log.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
 /*
@@ -29,14 +29,14 @@ const shutdownSequencePattern = /^(reboot|shutdown|reset|upgrade|stageUpgrade) s
  */
 const maxRequestAgeMs = 15 * 60_000;
 
-const isWithinRequestAge = (from: number | null, to: number | null): boolean =>
+const isWithinMaxRequestAge = (from: number | null, to: number | null): boolean =>
   from === null || to === null || to - from <= maxRequestAgeMs;
 
 /** Returns the last reboot or shutdown request in the lines, or null if it was already too old at the time `at`. */
 function findShutdownRequest(lines: readonly KernelLogLine[], at: number | null): BootReason | null {
   for (const line of lines.toReversed()) {
     const reason = shutdownRequestPatterns.find(([pattern]) => pattern.test(line.message))?.[1];
-    if (reason) return isWithinRequestAge(line.at, at) ? reason : null;
+    if (reason) return isWithinMaxRequestAge(line.at, at) ? reason : null;
   }
   return null;
 }
@@ -52,8 +52,8 @@ function findFatalFailure(own: readonly KernelLogLine[], nextStart: number | nul
   // A failure right after a shutdown request is only the cancelled boot, even if no later line reached the disk.
   if (what !== 'upgrade' && findShutdownRequest(own, line.at)) return null;
   const task = own.slice(0, index).findLast(({ message }) => /^(?:task|phase) \w{1,40} \S+ failed/.test(message));
-  const step = task && isWithinRequestAge(task.at, line.at) ? `, at ${task.message.split(' ')[1]}` : '';
-  return isWithinRequestAge(own.at(-1)?.at ?? null, nextStart)
+  const step = task && isWithinMaxRequestAge(task.at, line.at) ? `, at ${task.message.split(' ')[1]}` : '';
+  return isWithinMaxRequestAge(own.at(-1)?.at ?? null, nextStart)
     ? { cause: 'failed', detail: `its ${what} failed${step}` }
     : null;
 }
@@ -169,7 +169,7 @@ function findMemoryKills(lines: readonly KernelLogLine[]): readonly MemoryKill[]
 
 /** Parses the content of /var/log/kernel.log. The oldest boot comes first, and the current one last. */
 export function parseBoots(text: string): readonly PastBoot[] {
-  const logs = splitBoots(text);
+  const logs = splitKernelLogByBoot(text);
   return logs.map((log, index) => {
     const before = logs[index - 1];
     const reason = determineBootReason(before, log);
@@ -186,6 +186,6 @@ export function parseBoots(text: string): readonly PastBoot[] {
 
 /** `dmesg` covers only the current boot, but any role may read it on any Talos version. */
 export function parseDmesg(lines: readonly string[]): Pick<PastBoot, 'hardware' | 'memoryKills'> {
-  const log = splitBoots(lines.join('\n')).at(-1);
+  const log = splitKernelLogByBoot(lines.join('\n')).at(-1);
   return { hardware: log ? findHardwareResetReason(log) : null, memoryKills: findMemoryKills(log?.lines ?? []) };
 }

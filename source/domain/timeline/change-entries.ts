@@ -12,7 +12,7 @@ import {
   type NoteOfKind,
   type TimelineNote,
 } from './notes.ts';
-import { findUnwatchedStart } from './periods.ts';
+import { findEarliestPossibleStart } from './periods.ts';
 
 const draftChangeEntry = (kind: EntryDraft['kind'], at: number, text: string) =>
   ({
@@ -80,7 +80,7 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
   const configures = changes.filter(({ kind, node }) => kind === 'configure' && node === machine.address);
   const kubelets = findChangedPairs(filterNotesByKind(notes, 'kubelet'), ({ version }) => version).map(
     ([before, note]): EntryDraft => {
-      const unseen = findUnwatchedStart(spans, note.at);
+      const unseen = findEarliestPossibleStart(spans, note.at);
       const by = formatByYouSuffix(configures, note.at, unseen.notBefore);
       const text = `kubelet ${before.version} → ${note.version}${by}`;
       return { ...draftChangeEntry('upgrade', note.at, text), ...unseen, key: getNoteKey(note), nodes };
@@ -106,7 +106,7 @@ export function draftEtcdMemberEntries(
 ): readonly EntryDraft[] {
   return findChangedPairs(filterNotesByKind(notes, 'members'), ({ members }) => members).flatMap(
     ([before, { at, members }]) => {
-      const unseen = findUnwatchedStart(spans, at);
+      const unseen = findEarliestPossibleStart(spans, at);
       const removals = changes.filter(({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore');
       const by = formatByYouSuffix(removals, at, unseen.notBefore);
       const difference = (some: typeof members, others: typeof members) =>

@@ -1,7 +1,7 @@
 import { minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { NodeRecord } from '../node.ts';
-import { draftAbsenceEntry, joinBootLoops } from './absence-entries.ts';
+import { draftAbsenceEntry, mergeBootLoopEntries } from './absence-entries.ts';
 import { findAbsences, isPlannedAbsence } from './absences.ts';
 import {
   draftCommandEntries,
@@ -25,7 +25,7 @@ import {
 } from './notes.ts';
 import { maxWatchGapMs } from './observe.ts';
 import {
-  findUnwatchedStart,
+  findEarliestPossibleStart,
   formatDurationSuffix,
   formatRoundedDuration,
   getPeriodTimes,
@@ -127,14 +127,14 @@ const isOnIncidentNode = (part: TimelineEntry, incident: TimelineEntry): boolean
  * A service that fails for a minute, well after the machine is back, is a new failure. etcd is exempt, as it waits for
  * peers.
  */
-const isLaterFailure = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
+const isSeparateServiceFailure = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
   part.kind === 'service' &&
   part.log?.id !== 'etcd' &&
   part.at - getEntryEnd(incident, now) > minuteMs / 2 &&
   getEntryEnd(part, now) - part.at >= minuteMs;
 
 /** An election belongs to an incident only near its start or end, since the incident may last for days. */
-const isAtIncidentEdge = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
+const isNearIncidentStartOrEnd = (part: TimelineEntry, incident: TimelineEntry, now: number): boolean =>
   isDuringIncident(part, incident, now) &&
   [incident.at, incident.endedAt ?? incident.at].some((at) => Math.abs(part.at - at) <= recoveryGraceMs);
 
@@ -188,7 +188,7 @@ function draftUnwatchedEntries({ spans, now }: TimelineContext): readonly EntryD
 const draftLeaderEntries = (notes: readonly TimelineNote[], { spans }: TimelineContext): readonly EntryDraft[] =>
   findLeaderChanges(notes).map((note) => ({
     ...createInstantEntry(note.at),
-    ...findUnwatchedStart(spans, note.at),
+    ...findEarliestPossibleStart(spans, note.at),
     key: getNoteKey(note),
     kind: 'etcd',
     gravity: 'calm',
@@ -244,7 +244,7 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
     // A problem that starts after the machine is back is a new incident, as problems caused by a boot are never noted.
     (part, incident) =>
       isOwnPart(part, incident) &&
-      !isLaterFailure(part, incident, now) &&
+      !isSeparateServiceFailure(part, incident, now) &&
       (part.kind !== 'problem' || part.at <= getEntryEnd(incident, now)),
   );
   const [ordered, left] = foldIntoIncidents(commands, unexplained, isOwnPart);
@@ -260,11 +260,11 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
     [...withOwn, ...quorums],
     [...draftLeaderEntries(notes, context), ...draftForCluster('unreachable')],
     (part, incident) =>
-      part.kind === 'outage' ? isOutageExplainedBy(part, incident, now) : isAtIncidentEdge(part, incident, now),
+      part.kind === 'outage' ? isOutageExplainedBy(part, incident, now) : isNearIncidentStartOrEnd(part, incident, now),
   );
 
   return mergeDraftSeries([
-    ...joinBootLoops(incidents),
+    ...mergeBootLoopEntries(incidents),
     ...others,
     ...ordered,
     ...services,

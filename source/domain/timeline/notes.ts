@@ -94,7 +94,7 @@ export const filterNotesByKind = <K extends TimelineNote['kind']>(notes: readonl
  * Drops the watch notes of live views that covered only some of the requested nodes.
  * @param addresses - the requested nodes; if omitted, the whole cluster
  */
-export const withoutPartialWatches = (
+export const withoutPartialWatchNotes = (
   notes: readonly TimelineNote[],
   addresses?: readonly string[],
 ): readonly TimelineNote[] =>

@@ -36,7 +36,7 @@ interface RootCause {
 
 type PeriodNote = NoteOfKind<'spell'>;
 
-export interface WatchState {
+export interface ProblemTrackingState {
   readonly watch: NoteOfKind<'watch'>;
   /** The keys come from `getPeriodKey`. */
   readonly open: ReadonlyMap<string, PeriodNote>;
@@ -158,10 +158,10 @@ function findClusterConditions(
 }
 
 /** Tracks problems from one observation to the next. `ended` lists the periods that are no longer open. */
-export function trackPeriods(
-  last: WatchState | null,
+export function trackProblemPeriods(
+  last: ProblemTrackingState | null,
   observation: TimelineObservation,
-): { readonly watching: WatchState; readonly ended: readonly PeriodNote[] } {
+): { readonly watching: ProblemTrackingState; readonly ended: readonly PeriodNote[] } {
   const { at } = observation;
   const before = last && at >= last.watch.until && at - last.watch.until <= maxWatchGapMs ? last : null;
   const topics = new Set(listKnownTopics(observation));

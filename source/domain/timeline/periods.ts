@@ -26,7 +26,7 @@ const initialReadDurationMs = 20_000;
  * An event that was first observed at `at` may date back to when the previous live view closed. The result is empty if
  * the event was observed as it happened, or if no live view was ever open before.
  */
-export function findUnwatchedStart(spans: readonly WatchedSpan[], at: number): { readonly notBefore?: number } {
+export function findEarliestPossibleStart(spans: readonly WatchedSpan[], at: number): { readonly notBefore?: number } {
   const last = spans.findLast((span) => span.at < at - initialReadDurationMs);
   return last && last.until < at ? { notBefore: last.until } : {};
 }
@@ -102,7 +102,7 @@ export function getPeriodTimes(period: MergedPeriod, spans: readonly WatchedSpan
     at: period.at,
     endedAt: isOngoing ? null : period.until,
     isOngoing,
-    ...(!period.sawStart && findUnwatchedStart(spans, period.at)),
+    ...(!period.sawStart && findEarliestPossibleStart(spans, period.at)),
     details: [
       ...(period.sawStart ? [] : ['It had already begun when talos-tui first saw it.']),
       ...(period.hasGap ? ['Nobody watched part of this time, so it may have recovered in between.'] : []),

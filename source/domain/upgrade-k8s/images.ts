@@ -189,7 +189,7 @@ const imageLocationByFlag = {
  * Builds the `upgrade-k8s` command. talosctl resets each image to its default unless a flag names it, and drops
  * digests.
  */
-export function buildManifestsUpdate(documents: ConfigDocuments, to: string): ManifestsCommandResult {
+export function buildManifestsCommand(documents: ConfigDocuments, to: string): ManifestsCommandResult {
   const version = to.replace(/^v/, '');
   // `--from` is needed because talosctl would otherwise start from the oldest pod, e.g. a kube-proxy several minors
   // behind.

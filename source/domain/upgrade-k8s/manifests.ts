@@ -9,7 +9,7 @@ import { compareMinors, getMinorVersion, isAtLeastMinor, isFullVersion } from '.
 import { findRelease, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import {
-  buildManifestsUpdate,
+  buildManifestsCommand,
   getConfiguredImage,
   hasImageVersion,
   withoutTagVariant,
@@ -146,11 +146,11 @@ export function manifestsReminderLines(
 const noPruneFlag = '--manifests-no-prune';
 
 /** Adds the flag that stops talosctl 1.13+ from deleting objects missing from the manifests. Older versions lack it. */
-const withoutPruning = (command: readonly string[], { talosctl, talos }: ManifestsInput): readonly string[] =>
+const withNoPruneFlag = (command: readonly string[], { talosctl, talos }: ManifestsInput): readonly string[] =>
   isAtLeastMinor('1.13', talosctl ?? talos) === false ? command : [...command, noPruneFlag];
 
 /** The resulting command deletes the objects that are no longer in the manifests. */
-export const withPruning = (command: readonly string[]): readonly string[] =>
+export const withoutNoPruneFlag = (command: readonly string[]): readonly string[] =>
   command.filter((word) => word !== noPruneFlag);
 
 /** Explains why talosctl may be run now, or what could not be checked. */
@@ -177,7 +177,7 @@ export function planManifestsCommand(
   }
   const tool = findTalosctlBlocker(input);
   if (tool !== null) return { instead: [old, `${tool}. ${later}`] };
-  const updates = controlPlanes.map(({ documents }) => buildManifestsUpdate(documents, version));
+  const updates = controlPlanes.map(({ documents }) => buildManifestsCommand(documents, version));
   const [first] = updates;
   if (!first) return null;
   if ('problem' in first) return { instead: [old, `Update them by hand, because ${first.problem}.`] };
@@ -185,7 +185,7 @@ export function planManifestsCommand(
     const reason = 'the control planes have images from different registries';
     return { instead: [old, `Update them by hand, because ${reason}.`] };
   }
-  return withoutPruning(first.command, input);
+  return withNoPruneFlag(first.command, input);
 }
 
 const formatUpgradeK8sCommand = (version: string): string =>
@@ -196,7 +196,7 @@ export function manifestsAdviceLines(input: ManifestsInput): readonly string[] {
   const command = planManifestsCommand(input);
   if (command === null) return [];
   if ('instead' in command) return command.instead;
-  const [preview, update] = [input.shown([...withPruning(command), '--dry-run']), input.shown(command)];
+  const [preview, update] = [input.shown([...withoutNoPruneFlag(command), '--dry-run']), input.shown(command)];
   if (preview === null || update === null) return [outdatedManifestsText(input)];
   return [
     outdatedManifestsText(input),

@@ -112,7 +112,7 @@ const listMinorsBetween = (from: string, to: string): readonly string[] =>
   );
 
 /** Lists the resources that disappear with all their objects, e.g. "scheduling.k8s.io/v1alpha2/workloads". */
-export const listLostResources = (from: string, to: string): readonly string[] =>
+export const listRemovedApiResources = (from: string, to: string): readonly string[] =>
   listMinorsBetween(from, to).flatMap((minor) => removedFeaturesByMinor[minor]?.lost ?? []);
 
 /** Finds what the configuration still uses but Kubernetes removes between the running minor `from` and `to`. */

@@ -79,7 +79,7 @@ function classifyVersionChange(
 }
 
 /** Finds the nodes on which a new Talos changes the Kubernetes version, assuming that earlier nodes are already done. */
-export function findDefaultVersionChanges<T extends TalosVersionChange>(
+export function findKubeDefaultChanges<T extends TalosVersionChange>(
   input: PlanInput,
   nodes: readonly T[],
 ): readonly (DefaultVersionChange & { readonly node: T })[] {
@@ -98,5 +98,5 @@ export function findDefaultVersionChanges<T extends TalosVersionChange>(
   });
 }
 
-export const pinImagesRemedy = (): string =>
+export const formatPinImagesRemedy = (): string =>
   `first set those images to the running version in the machine configuration (${actionKeyLabel('edit', 'E')})`;

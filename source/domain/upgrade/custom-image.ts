@@ -77,7 +77,7 @@ function checkImageVersion(context: UserImageContext): ImageRefusal | null {
   if (version === null || isTagForVersion(tagged, version, installer)) return null;
   return createImageRefusal(
     `the image is ${tagged}, but this step goes to ${version}`,
-    wrongVersionRemedy(context, version),
+    formatWrongVersionRemedy(context, version),
     null,
   );
 }
@@ -95,13 +95,13 @@ function checkUntaggedImage(context: UserImageContext): ImageRefusal | null {
   if (targetVersion === null || compareVersions(targetVersion, version) === 0) return null;
   return createImageRefusal(
     `the image is for ${targetVersion}, but this step goes to ${version}`,
-    wrongVersionRemedy(context, version),
+    formatWrongVersionRemedy(context, version),
     null,
   );
 }
 
 /** Using `--to` with another version is a valid remedy, because an image set in config.json is then ignored too. */
-function wrongVersionRemedy({ targetVersion }: UserImageContext, version: string): string {
+function formatWrongVersionRemedy({ targetVersion }: UserImageContext, version: string): string {
   return targetVersion === null || compareVersions(targetVersion, version) === 0
     ? `use an image of ${version}, or ${omitImageRemedy}`
     : `go to ${version} first: --to ${version} without --image, or with an image of that version`;

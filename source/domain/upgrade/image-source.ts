@@ -18,7 +18,7 @@ const isPublicImage = (reference: ImageReference): boolean =>
  * Returns the configured install image if it shows where schematic images are hosted. The schematic in its name may be
  * outdated, because an upgrade does not change the configuration.
  */
-function findImageTemplate({ configured, factoryHost }: RunningImage): ImageReference | null {
+function findSchematicImageSource({ configured, factoryHost }: RunningImage): ImageReference | null {
   const reference = configured?.reference;
   if (!reference || findSchematicId(reference) === null) return null;
   // An install image on the public factory is ignored if another factory built the running image.
@@ -28,7 +28,7 @@ function findImageTemplate({ configured, factoryHost }: RunningImage): ImageRefe
 
 /** Returns the schematic's image on the registry of the running image, or null if the name is invalid. */
 export function resolveSchematicImage(running: RunningImage, schematic: string, version: string): string | null {
-  const template = findImageTemplate(running);
+  const template = findSchematicImageSource(running);
   if (template === null)
     return formatFactoryImage(running.factoryHost ?? publicFactoryHost, schematic, running, version);
   if (parseInstallerName(template))
@@ -39,12 +39,12 @@ export function resolveSchematicImage(running: RunningImage, schematic: string, 
 
 /** Each factory has its own signing keys, and a node only boots images that are signed with keys that it trusts. */
 const isSignerUnknown = (running: RunningImage): boolean =>
-  running.secureBoot === true && running.factoryHost === null && findImageTemplate(running) === null;
+  running.secureBoot === true && running.factoryHost === null && findSchematicImageSource(running) === null;
 
 /** Returns notes on where the image is pulled from, if the configured install image does not show its source. */
-export function imageSourceNotes(running: RunningImage): readonly string[] {
+export function listImageSourceNotes(running: RunningImage): readonly string[] {
   const { configured, factoryHost } = running;
-  if (configured === null || findImageTemplate(running) !== null) return [];
+  if (configured === null || findSchematicImageSource(running) !== null) return [];
   return [
     `the install image in its configuration, ${configured.text}, is not the running one, so its schematic is pulled from ${factoryHost ?? publicFactoryHost}`,
     ...(isSignerUnknown(running) ? [`unknown whether ${publicFactoryHost} signed its current image`] : []),

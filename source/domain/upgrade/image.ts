@@ -14,7 +14,7 @@ import type { NodeSurvey } from '../preflight/survey.ts';
 import { findSchematicChange, type SchematicChange } from '../schematic-change.ts';
 import { compareVersions } from '../versions.ts';
 import { assessUserImage } from './custom-image.ts';
-import { checkImageSource, imageSourceNotes, resolveSchematicImage } from './image-source.ts';
+import { checkImageSource, listImageSourceNotes, resolveSchematicImage } from './image-source.ts';
 import { findPendingImageFact, getRunningImage, type RunningImage, unknownBoard } from './running-image.ts';
 
 const defaultInstallerImage: ImageReference = {
@@ -111,7 +111,7 @@ function chooseDerivedImage(running: RunningImage, version: string | null): Imag
   const refusal = findImageBlocker(running, version);
   const derived = refusal === null && version !== null ? deriveImage(running, version) : null;
   const derivedRefusal =
-    derived && (derived.image === null ? invalidImageNameRefusal(running) : checkImageSource(running, derived.image));
+    derived && (derived.image === null ? buildInvalidNameRefusal(running) : checkImageSource(running, derived.image));
   const refusals = [refusal ?? derivedRefusal].filter((one) => one !== null);
   const extensions = running.extensions ?? [];
   const isDerived = derived !== null && derived.image !== null;
@@ -138,7 +138,10 @@ function chooseEditedImage(
   if (unedited.image === null || change?.edits.length === 0) return unedited;
   if (change === null) {
     const reason = 'the contents of its schematic are unknown, so they cannot be changed';
-    return { ...emptyImageChoice(running, []), refusals: [createRefusal(reason, `exclude it, or ${setImageRemedy}`)] };
+    return {
+      ...buildEmptyImageChoice(running, []),
+      refusals: [createRefusal(reason, `exclude it, or ${setImageRemedy}`)],
+    };
   }
   return {
     ...chooseDerivedImage({ ...running, schematic: change.to }, version),
@@ -211,7 +214,7 @@ function findPlatformBlocker(running: RunningImage, version: string): ImageRefus
     : createRefusal('its platform is unknown, but is part of the image name since 1.10', setImageRemedy);
 }
 
-function invalidImageNameRefusal({ schematic, platform }: RunningImage): ImageRefusal {
+function buildInvalidNameRefusal({ schematic, platform }: RunningImage): ImageRefusal {
   const parts = [...(schematic === null ? [] : [`the schematic ${schematic}`]), `the platform ${platform ?? '?'}`];
   return createRefusal(`no image can be determined from ${parts.join(' and ')}`, setImageRemedy);
 }
@@ -222,7 +225,7 @@ function deriveImage(running: RunningImage, version: string): DerivedImage {
     image: resolveSchematicImage(running, running.schematic, version),
     how: 'schematic',
     schematicAfter: running.schematic,
-    notes: imageSourceNotes(running),
+    notes: listImageSourceNotes(running),
   };
 }
 
@@ -244,7 +247,7 @@ export function chooseImage(input: {
   const { node, survey, version, given, targetVersion, schematics } = input;
   const running = getRunningImage(node, survey);
   const pending = findPendingImageFact(node, survey);
-  if (pending !== null) return emptyImageChoice(running, [`reading ${pending}`]);
+  if (pending !== null) return buildEmptyImageChoice(running, [`reading ${pending}`]);
   if (schematics) return chooseEditedImage(running, version, schematics);
   // A container cannot be upgraded with any image, so it always gets the same refusal.
   const isContainer = running.platform === 'container';
@@ -253,7 +256,7 @@ export function chooseImage(input: {
     : assessUserImage(running, version, targetVersion, given);
 }
 
-function emptyImageChoice({ schematic, extensions }: RunningImage, notes: readonly string[]): ImageChoice {
+function buildEmptyImageChoice({ schematic, extensions }: RunningImage, notes: readonly string[]): ImageChoice {
   return {
     image: null,
     how: 'none',
@@ -287,7 +290,7 @@ export function isAtTarget(input: {
   // In an earlier step of the path, the given image does not apply yet, so the version alone decides.
   const { tag } = reference;
   if (tag !== null && isFullVersion(tag) && compareVersions(tag, stepVersion) !== 0) return true;
-  return isRunningInstaller(getRunningImage(node, survey), parseInstallerName(reference));
+  return isInstalledFromImage(getRunningImage(node, survey), parseInstallerName(reference));
 }
 
 function areEditsApplied(
@@ -298,7 +301,7 @@ function areEditsApplied(
 }
 
 /** Whether the node runs this installer's schematic and secure boot variant. Null if unknown, e.g. for a custom image. */
-function isRunningInstaller(running: RunningImage, installer: InstallerImageInfo | null): boolean | null {
+function isInstalledFromImage(running: RunningImage, installer: InstallerImageInfo | null): boolean | null {
   const { schematic, extensions, isCustomImage, secureBoot } = running;
   if (installer === null || extensions === null) return null;
   if (installer.schematic !== schematic || isCustomImage) return false;

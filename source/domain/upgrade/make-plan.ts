@@ -158,7 +158,7 @@ function getPlanVerdict(
 }
 
 /** Builds the upgrade plan from the current cluster state and the user's choices. */
-export function makePlan(input: PlanInput): UpgradePlan {
+export function buildUpgradePlan(input: PlanInput): UpgradePlan {
   const path = computePlanPath(input);
   const step = getCurrentTalosStep(path);
   const next = findNextTalosStep(path);

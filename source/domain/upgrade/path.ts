@@ -7,7 +7,7 @@ import {
   isFullVersion,
   isStableVersion,
 } from '../minor-versions.ts';
-import { clusterBlocker, clusterWarning } from '../preflight/finding.ts';
+import { makeClusterBlocker, makeClusterWarning } from '../preflight/finding.ts';
 import type { TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import type { Finding } from '../preflight/survey.ts';
 import { describeWithdrawal, findLatestStablePatch, findRelease, type ReleaseTable } from '../releases.ts';
@@ -27,7 +27,8 @@ interface IntermediateVersions {
   readonly reachesTarget: boolean;
 }
 
-const addReleaseRemedy = (minor: string) => `add the latest patch of Talos ${minor} to the releases in config.json`;
+const formatAddReleaseRemedy = (minor: string) =>
+  `add the latest patch of Talos ${minor} to the releases in config.json`;
 
 /** Lists the latest patch of the running minor, then of each minor in between (Talos docs, Upgrading Talos). */
 function findIntermediateVersions(from: string, target: string, table: ReleaseTable): IntermediateVersions {
@@ -37,20 +38,23 @@ function findIntermediateVersions(from: string, target: string, table: ReleaseTa
   }
   const distance = getMinorDistance(source, goal);
   if (!Number.isFinite(distance)) {
-    const unknown = clusterBlocker(`no known upgrade path from Talos ${source} to Talos ${goal}`, null);
+    const unknown = makeClusterBlocker(`no known upgrade path from Talos ${source} to Talos ${goal}`, null);
     return { versions: [], problems: [unknown], reachesTarget: false };
   }
   const latest = findLatestStablePatch(table, source);
   const versions = latest !== null && compareVersions(from, latest) < 0 ? [latest] : [];
-  const unknownPatch = clusterWarning(`the latest patch of Talos ${source} is unknown`, addReleaseRemedy(source));
+  const unknownPatch = makeClusterWarning(
+    `the latest patch of Talos ${source} is unknown`,
+    formatAddReleaseRemedy(source),
+  );
   const problems = latest === null ? [unknownPatch] : [];
   for (let count = 1; count < distance; count++) {
     const minor = getNextMinor(source, count) ?? source;
     const intermediate = findLatestStablePatch(table, minor);
     if (intermediate === null) {
-      const gap = clusterBlocker(
+      const gap = makeClusterBlocker(
         `no release of Talos ${minor}, an intermediate step, is known`,
-        addReleaseRemedy(minor),
+        formatAddReleaseRemedy(minor),
       );
       return { versions, problems: [...problems, gap], reachesTarget: false };
     }
@@ -71,7 +75,7 @@ function checkSourceVersion({ from, to }: TalosUpgradeStep, table: ReleaseTable)
   const oldest = findRelease(table, to)?.oldestSource ?? null;
   const source = getMinorVersion(from);
   if (oldest === null || source === null || compareMinors(source, oldest) >= 0) return [];
-  return [clusterBlocker(`${to} cannot be installed from ${from}: it needs Talos ${oldest} or newer`, null)];
+  return [makeClusterBlocker(`${to} cannot be installed from ${from}: it needs Talos ${oldest} or newer`, null)];
 }
 
 /** Returns true for a step to an older patch. Talos cannot go back to an older minor. */
@@ -117,41 +121,41 @@ const isKnownVersion = (version: string | null): version is string => version !=
 
 function findPathBlocker(target: string | null, oldest: string | undefined): Finding | null {
   if (target === null) {
-    return clusterBlocker('the target version is unknown', 'set it with --to, e.g. --to v1.13.9');
+    return makeClusterBlocker('the target version is unknown', 'set it with --to, e.g. --to v1.13.9');
   }
   const goal = getMinorVersion(target);
-  if (goal === null) return clusterBlocker(`${target} is not a version`, 'give a full version, e.g. v1.13.9');
+  if (goal === null) return makeClusterBlocker(`${target} is not a version`, 'give a full version, e.g. v1.13.9');
   const running = oldest === undefined ? null : getMinorVersion(oldest);
-  if (running === null) return clusterBlocker('no node has reported its Talos version', null);
+  if (running === null) return makeClusterBlocker('no node has reported its Talos version', null);
   if (compareMinors(goal, running) >= 0) return null;
-  return clusterBlocker(
+  return makeClusterBlocker(
     `${target} is older than the running Talos ${running}; Talos cannot go back to an older minor`,
     `choose a version of Talos ${running} or a newer one`,
   );
 }
 
-function targetVersionWarnings(target: string, oldest: string, table: ReleaseTable): readonly Finding[] {
+function listTargetVersionWarnings(target: string, oldest: string, table: ReleaseTable): readonly Finding[] {
   const latest = findRelease(table, target)?.latest;
   const isListed = latest !== undefined && compareVersions(target, latest) <= 0;
   const withdrawn = describeWithdrawal(table, target);
   const warnings = [
-    withdrawn && clusterWarning(withdrawn.reason, withdrawn.remedy),
+    withdrawn && makeClusterWarning(withdrawn.reason, withdrawn.remedy),
     isListed
       ? null
-      : clusterWarning(
+      : makeClusterWarning(
           `${target} is not in the release table of ${table.date}`,
           'read its release notes and add it to the releases in config.json',
         ),
-    isStableVersion(target) ? null : clusterWarning(`${target} is a pre-release`, 'choose a stable release'),
+    isStableVersion(target) ? null : makeClusterWarning(`${target} is a pre-release`, 'choose a stable release'),
     compareVersions(target, oldest) < 0
-      ? clusterWarning(`${target} is an older patch than the running ${oldest}`, 'choose a newer patch')
+      ? makeClusterWarning(`${target} is an older patch than the running ${oldest}`, 'choose a newer patch')
       : null,
   ];
   return warnings.filter((one) => one !== null);
 }
 
 /** Warns if some running versions are unknown or newer than the target. */
-function runningVersionWarnings(versions: readonly (string | null)[], target: string): readonly Finding[] {
+function listRunningVersionWarnings(versions: readonly (string | null)[], target: string): readonly Finding[] {
   const known = versions.filter(isKnownVersion);
   const unknown = versions.length - known.length;
   const newer = known.filter((version) => compareVersions(version, target) > 0);
@@ -159,9 +163,9 @@ function runningVersionWarnings(versions: readonly (string | null)[], target: st
   const unknownText = `the Talos version of ${unknown} of ${pluralize(versions.length, 'node')} is unknown; the path may start at an older version`;
   const newerText = `${newer.length} of ${pluralize(versions.length, 'node')} run a newer version than ${target} and stay as they are`;
   return [
-    ...(unknown > 0 ? [clusterWarning(unknownText, null)] : []),
+    ...(unknown > 0 ? [makeClusterWarning(unknownText, null)] : []),
     ...(newer.length > 0 && !isDowngrade
-      ? [clusterWarning(newerText, 'choose the latest running version, or a newer one')]
+      ? [makeClusterWarning(newerText, 'choose the latest running version, or a newer one')]
       : []),
   ];
 }
@@ -177,12 +181,12 @@ export function computeUpgradePath(input: PathInput): UpgradePath {
   if (blocker || target === null || oldest === undefined) {
     return { steps: [], problems: blocker ? [blocker] : [] };
   }
-  const problems = runningVersionWarnings(talosVersions, target);
+  const problems = listRunningVersionWarnings(talosVersions, target);
   if (compareVersions(oldest, target) === 0) return { steps: [], problems };
   const hasUnknown = controlPlaneVersions.some((version) => version === null || !isFullVersion(version));
   const [controlPlane = null] = controlPlaneVersions.filter(isKnownVersion).sort(compareVersions);
   const talosPath = computeTalosPath(oldest, target, releases, hasUnknown ? oldest : controlPlane);
   const { steps, problems: kubernetesProblems } = withKubernetesSteps(talosPath.steps, kubernetesVersions, releases);
-  const targetProblems = targetVersionWarnings(target, oldest, releases);
+  const targetProblems = listTargetVersionWarnings(target, oldest, releases);
   return { steps, problems: [...talosPath.problems, ...targetProblems, ...problems, ...kubernetesProblems] };
 }

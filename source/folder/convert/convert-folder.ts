@@ -9,7 +9,7 @@ import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { formatNewDocuments, rewriteToNewForm } from '../../talosctl/parse/converted-text.ts';
+import { formatNewDocuments, moveFieldsToDocuments } from '../../talosctl/parse/converted-text.ts';
 import { toEditableConfiguration } from '../../talosctl/parse/editable-configuration.ts';
 import { maskTemplate } from './masked.ts';
 import type { SourceFile, SourceFolder } from './source-folder.ts';
@@ -22,7 +22,7 @@ export interface ConvertTools extends ConversionValidatorTools {
 /** Returns the file's new text, or null if that text does not parse to the planned result. */
 function rewriteAndVerify({ text, documents }: SourceFile, plan: FileConversionPlan): string | null {
   const bom = text?.startsWith('\uFEFF') ? '\uFEFF' : '';
-  const after = bom + rewriteToNewForm((text ?? '').slice(bom.length), plan);
+  const after = bom + moveFieldsToDocuments((text ?? '').slice(bom.length), plan);
   const read = parseConfigDocuments(after);
   if (!('documents' in read)) return null;
   const isSame = compareConfigurations(read.documents, applyConversionPlan(documents, plan), () => null).length === 0;
@@ -100,7 +100,7 @@ const withSkipReasons = (file: SourceFile, kept: SkipReasons): SourceFile => ({
   kept: { ...kept, ...file.kept },
 });
 
-interface ProofContext {
+interface VerificationContext {
   readonly machines: readonly MachineToConvert[];
   readonly publicKeyOf: PublicKeyGetter;
   readonly judge: ConversionValidator;
@@ -109,10 +109,10 @@ interface ProofContext {
 }
 
 /** Checks that the conversion keeps the machine's settings, or returns the subsystems to skip. Null if nothing changes. */
-async function proveMachine(
+async function verifyMachineConversion(
   machine: MachineToConvert,
   texts: PlannedRewrites,
-  { publicKeyOf, judge, isWritten }: ProofContext,
+  { publicKeyOf, judge, isWritten }: VerificationContext,
 ): Promise<MachineValidation | { readonly kept: SkipReasons; readonly refused?: string | undefined } | null> {
   const own = machine.files.flatMap((name) => texts.filter(([{ file }]) => file === name));
   const plans = own.map(([, plan]) => plan);
@@ -144,19 +144,19 @@ async function proveMachine(
 }
 
 /** Plans repeatedly, skipping subsystems that would change a machine's settings or that talosctl refuses. */
-async function planAndProve(
+async function planAndVerify(
   files: readonly SourceFile[],
-  prover: ProofContext,
+  prover: VerificationContext,
 ): Promise<{ readonly texts: PlannedRewrites; readonly proofs: readonly MachineValidation[] }> {
   const texts = await prover.plan(files);
   const proofs: MachineValidation[] = [];
   for (const machine of prover.machines) {
     await yieldToEventLoop();
-    const proof = await proveMachine(machine, texts, prover);
+    const proof = await verifyMachineConversion(machine, texts, prover);
     if (proof === null) continue;
     if ('kept' in proof) {
       const rest = files.map((file) => (machine.files.includes(file.file) ? withSkipReasons(file, proof.kept) : file));
-      const replanned = await planAndProve(rest, prover);
+      const replanned = await planAndVerify(rest, prover);
       const { refused } = proof;
       if (refused === undefined) return replanned;
       return { ...replanned, proofs: [{ name: machine.name, refused, unchecked: null }, ...replanned.proofs] };
@@ -192,14 +192,14 @@ function toConvertedFile([file, plan, after]: PlannedRewrites[number], fullPlan:
  * Computes the converted folder and verifies it for each machine. Nothing is written.
  * @param only - the subsystems that the user named; null for all
  */
-export async function convertFolder(
+export async function planFolderConversion(
   source: SourceFolder,
   only: readonly string[] | null,
   tools: ConvertTools,
 ): Promise<Conversion> {
   const { machines, mistakes, guesses = [] } = source;
   const prover = { machines, publicKeyOf: tools.publicKeyOf, judge: createConversionValidator(tools) };
-  const written = await planAndProve(skipFilesUsedWithJsonPatch(source), {
+  const written = await planAndVerify(skipFilesUsedWithJsonPatch(source), {
     ...prover,
     isWritten: true,
     plan: (some) => planRewrites(some, machines, only),
@@ -209,7 +209,7 @@ export async function convertFolder(
   );
   // This second plan also includes the changes that the user must make by hand.
   const whole = free.some(({ isByHand }) => isByHand)
-    ? await planAndProve(free, {
+    ? await planAndVerify(free, {
         ...prover,
         isWritten: false,
         plan: async (some) =>

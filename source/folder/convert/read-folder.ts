@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
 import { listLeafValues } from '../../domain/convert/uncertainties.ts';
-import { assignmentLines, isGuessedAssignment, type NodesByPatch } from '../../domain/drift/assignment.ts';
+import { formatAssignments, isGuessedAssignment, type NodesByPatch } from '../../domain/drift/assignment.ts';
 import { getConfigurationFacts, getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import type { FolderConfiguration, FolderFileError } from '../../domain/drift/drift-state.ts';
 import { matchConfigsToNodes, type NodeToMatch } from '../../domain/drift/match-nodes.ts';
@@ -11,9 +11,9 @@ import { normalizeLineEndings } from '../../talosctl/parse/editable-configuratio
 import { AppError } from '../../text/errors.ts';
 import type { PatchFolder } from '../cluster-values.ts';
 import { explainNoConfigs, findCompleteConfigs, isTalosDocument } from '../complete-configs.ts';
-import type { FolderNodeEntry } from '../forms/form.ts';
+import type { ToolFolderNode } from '../forms/form.ts';
 import { parseToolFolder, readToolFolderFiles } from '../forms/registry.ts';
-import { detectContract } from '../gen-config-inputs.ts';
+import { detectContractVersion } from '../gen-config-inputs.ts';
 import { fillBundlePlaceholders, toSecretsBundle } from '../joining-secrets.ts';
 import { listFiles, type ParsedFile } from '../list-files.ts';
 import { readPatchFolder, widenGuessedAssignment } from '../loose-files/read-loose-files.ts';
@@ -21,12 +21,12 @@ import { hasEncryptedSecrets } from '../patch-folder.ts';
 import { guessPatchTarget, listPatchesForNode } from '../patches.ts';
 import { createFileReader, type FileReadResult, isParsedFile } from '../read-files.ts';
 import type { RenderTools } from '../render-machine.ts';
-import { hasRunningNodeName, type RunningCluster, type RunningNode } from '../running-cluster.ts';
+import { matchesNodeNameOrAddress, type RunningCluster, type RunningNode } from '../running-cluster.ts';
 import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
 import { generateBaseSources } from './generated-base.ts';
 import { guessStrictestContract, listPossibleMachines } from './possible-machines.ts';
 import type { ConvertedNode, ReportedMachineInfo, SourceFile, SourceFolder } from './source-folder.ts';
-import { jsonPatchSourceFields, readToolFolder } from './tool-folder.ts';
+import { buildJsonPatchSourceFields, readToolFolderSources } from './tool-folder.ts';
 
 export interface SourceFolderOptions extends Pick<RunningCluster, 'ask' | 'readFromNodes'> {
   /** This lists the running machines. With only a version, just the folder is read and all are assumed to run it. */
@@ -55,7 +55,7 @@ async function readSourceFile(file: ParsedFile): Promise<SourceFile> {
       text: null,
       documents: [],
       isByHand: true,
-      ...jsonPatchSourceFields(places),
+      ...buildJsonPatchSourceFields(places),
     };
   }
   const bytes = await readFile(file.path);
@@ -94,7 +94,9 @@ const inferNodes = (entries: readonly FolderConfiguration[], version: string): r
 function isPatchFor(patch: FileReadResult, node: ConvertedNode): boolean {
   const target =
     guessPatchTarget(patch.file) ?? (isParsedFile(patch) ? getConfigurationFacts(patch.documents).role : null) ?? 'all';
-  return typeof target === 'object' ? hasRunningNodeName(node, target.node) : target === 'all' || target === node.role;
+  return typeof target === 'object'
+    ? matchesNodeNameOrAddress(node, target.node)
+    : target === 'all' || target === node.role;
 }
 
 async function readFullConfigFolder(
@@ -135,11 +137,11 @@ async function readFullConfigFolder(
 }
 
 /** Returns the Talos version that the cluster was created with. */
-async function resolveContract(plain: PatchFolder, { nodes, ask, tools }: SourceFolderOptions): Promise<string> {
+async function resolveContractVersion(plain: PatchFolder, { nodes, ask, tools }: SourceFolderOptions): Promise<string> {
   if (plain.written.talosVersion) return plain.written.talosVersion;
   if (isOffline(nodes)) return guessStrictestContract(plain.patches);
   const response = await ask(tools.signal);
-  if (!('problem' in response)) return detectContract(response.documents, response.talos);
+  if (!('problem' in response)) return detectContractVersion(response.documents, response.talos);
   const message = `The version that the cluster was created with is unknown: ${response.problem}.`;
   throw new AppError('configuration', message, 'Write it to cluster.yaml: talosVersion, e.g. v1.13.');
 }
@@ -153,7 +155,7 @@ function listAssumptions(
     .filter(isGuessedAssignment)
     .map((one) => widenGuessedAssignment(one, patches));
   const created = `the cluster was created with Talos ${contract} (talosVersion in cluster.yaml sets this)`;
-  return [...(isOffline(nodes) && !written.talosVersion ? [created] : []), ...assignmentLines(guessed)];
+  return [...(isOffline(nodes) && !written.talosVersion ? [created] : []), ...formatAssignments(guessed)];
 }
 
 async function readPatchFolderSource(plain: PatchFolder, options: SourceFolderOptions): Promise<SourceFolder> {
@@ -161,7 +163,7 @@ async function readPatchFolderSource(plain: PatchFolder, options: SourceFolderOp
   const nodes: readonly (RunningNode & ReportedMachineInfo & { readonly name: string })[] = isOffline(given)
     ? listPossibleMachines(plain.patches).map((node) => ({ ...node, version: given.version }))
     : given.map((node) => ({ ...node, name: getNodeName(node) }));
-  const contract = await resolveContract(plain, options);
+  const contract = await resolveContractVersion(plain, options);
   const needsNewSecrets =
     plain.secrets.isAbsent ||
     plain.secrets.problem !== undefined ||
@@ -196,12 +198,12 @@ async function readPatchFolderSource(plain: PatchFolder, options: SourceFolderOp
 }
 
 function getReportedInfo(
-  { name, addresses, role, isForRole }: FolderNodeEntry,
+  { name, addresses, role, isForRole }: ToolFolderNode,
   { nodes }: SourceFolderOptions,
 ): ReportedMachineInfo {
   if (isOffline(nodes)) return nodes;
   const own = nodes.filter((one) =>
-    isForRole ? one.role === role : hasRunningNodeName(one, name) || addresses.includes(one.address),
+    isForRole ? one.role === role : matchesNodeNameOrAddress(one, name) || addresses.includes(one.address),
   );
   // The oldest version determines which documents all of these machines support.
   const known = own.flatMap(({ version }) => version ?? []).sort(compareVersions);
@@ -235,7 +237,7 @@ export async function readSourceFolder(folder: string, options: SourceFolderOpti
   const { signal } = options.tools;
   const found = await readToolFolderFiles(folder, signal);
   const form = found && parseToolFolder(found.files);
-  if (form) return readToolFolder(form, found.files, (node) => getReportedInfo(node, options), options.tools);
+  if (form) return readToolFolderSources(form, found.files, (node) => getReportedInfo(node, options), options.tools);
   const list = await listFiles(folder, /\.ya?ml$/i, signal);
   if ('problem' in list) throw new AppError('configuration', `${folder} cannot be read: ${list.problem}`);
   const files = await createFileReader()(list.files, signal);

@@ -1,12 +1,16 @@
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
-import { findPathsByFieldNames, listLeafValues, type Uncertainty } from '../../domain/convert/uncertainties.ts';
+import {
+  findPathsByFieldNames,
+  listLeafValues,
+  type UnanalysableSettings,
+} from '../../domain/convert/uncertainties.ts';
 import { getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { placeholderMarker } from '../../domain/drift/placeholder-values.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../../text/errors.ts';
 import { isTalosDocument } from '../complete-configs.ts';
-import type { FileTextsByPath, FolderNodeEntry, ParsedToolFolder } from '../forms/form.ts';
+import type { FileTextsByPath, ParsedToolFolder, ToolFolderNode } from '../forms/form.ts';
 import type { PatchLayer, ToolSetting } from '../forms/layer.ts';
 import type { RenderTools } from '../render-machine.ts';
 import { withoutSopsMetadata } from '../sops.ts';
@@ -17,7 +21,7 @@ import type { ReportedMachineInfo, SourceFile, SourceFolder } from './source-fol
 
 type Documents = readonly ConfigurationDocument[];
 
-const templateDecidesText = 'a condition, loop or variable in the template decides what it contains';
+const dependsOnTemplateText = 'a condition, loop or variable in the template decides what it contains';
 
 const listMainDocumentValues = (documents: Documents) =>
   listLeafValues(documents.find(({ kind }) => kind === 'v1alpha1')?.value);
@@ -36,7 +40,7 @@ function parsePatchTemplate(
   return {
     text,
     documents: withoutSopsMetadata(read.documents),
-    uncertainties: [{ places, reason: templateDecidesText }],
+    uncertainties: [{ places, reason: dependsOnTemplateText }],
     fixed: hasDecided ? `${fixed} (put the condition of a setting around its new document too)` : fixed,
   };
 }
@@ -51,11 +55,11 @@ function listUnknownPaths({ documents, sets, isUnread }: PatchLayer): readonly s
 }
 
 const explainUnknownLayer = ({ isUnread, unreadReason }: PatchLayer): string =>
-  unreadReason ?? (isUnread ? 'it is unclear what the template sets for which machine' : templateDecidesText);
+  unreadReason ?? (isUnread ? 'it is unclear what the template sets for which machine' : dependsOnTemplateText);
 
 const getProgramName = ({ program }: ParsedToolFolder): string => program.command[0] ?? 'Jinja';
 
-const renderedByText = (program: string): string =>
+const describeRenderingProgram = (program: string): string =>
   `${program || 'another program'} renders this file${program === 'talhelper' ? ' (update it to 3.1.17 first)' : ''}`;
 
 /** Returns, for each segment of a template, whether it applies to all machines that use the file. */
@@ -69,7 +73,7 @@ function layerToSource(
   layer: PatchLayer,
   files: FileTextsByPath,
   form: ParsedToolFolder,
-  node: FolderNodeEntry,
+  node: ToolFolderNode,
 ): SourceFile {
   const program = getProgramName(form);
   const { file, documents, isEncrypted, isUnread, lineOf, sets } = layer;
@@ -80,10 +84,10 @@ function layerToSource(
     return { ...hidden, file: `the fields of ${node.name}`, isGenerated: true, fixed };
   }
   const escapesDollars = program === 'talhelper';
-  const fixed = isEncrypted ? 'the file is encrypted with SOPS' : renderedByText(program);
+  const fixed = isEncrypted ? 'the file is encrypted with SOPS' : describeRenderingProgram(program);
   const own = { ...hidden, isByHand: true, fixed, escapesDollars };
   if (isUnread && sets.has('op') && sets.has('path'))
-    return { ...own, file: `${file}, JSON patch`, ...jsonPatchSourceFields(findPathsByFieldNames(sets)) };
+    return { ...own, file: `${file}, JSON patch`, ...buildJsonPatchSourceFields(findPathsByFieldNames(sets)) };
   const original = files.get(file);
   const certain = getCertainSegments(file, form);
   const written = original === undefined || isUnread ? null : parsePatchTemplate(original, own, certain);
@@ -98,7 +102,7 @@ function layerToSource(
 const isConfigPath = (path: string): boolean => /^(?:$|machine\b|cluster\b|[A-Z])/.test(path);
 
 /** A JSON patch's operations may depend on the old form, and only their paths are known. */
-export const jsonPatchSourceFields = (places: readonly string[]) =>
+export const buildJsonPatchSourceFields = (places: readonly string[]) =>
   ({
     isJsonPatch: true,
     fixed: 'talosctl cannot apply a JSON patch to several documents',
@@ -118,7 +122,7 @@ function mergeSources(known: SourceFile | undefined, one: SourceFile): SourceFil
     uncertainties: [
       ...(known.uncertainties ?? []),
       ...(one.uncertainties ?? []),
-      { places, reason: templateDecidesText },
+      { places, reason: dependsOnTemplateText },
     ],
   };
 }
@@ -130,8 +134,8 @@ const talhelperFieldPaths: readonly (readonly [ToolSetting, string])[] = [
   ['network', 'machine.network.interfaces'],
 ];
 
-function buildTalhelperSource({ name, own }: FolderNodeEntry): SourceFile {
-  const warning: Uncertainty = {
+function buildTalhelperSource({ name, own }: ToolFolderNode): SourceFile {
+  const warning: UnanalysableSettings = {
     places: talhelperFieldPaths.filter(([subject]) => own[subject]).map(([, path]) => path),
     reason: 'talhelper also sets this, from the fields of the node',
   };
@@ -145,17 +149,17 @@ const isCompleteConfig = ({ documents, uncertainties = [] }: SourceFile): boolea
   uncertainties.some(({ places }) => places.includes('machine.token'));
 
 /** A tool's folder is never written to, so the user makes all changes in it by hand. */
-export async function readToolFolder(
+export async function readToolFolderSources(
   form: ParsedToolFolder,
   files: FileTextsByPath,
-  getReported: (node: FolderNodeEntry) => ReportedMachineInfo,
+  getReported: (node: ToolFolderNode) => ReportedMachineInfo,
   tools: RenderTools,
 ): Promise<SourceFolder> {
   const program = getProgramName(form);
   const sources = new Map<string, SourceFile>();
   const bases = new Map<string, ReturnType<typeof generateBaseSources>>();
 
-  async function getBase({ role, wanted }: FolderNodeEntry): Promise<SourceFile> {
+  async function getBase({ role, wanted }: ToolFolderNode): Promise<SourceFile> {
     // If the folder names no Talos version, assume the last one that generates the old configuration form.
     const contract = wanted.talos ?? lastLegacyContract;
     const base = bases.get(contract) ?? generateBaseSources(contract, null, tools);

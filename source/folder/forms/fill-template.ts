@@ -29,30 +29,30 @@ const templateStatementPattern =
   /\{%[-+]?\s*(\w+)([\s\S]*?)[-+]?%\}|\{\{-?\s*((?:else\s+if|if|else|end|range|with|define|block|template|break|continue)\b|\$\w+\s*:?=)([\s\S]*?)-?\}\}/g;
 
 /** Represents a condition or loop that has not ended yet. A null field means that only the tool knows. */
-interface OpenBlock {
+interface OpenTemplateBlock {
   /** This says whether the current branch applies. */
   readonly applies: boolean | null;
   /** This says whether any branch so far has applied. */
   readonly isTaken: boolean | null;
 }
 
-function enterNextBranch({ isTaken }: OpenBlock, holds: boolean | null): OpenBlock {
+function enterNextBranch({ isTaken }: OpenTemplateBlock, holds: boolean | null): OpenTemplateBlock {
   if (isTaken === true || holds === false) return { applies: false, isTaken };
   return { applies: isTaken === null ? null : holds, isTaken: holds };
 }
 
-function doBlocksApply(blocks: readonly OpenBlock[]): boolean | null {
+function areAllBlocksActive(blocks: readonly OpenTemplateBlock[]): boolean | null {
   if (blocks.some(({ applies }) => applies === false)) return false;
   return blocks.some(({ applies }) => applies === null) ? null : true;
 }
 
 /** Returns the blocks that are open after a statement, or null if it is misplaced or includes another file. */
 function applyStatement(
-  blocks: readonly OpenBlock[],
+  blocks: readonly OpenTemplateBlock[],
   word: string,
   rest: string,
   holds: boolean | null,
-): readonly OpenBlock[] | null {
+): readonly OpenTemplateBlock[] | null {
   const [outer, last] = [blocks.slice(0, -1), blocks.at(-1)];
   if (/^(?:include|import|from|extends|template)$/.test(word)) return null;
   if (word.startsWith('end')) return last ? outer : null;
@@ -125,11 +125,11 @@ export function scanTemplate(original: string, given: TemplateVariables): readon
   const source = original.replace(templateCommentPattern, keepLineBreaks);
   const own = new Map(given);
   const segments: TemplateSegment[] = [];
-  let blocks: readonly OpenBlock[] = [];
+  let blocks: readonly OpenTemplateBlock[] = [];
   let at = 0;
   for (const match of source.matchAll(templateStatementPattern)) {
     const [word, rest] = [match[1] ?? match[3] ?? '', match[2] ?? match[4] ?? ''];
-    const [tag, text, applies] = [match[0], source.slice(at, match.index), doBlocksApply(blocks)];
+    const [tag, text, applies] = [match[0], source.slice(at, match.index), areAllBlocksActive(blocks)];
     const holds = word.endsWith('if') ? evaluateCondition(rest, detectTagLanguage(tag), own) : null;
     const next = applyStatement(blocks, word, rest, holds);
     if (next === null) return null;

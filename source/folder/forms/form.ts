@@ -9,7 +9,7 @@ export type FileTextsByPath = ReadonlyMap<string, string>;
 /** Maps each setting (disk, host name, …) to where the tool's own fields define it for a machine. */
 export type ToolFieldLocations = Readonly<Partial<Record<ToolSetting, FolderLocation | undefined>>>;
 
-export interface FolderNodeEntry {
+export interface ToolFolderNode {
   readonly name: string;
   /** If true, a variable hides all or part of the host name, so `name` is only a description. */
   readonly isNameHidden?: boolean;
@@ -57,13 +57,13 @@ export interface GeneratorCommand {
 
 /** Describes a folder in a tool's format, as far as it can be read without running the tool. */
 export interface ParsedToolFolder {
-  readonly nodes: readonly FolderNodeEntry[];
+  readonly nodes: readonly ToolFolderNode[];
   readonly program: GeneratorCommand;
   /** These errors are in addition to those of the layers. */
   readonly mistakes: readonly FolderFileError[];
   readonly notes: readonly FolderNote[];
   /** Returns where and how to write a patch for one machine, or for all machines if `node` is null. */
-  home(node: FolderNodeEntry | null): PatchDestination;
+  home(node: ToolFolderNode | null): PatchDestination;
 }
 
 export interface FolderFormatDefinition {

@@ -1,5 +1,5 @@
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import type { FileTextsByPath, FolderNodeEntry } from './form.ts';
+import type { FileTextsByPath, ToolFolderNode } from './form.ts';
 
 /**
  * Returns a note for each generated file of a machine that has since been removed or renamed.
@@ -10,7 +10,7 @@ export function findStaleOutputFiles(
   files: FileTextsByPath,
   output: string,
   source: string,
-  nodes: readonly FolderNodeEntry[],
+  nodes: readonly ToolFolderNode[],
 ): readonly FolderNote[] {
   return [...files.keys()]
     .filter((file) => file.startsWith(output) && /\.ya?ml$/.test(file))

@@ -11,9 +11,14 @@ import type {
 } from '../../domain/drift/drift-state.ts';
 import { listDeletions, withPlaceholderFields } from '../../domain/drift/merge-patches.ts';
 import type { FolderSourceLocator } from '../cluster-values.ts';
-import { allowProgramRemedy, createEmptyEntry, errorToMissingPart, findLineInPatch } from '../complete-configs.ts';
-import { hasRunningNodeName, type RunningCluster, type RunningNode } from '../running-cluster.ts';
-import type { FolderNodeEntry, ParsedToolFolder } from './form.ts';
+import {
+  createEmptyEntry,
+  findLineInPatch,
+  formatAllowProgramRemedy,
+  toPartialReadReason,
+} from '../complete-configs.ts';
+import { matchesNodeNameOrAddress, type RunningCluster, type RunningNode } from '../running-cluster.ts';
+import type { ParsedToolFolder, ToolFolderNode } from './form.ts';
 import { findToolSetting } from './layer.ts';
 import { parseToolFolder, readToolFolderFiles } from './registry.ts';
 import {
@@ -29,7 +34,7 @@ const formatLocation = ({ file, line }: FolderLocation): string => `${file}:${li
 
 /** Locates a difference in the last patch that has the field, else in the tool's own field, else at the machine's entry. */
 const createDifferenceLocator =
-  (node: FolderNodeEntry) =>
+  (node: ToolFolderNode) =>
   (difference: ConfigDifference): FolderLocation => {
     for (const layer of node.layers.toReversed()) {
       const line = findLineInPatch(layer, difference);
@@ -40,44 +45,45 @@ const createDifferenceLocator =
   };
 
 /** Strips the domain, unless the node is named by its IP address. */
-const getShortHostname = ({ name }: FolderNodeEntry): string =>
+const getShortHostname = ({ name }: ToolFolderNode): string =>
   /^[\d.]+$|:/.test(name) ? name : (name.split('.', 1)[0] ?? '');
 
 /** Keeps only the values that certainly apply, because an unreadable patch may override earlier ones. */
-const getCertainLayers = ({ layers }: FolderNodeEntry): FolderConfiguration['layers'] =>
+const getCertainLayers = ({ layers }: ToolFolderNode): FolderConfiguration['layers'] =>
   layers.map(({ documents }, index) =>
     withPlaceholderFields(documents, new Set(layers.slice(index + 1).flatMap(({ sets }) => [...sets]))),
   );
 
 /** Returns the fields that patches may set conditionally. The result is empty if any patch is entirely unreadable. */
-const getPossiblySetFields = ({ layers }: FolderNodeEntry): Pick<FolderConfiguration, 'alsoSet'> =>
+const getPossiblySetFields = ({ layers }: ToolFolderNode): Pick<FolderConfiguration, 'alsoSet'> =>
   layers.some(({ isUnread }) => isUnread) ? {} : { alsoSet: new Set(layers.flatMap(({ sets }) => [...sets])) };
 
 /** Matches a folder entry to a running machine by name, or by address if the machine has been renamed. */
 function findRunningNode(
-  node: FolderNodeEntry,
+  node: ToolFolderNode,
   form: ParsedToolFolder,
   running: readonly RunningNode[],
 ): RunningNode | undefined {
   if (node.isForRole) return undefined;
   const others = form.nodes.filter((one) => one !== node);
   return (
-    running.find((one) => hasRunningNodeName(one, getShortHostname(node))) ??
+    running.find((one) => matchesNodeNameOrAddress(one, getShortHostname(node))) ??
     running.find(
       ({ address, addresses = [], ...one }) =>
         node.addresses.some((own) => own === address || addresses.includes(own)) &&
-        !others.some((other) => hasRunningNodeName({ address, ...one }, getShortHostname(other))),
+        !others.some((other) => matchesNodeNameOrAddress({ address, ...one }, getShortHostname(other))),
     )
   );
 }
 
-const findNodeOutput = (node: FolderNodeEntry, outputs: readonly RenderOutput[]): RenderOutput | undefined =>
+const findNodeOutput = (node: ToolFolderNode, outputs: readonly RenderOutput[]): RenderOutput | undefined =>
   outputs.find(({ name, documents }) => name === node.id || getConfigurationFacts(documents).hostname === node.name) ??
   outputs.find(({ name }) => name.endsWith(`-${node.name}`));
 
-function renamedNodeNotes(node: FolderNodeEntry, { hostname, address }: RunningNode): readonly FolderNote[] {
+function listRenamedNodeNotes(node: ToolFolderNode, { hostname, address }: RunningNode): readonly FolderNote[] {
   if (node.isNameHidden) return [];
-  if (hostname === null || hasRunningNodeName({ hostname, address, role: null }, getShortHostname(node))) return [];
+  if (hostname === null || matchesNodeNameOrAddress({ hostname, address, role: null }, getShortHostname(node)))
+    return [];
   return [
     {
       ...node.place,
@@ -91,7 +97,7 @@ interface ToolFolderEntries {
   readonly entries: readonly FolderConfiguration[];
   readonly notes: readonly FolderNote[];
   /** Maps each running machine's address to its entry in the folder. */
-  readonly machines: ReadonlyMap<string, FolderNodeEntry>;
+  readonly machines: ReadonlyMap<string, ToolFolderNode>;
 }
 
 /**
@@ -137,7 +143,7 @@ function buildFolderEntries(
         };
     return {
       entries: [entry],
-      notes: machine ? renamedNodeNotes(node, machine) : [],
+      notes: machine ? listRenamedNodeNotes(node, machine) : [],
       machines: new Map(machine ? [[machine.address, node]] : []),
     };
   });
@@ -180,7 +186,7 @@ async function findRenderBlocker(job: RenderJob, options: ToolFolderOptions): Pr
   const { form, folder } = job;
   const { command, refusal } = form.program;
   const [name = ''] = command;
-  if (refusal) return { missing: errorToMissingPart(refusal), notes: [refusal] };
+  if (refusal) return { missing: toPartialReadReason(refusal), notes: [refusal] };
   if (!options.isInstalled(name)) {
     const next =
       'Install it, or set another command that prints the configuration of a node: configCommand in config.json.';
@@ -188,7 +194,7 @@ async function findRenderBlocker(job: RenderJob, options: ToolFolderOptions): Pr
   }
   if (!(await options.isTrusted(folder, command))) {
     return {
-      missing: { reason: `${name} is not allowed yet`, next: allowProgramRemedy(name) },
+      missing: { reason: `${name} is not allowed yet`, next: formatAllowProgramRemedy(name) },
       notes: [],
       asks: command,
     };
@@ -200,7 +206,7 @@ async function findRenderBlocker(job: RenderJob, options: ToolFolderOptions): Pr
 
 function explainMissingOutput({ program }: ParsedToolFolder, [mistake]: RenderResult['mistakes']): PartialReadReason {
   const [name = ''] = program.command;
-  if (mistake) return errorToMissingPart(mistake);
+  if (mistake) return toPartialReadReason(mistake);
   return {
     reason: `${name} generates no configuration for it`,
     next: `Run ${name} in the folder to see why.`,
@@ -237,7 +243,7 @@ interface ToolFolderResult {
 const createSourceLocator = (
   folder: string,
   form: ParsedToolFolder,
-  machines: ReadonlyMap<string, FolderNodeEntry>,
+  machines: ReadonlyMap<string, ToolFolderNode>,
 ): FolderSourceLocator => ({
   place(address, _file, difference) {
     const node = machines.get(address);

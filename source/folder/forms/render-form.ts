@@ -8,7 +8,7 @@ import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile, withPrivateFolder } from '../../talosctl/private-file.ts';
 import type { CallResult } from '../../talosctl/runner.ts';
-import { refreshHint } from '../complete-configs.ts';
+import { formatRefreshHint } from '../complete-configs.ts';
 import { listFiles } from '../list-files.ts';
 import {
   getPipelineError,
@@ -20,11 +20,11 @@ import {
 import { isMissingKeyError, missingKeyFailure } from '../sops.ts';
 import {
   type FileTextsByPath,
-  type FolderNodeEntry,
   filePlaceholder,
   nodePlaceholder,
   outputPlaceholder,
   type ParsedToolFolder,
+  type ToolFolderNode,
 } from './form.ts';
 import type { PatchLayer } from './layer.ts';
 import type { ToolFolderFiles } from './registry.ts';
@@ -48,7 +48,7 @@ const failureRules: readonly ((failed: FailedRender) => FolderFileError | undefi
     const file = isPassphraseError(failed.answer) ? findEncryptedFile(failed) : undefined;
     return file === undefined
       ? undefined
-      : { file, line: null, reason: passphraseNeededMessage, next: `Then ${refreshHint()}` };
+      : { file, line: null, reason: passphraseNeededMessage, next: `Then ${formatRefreshHint()}` };
   },
   (failed) => {
     const file = isMissingKeyError(failed.answer.stderr) ? findEncryptedFile(failed) : undefined;
@@ -147,7 +147,7 @@ const mergeResults = (results: readonly RenderResult[]): RenderResult => ({
 function buildRenderProgram(
   { folder, form }: RenderJob,
   output: string,
-  node: FolderNodeEntry | null,
+  node: ToolFolderNode | null,
   signal: AbortSignal,
 ): LocalProgram {
   const [file = '', ...words] = form.program.command.map((word) =>
@@ -221,7 +221,7 @@ function renderAllNodes(job: RenderJob, tools: ToolRenderContext, signal: AbortS
 /** Applies the machine's file as a patch, because the tool leaves it out. */
 async function applyNodeFilePatch(
   text: string,
-  node: FolderNodeEntry,
+  node: ToolFolderNode,
   job: RenderJob,
   { run, talosctl }: ToolRenderContext,
   signal: AbortSignal,
@@ -240,7 +240,7 @@ async function applyNodeFilePatch(
 
 /** If the output has hidden values, reruns the tool with its reveal option. Older versions would reject that option. */
 async function runToolForNode(
-  node: FolderNodeEntry,
+  node: ToolFolderNode,
   job: RenderJob,
   { run }: ToolRenderContext,
   signal: AbortSignal,
@@ -253,7 +253,7 @@ async function runToolForNode(
 }
 
 async function renderNode(
-  node: FolderNodeEntry,
+  node: ToolFolderNode,
   job: RenderJob,
   tools: ToolRenderContext,
   signal: AbortSignal,
@@ -268,7 +268,7 @@ async function renderNode(
 /** If the tool fails in the same way for the first two machines, it is not run for the others. */
 async function renderEachNode(job: RenderJob, tools: ToolRenderContext, signal: AbortSignal): Promise<RenderResult> {
   const limit = pLimit(maxParallelRenders);
-  const renderSome = (nodes: readonly FolderNodeEntry[]): Promise<readonly RenderResult[]> =>
+  const renderSome = (nodes: readonly ToolFolderNode[]): Promise<readonly RenderResult[]> =>
     Promise.all(nodes.map((node) => limit(() => renderNode(node, job, tools, signal))));
   const first = await renderSome(job.form.nodes.slice(0, 2));
   const reasons = new Set(first.map(({ mistakes }) => JSON.stringify(mistakes)));

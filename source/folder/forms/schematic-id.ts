@@ -14,7 +14,7 @@ const schematicFieldOrder = [
   'secureboot',
 ];
 
-const sortMapEntries = (one: { key: unknown }, other: { key: unknown }): number =>
+const compareSchematicFields = (one: { key: unknown }, other: { key: unknown }): number =>
   schematicFieldOrder.indexOf(String(one.key)) - schematicFieldOrder.indexOf(String(other.key));
 
 /** Returns true for a string that no YAML writer would quote. */
@@ -47,7 +47,7 @@ export function computeSchematicId(schematic: unknown): string | null {
   if (normalized === null) return null;
   const text = stringify(
     { customization: {}, ...(normalized as PlainObject) },
-    { indent: 4, lineWidth: 0, sortMapEntries },
+    { indent: 4, lineWidth: 0, sortMapEntries: compareSchematicFields },
   );
   return createHash('sha256').update(text).digest('hex');
 }

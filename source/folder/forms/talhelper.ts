@@ -7,10 +7,10 @@ import { fillTemplate } from './fill-template.ts';
 import {
   type FileTextsByPath,
   type FolderFormatDefinition,
-  type FolderNodeEntry,
   outputPlaceholder,
   type ParsedToolFolder,
   type ToolFieldLocations,
+  type ToolFolderNode,
 } from './form.ts';
 import { type PatchLayer, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
 import { readMainFile, type ToolMainFile } from './main-file.ts';
@@ -139,7 +139,7 @@ function getNodeName({ main, path }: NodeEntry): string {
   return main.text(...path, 'hostname') ?? short ?? main.text(...path, 'ipAddress') ?? `node ${path[1] + 1}`;
 }
 
-function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): FolderNodeEntry {
+function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): ToolFolderNode {
   const entry = readNodeEntry(main, index);
   const { path, isControlPlane } = entry;
   const name = getNodeName(entry);
@@ -165,7 +165,7 @@ function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): Fo
 function collectFolderNotes(
   files: FileTextsByPath,
   main: ToolMainFile,
-  nodes: readonly FolderNodeEntry[],
+  nodes: readonly ToolFolderNode[],
 ): readonly FolderNote[] {
   const version = withVersionPrefix(main.text('talosVersion'));
   const isTooNew = version !== null && compareVersions(version, firstUnsupportedTalos) >= 0;

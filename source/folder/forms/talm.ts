@@ -1,5 +1,5 @@
 import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
-import { type FolderFormatDefinition, type FolderNodeEntry, filePlaceholder, type ParsedToolFolder } from './form.ts';
+import { type FolderFormatDefinition, filePlaceholder, type ParsedToolFolder, type ToolFolderNode } from './form.ts';
 import { asPlainTemplate, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
 import { readMainFile, type ToolMainFile } from './main-file.ts';
 
@@ -7,7 +7,7 @@ import { readMainFile, type ToolMainFile } from './main-file.ts';
 const modelinePattern = /^#\s*talm:.*\bnodes=\[([^\]]*)\]/m;
 const yamlExtensionPattern = /\.ya?ml$/;
 
-function parseNodeFile(file: string, text: string, main: ToolMainFile): FolderNodeEntry | null {
+function parseNodeFile(file: string, text: string, main: ToolMainFile): ToolFolderNode | null {
   const addresses = modelinePattern.exec(text)?.[1];
   if (addresses === undefined) return null;
   // The machine's file is applied after the templates, so its values win.

@@ -2,9 +2,9 @@ import { parseImage, parseInstallerName } from '../../domain/image-reference.ts'
 import {
   type FileTextsByPath,
   type FolderFormatDefinition,
-  type FolderNodeEntry,
   outputPlaceholder,
   type ParsedToolFolder,
+  type ToolFolderNode,
 } from './form.ts';
 import { asPlainTemplate, type PatchLayer, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
 import { readMainFile, type ToolMainFile } from './main-file.ts';
@@ -32,7 +32,7 @@ const readPatches = (
   ...path: readonly (string | number)[]
 ): readonly PatchLayer[] => main.list(...path).map((_, index) => readPatch(files, main, ...path, index));
 
-function readNode(files: FileTextsByPath, main: ToolMainFile, name: string): FolderNodeEntry {
+function readNode(files: FileTextsByPath, main: ToolMainFile, name: string): ToolFolderNode {
   const path = ['nodes', name] as const;
   const isWorker = main.text(...path, 'kind') === 'worker';
   // The installer of the node replaces the shared one.

@@ -6,14 +6,14 @@ import { fillTemplate, parseVariables, type TemplateVariables } from './fill-tem
 import {
   type FileTextsByPath,
   type FolderFormatDefinition,
-  type FolderNodeEntry,
   type GeneratorCommand,
   nodePlaceholder,
   type ParsedToolFolder,
+  type ToolFolderNode,
 } from './form.ts';
 import { type PatchLayer, parseLayer, resolveDesiredVersions } from './layer.ts';
 
-type Role = NonNullable<FolderNodeEntry['role']>;
+type Role = NonNullable<ToolFolderNode['role']>;
 
 const recipeFilePattern = /^(?:mod\.just|\.?justfile|(?:GNU)?makefile)$/i;
 const jinjaFilePattern = /\.ya?ml\.j2$/;
@@ -90,7 +90,7 @@ function findDeclaredRole(all: TemplateSet, file: string): Role | null {
   return [readRole(file), ...folders, getRoleFromFileName(file), ...all.forAll.map(readRole)].find(Boolean) ?? null;
 }
 
-function readNode(all: TemplateSet, file: string, stated = findDeclaredRole(all, file)): FolderNodeEntry {
+function readNode(all: TemplateSet, file: string, stated = findDeclaredRole(all, file)): ToolFolderNode {
   const { files, forAll, forRoles, unclear } = all;
   const role = stated ?? (forRoles.some((one) => getRoleFromFileName(one) === 'worker') ? null : 'controlplane');
   const names = [...new Set([...forAll, ...forRoles.filter((one) => role && getRoleFromFileName(one) === role), file])];
@@ -116,7 +116,7 @@ function readNode(all: TemplateSet, file: string, stated = findDeclaredRole(all,
 }
 
 /** If there are no per-machine files, a complete template stands for all machines of a role. */
-function listRoleNodes(all: TemplateSet): readonly FolderNodeEntry[] {
+function listRoleTemplateEntries(all: TemplateSet): readonly ToolFolderNode[] {
   return (['controlplane', 'worker'] as const).flatMap((role) => {
     const names = [...all.forAll, ...all.forRoles.filter((one) => getRoleFromFileName(one) === role)];
     const file = names.at(-1);
@@ -126,7 +126,7 @@ function listRoleNodes(all: TemplateSet): readonly FolderNodeEntry[] {
   });
 }
 
-function findGeneratorCommand(files: FileTextsByPath, nodes: readonly FolderNodeEntry[]): GeneratorCommand {
+function findGeneratorCommand(files: FileTextsByPath, nodes: readonly ToolFolderNode[]): GeneratorCommand {
   const command = [...files]
     .filter(([file]) => recipeFilePattern.test(file))
     .map(([file, text]) => (/makefile$/i.test(file) ? findMakeCommand : findJustCommand)(text))
@@ -166,7 +166,7 @@ function readTemplateFolder(files: FileTextsByPath): ParsedToolFolder | null {
       machineFilePattern.test(file) && (jinjaFilePattern.test(file) || (hasBase && isTalosConfigText(textOf(file)))),
   );
   const single = [...machines, ...own].map((file) => readNode(all, file));
-  const nodes = single.length > 0 ? single : listRoleNodes(all);
+  const nodes = single.length > 0 ? single : listRoleTemplateEntries(all);
   if (nodes.length === 0) return null;
   return {
     nodes,

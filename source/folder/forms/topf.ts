@@ -6,9 +6,9 @@ import { fillTemplate, type TemplateVariables } from './fill-template.ts';
 import {
   type FileTextsByPath,
   type FolderFormatDefinition,
-  type FolderNodeEntry,
   outputPlaceholder,
   type ParsedToolFolder,
+  type ToolFolderNode,
 } from './form.ts';
 import { asPlainTemplate, type PatchLayer, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
 import { readMainFile, type ToolMainFile } from './main-file.ts';
@@ -72,7 +72,7 @@ function resolveSchematicId(files: FileTextsByPath, written: string | null, name
   return 'documents' in read ? computeSchematicId(read.documents[0]?.value) : null;
 }
 
-function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): FolderNodeEntry | null {
+function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): ToolFolderNode | null {
   const path = ['nodes', index] as const;
   const name = main.text(...path, 'host');
   const role = main.text(...path, 'role');
@@ -107,7 +107,7 @@ function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): Fo
 }
 
 /** Warns about editor backup files, because topf would apply them as patches. */
-const editorBackupNotes = (nodes: readonly FolderNodeEntry[]): readonly FolderNote[] =>
+const listEditorBackupNotes = (nodes: readonly ToolFolderNode[]): readonly FolderNote[] =>
   nodes
     .flatMap(({ layers }) => layers.map(({ file }) => file))
     .filter((file) => !/\.ya?ml(?:\.tpl)?$/.test(file))
@@ -148,7 +148,7 @@ export const topfFormat: FolderFormatDefinition = {
         addsNothing: true,
       },
       mistakes: main.mistake ? [main.mistake] : [],
-      notes: editorBackupNotes(nodes),
+      notes: listEditorBackupNotes(nodes),
       home: (node) => ({
         file: `${top}${node ? `node/${node.name}` : 'all'}/90-from-the-cluster.yaml`,
         where: null,

@@ -4,7 +4,7 @@ import { matchConfigsToNodes } from '../../domain/drift/match-nodes.ts';
 import { type FolderEntries, withAdjacentPatches } from '../complete-configs.ts';
 import { toFileWithProblem } from '../patch-folder.ts';
 import type { FileReadResult } from '../read-files.ts';
-import { hasRunningNodeName } from '../running-cluster.ts';
+import { matchesNodeNameOrAddress } from '../running-cluster.ts';
 import { findPatchFiles, type LooseFilesOptions, resolveAssignments } from './read-loose-files.ts';
 
 /** Combines complete configurations with the patches next to them. Nodes that share a file each get their own patches. */
@@ -34,6 +34,6 @@ export async function applyAdjacentPatches(
     const targets = known.find((one) => one.file === file)?.nodes;
     if (typeof targets === 'string') return targets === 'all' || targets === entry.role;
     const node = nodeByEntry.get(entry);
-    return node && targets?.some((name) => hasRunningNodeName(node, name));
+    return node && targets?.some((name) => matchesNodeNameOrAddress(node, name));
   });
 }

@@ -7,9 +7,9 @@ import { getShortHostname } from '../../domain/drift/match-nodes.ts';
 import { withPatchLayers } from '../../domain/drift/merge-patches.ts';
 import type { ParsedFile } from '../list-files.ts';
 import { parsePatchTarget } from '../patches.ts';
-import { getShortNodeName, hasRunningNodeName, type RunningNode } from '../running-cluster.ts';
+import { getShortNodeName, matchesNodeNameOrAddress, type RunningNode } from '../running-cluster.ts';
 import { withoutSopsMetadata } from '../sops.ts';
-import type { PatchCall } from './recipes.ts';
+import type { ScriptPatchCommand } from './recipes.ts';
 
 type LoosePatch = Pick<ParsedFile, 'file' | 'path' | 'documents'>;
 type PatchMatch = Omit<PatchAssignment, 'file'>;
@@ -17,7 +17,7 @@ type Role = 'controlplane' | 'worker';
 
 export interface AssignmentEvidence {
   readonly answers: NodesByPatch;
-  readonly calls: readonly PatchCall[];
+  readonly calls: readonly ScriptPatchCommand[];
   readonly nodes: readonly RunningNode[];
   /** Maps each node's address to its running configuration. */
   readonly running: ReadonlyMap<string, readonly ConfigurationDocument[]>;
@@ -49,9 +49,10 @@ const filterByAddress = (nodes: readonly RunningNode[], wanted: readonly string[
 function matchSingleNode({ file, documents }: LoosePatch, nodes: readonly RunningNode[]): PatchMatch | null {
   const { hostname, addresses } = getConfigurationFacts(documents);
   const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? getShortHostname(hostname) : null;
-  if (name !== null && nodes.some((node) => hasRunningNodeName(node, name))) return createMatch([name], 'hostname');
+  if (name !== null && nodes.some((node) => matchesNodeNameOrAddress(node, name)))
+    return createMatch([name], 'hostname');
   const steps = splitPatchPath(file).filter((step) => parseGroupName(step) === null);
-  const matching = nodes.filter((node) => steps.some((step) => hasRunningNodeName(node, step)));
+  const matching = nodes.filter((node) => steps.some((step) => matchesNodeNameOrAddress(node, step)));
   if (matching.length === 1) return createMatch(matching.map(getShortNodeName), 'name');
   const owners = filterByAddress(nodes, addresses);
   if (owners.length === 1) return createMatch(owners.map(getShortNodeName), 'address');
@@ -78,7 +79,7 @@ function findMatchingPatches(pattern: string, patches: readonly LoosePatch[]): r
 
 interface PatchUse {
   readonly file: string;
-  readonly call: PatchCall;
+  readonly call: ScriptPatchCommand;
   /** This is null if the command does not name its nodes. */
   readonly nodes: PatchNodes | null;
   /** This is the order: 0 for `gen config` patches for all nodes, 1 for role patches, 2 for patches in other commands. */
@@ -86,7 +87,7 @@ interface PatchUse {
 }
 
 function listPatchUses(
-  call: PatchCall,
+  call: ScriptPatchCommand,
   patches: readonly LoosePatch[],
   nodes: readonly RunningNode[],
 ): readonly PatchUse[] {
@@ -95,7 +96,7 @@ function listPatchUses(
     .flatMap(({ pattern }) => findMatchingPatches(pattern, patches))
     .flatMap((one) => matchSingleNode(one, nodes)?.nodes ?? []);
   const targeted = call.nodes.flatMap((name) =>
-    nodes.filter((node) => hasRunningNodeName(node, name) || node.addresses?.includes(name)),
+    nodes.filter((node) => matchesNodeNameOrAddress(node, name) || node.addresses?.includes(name)),
   );
   // A command that uses one machine's patch is for that machine.
   const only = [...new Set([...own, ...targeted.map(getShortNodeName)])];
@@ -107,7 +108,7 @@ function listPatchUses(
   });
 }
 
-function matchByRecipe(uses: readonly PatchUse[], nodes: readonly RunningNode[]): PatchMatch | null {
+function matchByScriptUsage(uses: readonly PatchUse[], nodes: readonly RunningNode[]): PatchMatch | null {
   const clear = uses.filter((use) => use.nodes !== null);
   const inScripts = clear.filter(({ call }) => !/\.md$/i.test(call.file));
   const used = inScripts.length > 0 ? inScripts : clear;
@@ -180,7 +181,7 @@ function assignPatch(patch: LoosePatch, uses: readonly PatchUse[], evidence: Ass
   const { answers, nodes } = evidence;
   const answer = Object.hasOwn(answers, patch.file) ? answers[patch.file] : undefined;
   if (answer) return createMatch(answer, 'config');
-  const explicit = matchSingleNode(patch, nodes) ?? matchByRecipe(uses, nodes) ?? matchByLayout(patch.file);
+  const explicit = matchSingleNode(patch, nodes) ?? matchByScriptUsage(uses, nodes) ?? matchByLayout(patch.file);
   if (explicit) return explicit;
   // A patch for one machine is never matched by role, or all nodes of that role would get that machine's settings.
   if (isForOneMachine(patch))

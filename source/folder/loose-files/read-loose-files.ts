@@ -4,7 +4,7 @@ import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import { isPlainObject } from '../../domain/plain-object.ts';
-import { type PatchFolder, readClusterValues } from '../cluster-values.ts';
+import { type PatchFolder, parseClusterValues } from '../cluster-values.ts';
 import { findCompleteConfigs, isTalosDocument } from '../complete-configs.ts';
 import { listFiles } from '../list-files.ts';
 import {
@@ -18,7 +18,7 @@ import { mayHavePatches, type PatchFile, parsePatchTarget } from '../patches.ts'
 import { createFileReader, type FileReadResult, isParsedFile } from '../read-files.ts';
 import type { RunningCluster } from '../running-cluster.ts';
 import { assignPatches } from './assign.ts';
-import { readPatchCalls } from './recipes.ts';
+import { findScriptPatchCommands } from './recipes.ts';
 
 /** Matches the Talos fields under `cluster`, to tell a patch from Helm values that also have a `cluster` key. */
 const talosClusterFieldPattern =
@@ -79,7 +79,7 @@ export async function resolveAssignments(
   signal: AbortSignal,
 ): Promise<readonly PatchAssignment[]> {
   const isAnswered = patches.every(({ file }) => Object.hasOwn(answers, file));
-  const calls = isAnswered ? [] : await readPatchCalls(folder, signal);
+  const calls = isAnswered ? [] : await findScriptPatchCommands(folder, signal);
   const evidence = { answers, nodes, calls, running: new Map() };
   const first = assignPatches(patches, evidence);
   if (!readFromNodes || !first.some(isGuessedAssignment)) return first;
@@ -138,7 +138,7 @@ export async function readPatchFolder(
     file: valuesFile,
     values: written,
     mistakes,
-  } = readClusterValues(files.filter((one) => !patchFiles.includes(one)));
+  } = parseClusterValues(files.filter((one) => !patchFiles.includes(one)));
   const isUsed = ({ file }: FileReadResult): boolean => patches.some((one) => one.file === file);
   return {
     ...{ path: folder, secrets: pickSecretsFile(folder, files), patches, written, valuesFile },

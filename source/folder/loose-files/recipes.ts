@@ -14,7 +14,7 @@ export interface PatchArgument {
 }
 
 /** Describes a command with patches that was found in a script, Makefile, Taskfile, justfile or README. It is never run. */
-export interface PatchCall {
+export interface ScriptPatchCommand {
   readonly file: string;
   readonly line: number;
   readonly isGenerate: boolean;
@@ -95,10 +95,10 @@ function findCommandRole(rest: string, isGenerate: boolean): Role | null {
   return isWorker ? 'worker' : 'controlplane';
 }
 
-export function parsePatchCalls(file: string, text: string): readonly PatchCall[] {
+export function parseScriptPatchCommands(file: string, text: string): readonly ScriptPatchCommand[] {
   const commands = splitCommands(text);
   const variables = collectVariables(commands.map((one) => one.text));
-  return commands.flatMap(({ line, text: written }): readonly PatchCall[] => {
+  return commands.flatMap(({ line, text: written }): readonly ScriptPatchCommand[] => {
     if (!/patch|talosctl/i.test(written) || /\bkubectl\b/.test(written)) return [];
     const command = expandVariables(expandMakeForeach(written, variables), variables).replace(/["']/g, '');
     const patches = [...command.matchAll(patchFlagPattern)].flatMap(
@@ -126,7 +126,10 @@ async function listFilesOrEmpty(folder: string, names: RegExp, signal: AbortSign
 }
 
 /** Finds patch commands in the folder and its parents. Scripts come before READMEs, which may only show examples. */
-export async function readPatchCalls(folder: string, signal: AbortSignal): Promise<readonly PatchCall[]> {
+export async function findScriptPatchCommands(
+  folder: string,
+  signal: AbortSignal,
+): Promise<readonly ScriptPatchCommand[]> {
   const files: ListedFile[] = [...(await listFilesOrEmpty(folder, recipeFilePattern, signal))];
   for (const above of await listFoldersUpToRepoRoot(folder)) {
     files.push(
@@ -136,11 +139,11 @@ export async function readPatchCalls(folder: string, signal: AbortSignal): Promi
     );
   }
   const readmeRank = (file: string): number => Number(/\.md$/i.test(file));
-  const calls: PatchCall[] = [];
+  const calls: ScriptPatchCommand[] = [];
   for (const file of [...new Set(files.map((one) => one.path))].sort((a, b) => readmeRank(a) - readmeRank(b))) {
     const found = await readTextFile(file);
     if (found && 'text' in found && /patch|talosctl/i.test(found.text))
-      calls.push(...parsePatchCalls(sanitizeLine(path.relative(folder, file)), found.text));
+      calls.push(...parseScriptPatchCommands(sanitizeLine(path.relative(folder, file)), found.text));
   }
   return calls;
 }

@@ -12,12 +12,12 @@ import { updateSurvey } from '../../state/preflight/survey-store.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
-import { createRunningCluster, type FolderOpener, getCertificatePublicKey } from '../drift/drift.ts';
+import { createRunningClusterAccess, type FolderOpener, getCertificatePublicKey } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { getEditFilePath, readEditedConfiguration } from './edit-configuration.ts';
 import { deleteEditFile } from './edit-session.ts';
 
-interface ConfigurationsOptions extends Pick<ClusterSetup, 'stateFolder' | 'program'> {
+interface PendingConfigOptions extends Pick<ClusterSetup, 'stateFolder' | 'program'> {
   readonly releases: ReleaseTable;
   /** Finds the cluster-wide blockers of a Kubernetes upgrade. */
   readonly findAgainst: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<KubernetesUpgradeSurvey>;
@@ -35,7 +35,7 @@ export interface PendingConfigurations {
 export function openPendingConfigurations(
   engine: Engine,
   folder: FolderOpener,
-  { stateFolder, program, releases, findAgainst }: ConfigurationsOptions,
+  { stateFolder, program, releases, findAgainst }: PendingConfigOptions,
 ): PendingConfigurations {
   const { store: cluster, surveyStore, client, feed: channel, beforeStop } = engine;
   const fileFor = (address: string): string => {
@@ -58,7 +58,7 @@ export function openPendingConfigurations(
         return { talosctl: minor === null ? program : own, version: getLastValue(version) };
       },
     }),
-    readFolder: async (state, signal) => (await folder()).read(createRunningCluster(state, engine), signal),
+    readFolder: async (state, signal) => (await folder()).read(createRunningClusterAccess(state, engine), signal),
     async editedText(address, currentText) {
       const edited = await readEditedConfiguration(fileFor(address), currentText);
       if ('text' in edited) return { ...edited, notes: [] };

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { getHostEnvironment } from '../../config/paths.ts';
-import type { NodeConfigurations } from '../../domain/drift/node-drift.ts';
+import type { ActiveAndDiskConfigs } from '../../domain/drift/node-drift.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { findPendingConfig } from '../../state/apply/current-config.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -28,7 +28,7 @@ interface EditBaseline {
 
 type ConfigurationErrors = readonly ConfigurationParseError[];
 
-const endedEditResult = (sentence: string): EditResult => ({ kind: 'ended', sentence });
+const createEndedEditResult = (sentence: string): EditResult => ({ kind: 'ended', sentence });
 
 const pendingConfigMessages = {
   staged: 'a configuration is staged for the next reboot: reboot the node first',
@@ -46,7 +46,7 @@ export function getEditFilePath(
 
 /** Returns the text that an edit starts from, or the reason why the node's configuration cannot be edited. */
 function createEditBaseline(
-  configurations: NodeConfigurations,
+  configurations: ActiveAndDiskConfigs,
 ): Omit<EditBaseline, 'platform'> | { readonly problem: string } {
   const pending = findPendingConfig(configurations);
   if (pending !== null) return { problem: pendingConfigMessages[pending] };
@@ -130,7 +130,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
 
   async function edit(address: string, name: string, open: EditorLauncher): Promise<EditResult> {
     const start = await readNode(address);
-    if ('problem' in start) return endedEditResult(`cannot edit the configuration of ${name}: ${start.problem}`);
+    if ('problem' in start) return createEndedEditResult(`cannot edit the configuration of ${name}: ${start.problem}`);
     const file = getEditFilePath(setup.stateFolder, store.getState(), name);
     const { homeDirectory } = getHostEnvironment();
     const checkText = (text: string): Promise<ConfigurationErrors> => check(text, start);
@@ -139,12 +139,14 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
 
   return {
     async edit(...args) {
-      if (isBusy) return endedEditResult('a configuration is already being edited');
+      if (isBusy) return createEndedEditResult('a configuration is already being edited');
       isBusy = true;
       try {
         return await edit(...args);
       } catch (error) {
-        return endedEditResult(`cannot write to ${sanitizeLine(setup.stateFolder)}: ${describeFileError(error).why}`);
+        return createEndedEditResult(
+          `cannot write to ${sanitizeLine(setup.stateFolder)}: ${describeFileError(error).why}`,
+        );
       } finally {
         isBusy = false;
       }

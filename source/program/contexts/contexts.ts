@@ -35,7 +35,7 @@ async function probeContext(access: ContextAccess, signal: AbortSignal): Promise
 }
 
 /** Creates an entry for a context of which only the name is known. */
-const createUnreadEntry = (name: string): ContextEntry => ({
+const createNameOnlyEntry = (name: string): ContextEntry => ({
   name,
   isCurrent: false,
   endpoints: [],
@@ -83,10 +83,10 @@ export function openContextsSource(
       const isRemote = isTalosconfigOnJumpHost(settings);
       const reason = 'its talosconfig is on the jump host; open it to see';
       return (talosconfig?.contextNames ?? []).map((name) => {
-        if (name === context) return { ...createUnreadEntry(name), isCurrent: true, ...pickContextFacts(settings) };
+        if (name === context) return { ...createNameOnlyEntry(name), isCurrent: true, ...pickContextFacts(settings) };
         return isRemote
-          ? { ...createUnreadEntry(name), check: { kind: 'unknown', why: reason } }
-          : createUnreadEntry(name);
+          ? { ...createNameOnlyEntry(name), check: { kind: 'unknown', why: reason } }
+          : createNameOnlyEntry(name);
       });
     },
     // The current cluster is skipped, because the live view knows more about it.

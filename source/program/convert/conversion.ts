@@ -17,7 +17,7 @@ import type { Engine } from '../engine.ts';
 import type { PreparedConversion } from './convert.ts';
 
 /** Verifies the new configuration of each machine whose files were converted here, once it has rebooted with it. */
-function createProofTracker(engine: Engine, stateFolder: string, store: DriftReader['store']) {
+function createConversionVerifier(engine: Engine, stateFolder: string, store: DriftReader['store']) {
   /** Maps each machine that awaits verification to the marker of its last boot that could not verify the conversion. */
   const pendingBoots = new Map<string, string | null>();
   let isBusy = false;
@@ -71,7 +71,7 @@ export function openConversionSource(
   let isOpen = false;
   /** This is the folder state that was checked last. Each read of the folder creates a new object. */
   let lastFolder: DriftState['folder'] | null = null;
-  const proofs = createProofTracker(engine, setup.stateFolder, store);
+  const proofs = createConversionVerifier(engine, setup.stateFolder, store);
   let waiting: { readonly plan: PreparedConversion; readonly copied: readonly string[] } | null = null;
 
   const hasNewTalos = (): boolean =>
@@ -116,7 +116,7 @@ export function openConversionSource(
       isOpen = false;
     },
     async find() {
-      const { conversionLines, backupNoticeLines, conversionWarningLines } = await import(
+      const { conversionPreviewLines, backupNoticeLines, conversionWarningLines } = await import(
         '../../domain/convert/lines.ts'
       );
       try {
@@ -132,7 +132,7 @@ export function openConversionSource(
           ...conversionWarningLines(shown),
           ...backupNoticeLines(shown, copied),
         ].map((text) => ({ kind: 'warning', text }) as const);
-        const lines = [...warnings, ...conversionLines(shown)];
+        const lines = [...warnings, ...conversionPreviewLines(shown)];
         store.setState({ conversion: lines.map(({ kind, text }) => ({ kind, text: sanitizeText(text) })) });
         return null;
       } catch (error) {

@@ -3,7 +3,7 @@ import { type Conversion, type ConversionReport, listChangedFiles } from '../../
 import { getLastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
-import { type ConvertTools, convertFolder } from '../../folder/convert/convert-folder.ts';
+import { type ConvertTools, planFolderConversion } from '../../folder/convert/convert-folder.ts';
 import { readSourceFolder, type SourceFolderOptions } from '../../folder/convert/read-folder.ts';
 import { findOldTalosctlPins } from '../../folder/convert/talosctl-pins.ts';
 import { openConfigFolder } from '../../folder/open-folder.ts';
@@ -14,17 +14,17 @@ import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
-import { buildFolderOptions, createRunningCluster, getCertificatePublicKey } from '../drift/drift.ts';
+import { buildFolderOptions, createRunningClusterAccess, getCertificatePublicKey } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { saveDerivedState } from './derived-state.ts';
 
-const noClusterResponse = { problem: 'no machine was contacted' };
+const notContactedResult = { problem: 'no machine was contacted' };
 
 /** Finds the user's folder without running any of its programs. Throws an AppError if there is none. */
 async function findFolderPath(setup: ClusterSetup, signal: AbortSignal): Promise<string> {
   const trust = { isTrusted: async () => false, add: async () => {} };
   const folder = openConfigFolder({ ...buildFolderOptions(setup, false), trust });
-  const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => noClusterResponse }, signal);
+  const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => notContactedResult }, signal);
   if (reading.kind !== 'none') {
     if (statSync(reading.path, { throwIfNoEntry: false })?.isDirectory()) return reading.path;
     throw new AppError('configuration', `There is no folder ${sanitizeLine(reading.path)}.`);
@@ -51,7 +51,7 @@ async function readConversionMachines(engine: Engine, signal: AbortSignal): Prom
   const getVersion = ({ facts }: NodeRecord): string | null => getLastValue(facts.version)?.talosVersion ?? null;
   const security = await readSecurityStates(engine, records, signal);
   return {
-    ...createRunningCluster(state, engine),
+    ...createRunningClusterAccess(state, engine),
     nodes: records.map((node) => {
       const own = security?.get(node.address);
       // Talos omits the field if it is false.
@@ -131,7 +131,7 @@ export async function prepareConversion(
   const folder = known ?? (await findFolderPath(setup, signal));
   const machineInfo: ConversionMachines =
     'version' in machines
-      ? { nodes: machines, ask: async () => noClusterResponse, unread: [] }
+      ? { nodes: machines, ask: async () => notContactedResult, unread: [] }
       : await readConversionMachines(machines, signal);
   const { nodes } = machineInfo;
   const version = 'version' in nodes ? nodes.version : (nodes[0]?.version ?? null);
@@ -140,7 +140,7 @@ export async function prepareConversion(
     answers: await buildFolderOptions(setup, false).answers?.read(folder),
     tools: { talosctl: tools.talosctlFor(version), run: tools.run, signal },
   });
-  const conversion = await convertFolder(source, only, { ...tools, isQuick });
+  const conversion = await planFolderConversion(source, only, { ...tools, isQuick });
   const changes = listChangedFiles(conversion).flatMap(({ change }) => change ?? []);
   const others = changes.length > 0 && !isQuick ? await findOldTalosctlPins(folder, '1.14') : [];
   return {

@@ -33,7 +33,7 @@ async function recordBaseline(engine: Engine, stateFolder: string, node: NodeRec
   }
 }
 
-const unverifiedResult = (...lines: readonly string[]): VerificationResult => ({
+const createUnverifiedResult = (...lines: readonly string[]): VerificationResult => ({
   lines,
   exitCode: exitCodes.notHealthy,
 });
@@ -58,14 +58,14 @@ function compareWithBaseline(
     const message = 'rebooted with its new configuration, and behaves as before';
     return isProof
       ? { lines: [`${name}: ${message}`], exitCode: exitCodes.healthy, isProof }
-      : unverifiedResult(`${name}: ${next}`);
+      : createUnverifiedResult(`${name}: ${next}`);
   }
   const lines = [
     `${name}: ${pluralize(changes.length, 'value')} not as on ${since}`,
     ...changes.map((one) => `  ${one.place}: ${one.before ?? 'nothing'} → ${one.after ?? 'nothing'}`),
     ...(isProof ? [] : [`  ${next}`]),
   ];
-  return { ...unverifiedResult(...lines), isProof };
+  return { ...createUnverifiedResult(...lines), isProof };
 }
 
 /** Compares the state that Talos derives from a node's configuration with the state before the conversion. */
@@ -83,7 +83,7 @@ export async function verifyNodeConversion(
   if (!before) {
     const reason = await recordBaseline(engine, stateFolder, node);
     if (reason !== undefined) return unreadResult(reason);
-    return unverifiedResult(
+    return createUnverifiedResult(
       `${name}: recorded as it is now`,
       '  apply the new configuration, reboot it, and run this again',
     );

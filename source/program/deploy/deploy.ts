@@ -5,7 +5,7 @@ import { listMachineImages, planDeployFiles, readNodePatches } from '../../folde
 import { type DiscoveredCluster, findCluster } from '../../folder/find-cluster.ts';
 import { findDefaultFolder } from '../../folder/find-folder.ts';
 import { openConfigFolder } from '../../folder/open-folder.ts';
-import { openPreparedFolder, type PreparedFolder } from '../../folder/prepared-folder.ts';
+import { type CompleteConfigFolder, openCompleteConfigFolder } from '../../folder/prepared-folder.ts';
 import { type RenderTools, withRenderedConfig } from '../../folder/render-machine.ts';
 import { dialViaJumpHost, openConnectProxy } from '../../jump/dial.ts';
 import { openAuditLog } from '../../state/audit.ts';
@@ -18,7 +18,7 @@ import { createAuditedRunner } from '../../talosctl/audited-runner.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { createTalosClient } from '../../talosctl/client.ts';
 import type { TalosctlExecutable, TalosctlIdentity } from '../../talosctl/commands.ts';
-import { createMaintenanceClient, readFingerprint } from '../../talosctl/maintenance.ts';
+import { createMaintenanceClient, fetchCertFingerprint } from '../../talosctl/maintenance.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
 import type { TalosctlRunner } from '../../talosctl/runner.ts';
 import { AppError } from '../../text/errors.ts';
@@ -59,7 +59,7 @@ async function openMaintenanceAccess({
   return {
     program: { ...program, environment: { ...program.environment, ...proxy.environment } },
     fingerprint: (address, signal) =>
-      readFingerprint(address, signal, async () => dialViaJumpHost(sshTarget, withApiPort(address))),
+      fetchCertFingerprint(address, signal, async () => dialViaJumpHost(sshTarget, withApiPort(address))),
     close() {
       proxy.close();
       // An existing cluster owns this link and closes it itself, so it is closed here only if there is no cluster.
@@ -132,12 +132,12 @@ async function findPreparedFolder(
   setup: ClusterSetup,
   folder: string,
   joining: Promise<DiscoveredCluster | null>,
-): Promise<PreparedFolder | null> {
+): Promise<CompleteConfigFolder | null> {
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const isOwn = names.includes('cluster.yaml') && (names.includes('secrets.yaml') || (await joining) !== null);
   if (isOwn || isNewFolder(names)) return null;
   const opened = openConfigFolder({ ...buildFolderOptions(setup, true), named: folder });
-  return openPreparedFolder(opened, new AbortController().signal);
+  return openCompleteConfigFolder(opened, new AbortController().signal);
 }
 
 /** Returns the talosconfig's cluster if machines can be added to it. */

@@ -1,12 +1,12 @@
 import { getProxyFromEnvironment } from '../../kubernetes/proxy.ts';
 import { openProxyTunnel } from '../../kubernetes/tunnel.ts';
-import { readFingerprint } from '../../talosctl/maintenance.ts';
+import { fetchCertFingerprint } from '../../talosctl/maintenance.ts';
 
 export const withApiPort = (address: string): string => `${address.includes(':') ? `[${address}]` : address}:50000`;
 
 /** This follows HTTPS_PROXY as the local talosctl does, because another route could lead to another machine. */
 export async function readFingerprintLocally(address: string, signal: AbortSignal): Promise<string | null> {
-  let dial: Parameters<typeof readFingerprint>[2];
+  let dial: Parameters<typeof fetchCertFingerprint>[2];
   try {
     const server = new URL(`https://${withApiPort(address)}`);
     const proxy = getProxyFromEnvironment(server, process.env);
@@ -15,5 +15,5 @@ export async function readFingerprintLocally(address: string, signal: AbortSigna
     // talosctl will report the invalid address or proxy.
     return null;
   }
-  return readFingerprint(address, signal, dial);
+  return fetchCertFingerprint(address, signal, dial);
 }

@@ -12,9 +12,9 @@ import {
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import { readNodePatches, writePlannedFiles } from '../../folder/deploy-files.ts';
 import type { DiscoveredCluster } from '../../folder/find-cluster.ts';
-import type { PreparedFolder } from '../../folder/prepared-folder.ts';
+import type { CompleteConfigFolder } from '../../folder/prepared-folder.ts';
 import { generateSecrets, type RenderTools, renderTalosconfig } from '../../folder/render-machine.ts';
-import { encryptIfSetUp } from '../../folder/sops.ts';
+import { encryptIfSopsConfigured } from '../../folder/sops.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
 import { readKubeconfigTarget, writeKubeconfigTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
 import { formatFileTimestamp } from '../../text/file-text.ts';
@@ -61,8 +61,8 @@ export interface PrepareFolderOptions {
 }
 
 /** Encrypts secrets.yaml if SOPS is set up. It is then safe to commit, so it is removed from .gitignore. */
-async function protectSecrets(folder: string, tools: RenderTools): Promise<void> {
-  if (!(await encryptIfSetUp(path.join(folder, 'secrets.yaml'), tools))) return;
+async function encryptAndUnignoreSecrets(folder: string, tools: RenderTools): Promise<void> {
+  if (!(await encryptIfSopsConfigured(path.join(folder, 'secrets.yaml'), tools))) return;
   const file = path.join(folder, '.gitignore');
   const lines = readFileSync(file, 'utf8').split('\n');
   writeFileSync(file, lines.filter((line) => line !== 'secrets.yaml').join('\n'));
@@ -74,7 +74,7 @@ async function ensureSecretsFile({ folder, running, choices, tools }: PrepareFol
   const { joins, contract } = choices.cluster;
   const text = await generateSecrets(contract, joins && running ? running.configuration : null, tools);
   await createFileAtomically(path.join(folder, 'secrets.yaml'), (file) => file.writeFile(text));
-  await protectSecrets(folder, tools);
+  await encryptAndUnignoreSecrets(folder, tools);
   return !joins;
 }
 
@@ -108,7 +108,7 @@ function createDeployRecord(
 /** A folder that already has all configurations only needs a talosconfig. Throws an AppError on failure. */
 export async function prepareTalosconfig(
   options: PrepareFolderOptions,
-  prepared: PreparedFolder,
+  prepared: CompleteConfigFolder,
 ): Promise<DeployRecord> {
   const { choices, tools } = options;
   const { joins } = choices.cluster;

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { createPatchAnswerStore } from '../../config/patch-answers.ts';
+import { createPatchAssignmentStore } from '../../config/patch-answers.ts';
 import { getHostEnvironment } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
 import type { NodesByPatch } from '../../domain/drift/assignment.ts';
@@ -34,7 +34,7 @@ export function buildFolderOptions(
       isTrusted: (folder, command) => isCommandTrusted(places, folder, command),
       add: (folder, command) => trustCommand(places, folder, command),
     },
-    ...(practiceConfiguration === null && { answers: createPatchAnswerStore(places, settings.configFile) }),
+    ...(practiceConfiguration === null && { answers: createPatchAssignmentStore(places, settings.configFile) }),
     talosctl: program,
     run: runLocalProgram,
     isWanted: isInteractive,
@@ -53,7 +53,7 @@ export function getCertificatePublicKey(pem: string): string | null {
 const maxNodesToTry = 3;
 
 /** Gives the folder reader access to the cluster, for the values that the folder does not define itself. */
-export function createRunningCluster(
+export function createRunningClusterAccess(
   state: ClusterState,
   { feed, client }: Pick<Engine, 'feed' | 'client'>,
 ): RunningCluster {
@@ -112,7 +112,7 @@ export async function findUnconfirmedPatches(engine: Engine, setup: ClusterSetup
   const { openConfigFolder } = await import('../../folder/open-folder.ts');
   const trust = { isTrusted: async () => false, add: async () => {} };
   const folder = openConfigFolder({ ...buildFolderOptions(setup, false), trust });
-  const cluster = createRunningCluster(engine.store.getState(), engine);
+  const cluster = createRunningClusterAccess(engine.store.getState(), engine);
   const reading = await folder.read(cluster, new AbortController().signal);
   if (reading.kind !== 'read' || reading.assignments?.isConfirmed !== false) return null;
   return {
@@ -149,7 +149,7 @@ export function openDrift(
     channel,
     publicKeyOf: getCertificatePublicKey,
     folder: {
-      read: async (state, signal) => (await open()).read(createRunningCluster(state, engine), signal),
+      read: async (state, signal) => (await open()).read(createRunningClusterAccess(state, engine), signal),
       watch: watchFolder,
     },
   });

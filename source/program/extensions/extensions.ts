@@ -32,7 +32,10 @@ export const getImageFactory = ({
  * Returns the edit for a name that the user typed, or an error message.
  * @param known - the extensions to choose from; if null, the factory's list is unknown and any valid name is accepted
  */
-export function resolveTypedEdit(typed: SchematicEdit, known: readonly string[] | null): SchematicEdit | string {
+export function resolveSchematicEditInput(
+  typed: SchematicEdit,
+  known: readonly string[] | null,
+): SchematicEdit | string {
   const quoted = JSON.stringify(sanitizeLine(typed.name));
   if (typed.kind === 'argument') {
     return !typed.isAdded || isUnquotedKernelArg(typed.name)
@@ -71,7 +74,7 @@ export function openExtensionsSource(factory: ImageFactoryClient): ExtensionsSou
       const official = await trackRequest(fetchOfficialExtensions(factory, findNewestTalosVersion(nodes)));
       if (official) store.setState({ official });
     },
-    typed: (edit) => resolveTypedEdit(edit, store.getState().official?.map(({ name }) => name) ?? null),
+    typed: (edit) => resolveSchematicEditInput(edit, store.getState().official?.map(({ name }) => name) ?? null),
     mark: (edits) => store.setState({ edits, problem: null }),
     async propose(nodes) {
       const proposal = await trackRequest(proposeSchematics(factory, nodes, store.getState().edits));

@@ -21,7 +21,7 @@ import { getStepInputPath, getStepTalosconfigPath } from '../../jump/step-script
 import { createWorkerPool, type RemoteWorkerPool } from '../../jump/workers.ts';
 import { removeFolderOnExit } from '../../talosctl/cleanup-guard.ts';
 import { buildTalosctlArguments } from '../../talosctl/commands.ts';
-import { privateFileArgument } from '../../talosctl/private-file.ts';
+import { privateFileChildPath } from '../../talosctl/private-file.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
 import { getStepInputOption, getTalosctlEnvironment, getTalosIdentity, type Transport } from '../transport.ts';
 
@@ -102,7 +102,7 @@ function createRemoteTransport(settings: Settings, link: SshLink, isConfigRemote
       const step = createStepId();
       const stepIdentity = isConfigRemote ? own : { ...own, talosconfig: getStepTalosconfigPath(step) };
       const { hasInput = false } = getStepInputOption(command);
-      const words = command.map((word) => (word === privateFileArgument ? getStepInputPath(step) : word));
+      const words = command.map((word) => (word === privateFileChildPath ? getStepInputPath(step) : word));
       return buildRelayCommand({
         mode: 'remote',
         sshTarget,

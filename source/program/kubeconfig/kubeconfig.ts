@@ -10,7 +10,7 @@ import type { KubeconfigFormValues, KubeconfigSource } from '../../ui/core/data-
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
 
-export function openKubeconfigFiles({ store, survey, beforeStop }: Engine): KubeconfigExporter {
+export function openKubeconfigExporter({ store, survey, beforeStop }: Engine): KubeconfigExporter {
   const files = createKubeconfigExporter({
     cluster: store,
     survey,
@@ -32,7 +32,7 @@ export function findUserKubeconfig(places: HostEnvironment): string {
 }
 
 export function openKubeconfigSource(engine: Engine, { faults, stateFolder }: ClusterSetup): KubeconfigSource {
-  const files = openKubeconfigFiles(engine);
+  const files = openKubeconfigExporter(engine);
   const places = getHostEnvironment();
   const { workingDirectory, homeDirectory } = places;
   const toRequest = ({ typed, ...options }: KubeconfigFormValues) => ({

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterMeters } from '../../domain/meters/meters.ts';
-import { startAttention } from '../../state/attention.ts';
+import { startAttentionTracker } from '../../state/attention.ts';
 import { GaugeReader } from '../../state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../state/meters/meter-recorder.ts';
@@ -23,7 +23,7 @@ export function openMeters(
     return file.load();
   }
   const recorder = startMeterRecorder(store, { ...file, load }, setup.settings.poll.resources);
-  const attention = startAttention((isWatched) => {
+  const attention = startAttentionTracker((isWatched) => {
     feed.setWatched(isWatched);
     if (!isWatched) return;
     sampler.wake();

@@ -11,8 +11,8 @@ import { AppError } from '../../text/errors.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { DemoChoice, ProgramOptions } from '../program-options.ts';
 import { createLocalTransport } from '../transport.ts';
-import { createFaultControls, openPracticeWorld, type PracticeWorld } from './practice.ts';
-import { recordPracticeNight } from './practice-night.ts';
+import { createFaultControls, openPracticeClusters, type PracticeClusterSet } from './practice.ts';
+import { seedPracticeTimeline } from './practice-night.ts';
 
 /** Practice machines reboot within half a minute, so the wait after a reboot is shorter too. */
 const practiceSteadySeconds = 5;
@@ -26,7 +26,7 @@ function expandSnapshotPath(demo: DemoChoice, { workingDirectory, homeDirectory 
 async function resolvePracticeSettings(
   options: ProgramOptions,
   locations: HostEnvironment,
-  world: PracticeWorld,
+  world: PracticeClusterSet,
   context: string,
 ): Promise<Settings> {
   const { practice } = world.of(context);
@@ -63,13 +63,13 @@ export async function createPracticeSetup(
     const hint = 'Omit --folder: the files of a practice deployment are deleted on exit.';
     throw new AppError('configuration', 'Practice machines are not deployed from your own folder.', hint);
   }
-  const world = await openPracticeWorld(expandSnapshotPath(demo, locations), options.faults);
+  const world = await openPracticeClusters(expandSnapshotPath(demo, locations), options.faults);
   const open = async (context: string): Promise<ClusterSetup> => {
     const { practice, program, openApi, stateFolder, configuration } = world.of(context);
     const settings = await resolvePracticeSettings(options, locations, world, context);
     if (demo === 'homelab' && context === world.first) {
       const cluster = { clusterKey: settings.talosconfig?.clusterKey ?? null, context };
-      recordPracticeNight(getTimelineFolder(stateFolder, cluster), readScenario(practice.directory));
+      seedPracticeTimeline(getTimelineFolder(stateFolder, cluster), readScenario(practice.directory));
     }
     return {
       settings,

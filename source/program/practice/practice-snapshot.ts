@@ -20,7 +20,7 @@ const maxFileMebibytes = 16;
 /** Errors beyond this number are counted but not listed. */
 const maxErrorsListed = 10;
 
-const createSnapshotRemedy =
+const snapshotCreationHint =
   'Create it with `talos-tui --json > FILE` while every node responds (talos-tui docs json).';
 
 function createPatternSchema(pattern: RegExp, rule: string) {
@@ -118,7 +118,7 @@ function findNodeConflicts(nodes: readonly MirroredNode[]): readonly string[] {
 
 function createSnapshotError(file: string, errors: readonly string[]): AppError {
   const head = `The snapshot ${sanitizeLine(file)} cannot be used for practice:`;
-  return new AppError('configuration', [head, ...errors.map(sanitizeLine)].join('\n'), createSnapshotRemedy);
+  return new AppError('configuration', [head, ...errors.map(sanitizeLine)].join('\n'), snapshotCreationHint);
 }
 
 function parseSnapshotJson(file: string, text: string): unknown {
@@ -150,7 +150,7 @@ function toSnapshotNode(entry: z.output<typeof nodeSchema>): MirroredNode {
 export async function readSnapshotCluster(file: string): Promise<MirroredCluster> {
   const text = await readConfigurationFile(file, 'snapshot', maxFileMebibytes);
   if (text === null) {
-    throw new AppError('configuration', `The snapshot ${sanitizeLine(file)} does not exist.`, createSnapshotRemedy);
+    throw new AppError('configuration', `The snapshot ${sanitizeLine(file)} does not exist.`, snapshotCreationHint);
   }
   const value = parseSnapshotJson(file, text);
   const checked = snapshotSchema.safeParse(value);

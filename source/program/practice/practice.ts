@@ -52,7 +52,7 @@ const scenarioBuilders = {
   '1.14': createUpgradedScenario,
 } as const;
 
-interface RunningPractice {
+interface RunningPracticeCluster {
   readonly practice: PracticeCluster;
   /** This is separate from the state of real clusters, and is deleted with the practice cluster. */
   readonly stateFolder: string;
@@ -72,7 +72,7 @@ function startPracticeCluster(
   scenario: Scenario,
   faults: readonly Fault[],
   others: readonly Scenario[],
-): RunningPractice {
+): RunningPracticeCluster {
   const practice = createPracticeCluster({
     scenario: { ...scenario, life: true },
     faults: [...scenario.faults, ...faults],
@@ -105,11 +105,11 @@ function startPracticeCluster(
   };
 }
 
-export interface PracticeWorld {
+export interface PracticeClusterSet {
   readonly first: string;
   has(context: string): boolean;
   /** Returns the cluster of a context, creating it on first use. @throws AppError for an unknown context */
-  of(context: string): RunningPractice;
+  of(context: string): RunningPracticeCluster;
   /** Removes everything; a second call does nothing. */
   remove(): void;
 }
@@ -128,7 +128,7 @@ function parseFaultArgument(text: string): Fault {
  * Opens the practice cluster with the requested faults, and its neighbouring clusters.
  * @throws AppError `configuration` for an unknown fault or an unusable snapshot
  */
-export async function openPracticeWorld(demo: DemoChoice, faults: readonly string[]): Promise<PracticeWorld> {
+export async function openPracticeClusters(demo: DemoChoice, faults: readonly string[]): Promise<PracticeClusterSet> {
   const own = await buildScenario(demo);
   const { clusterName: first } = own;
   // Machines without a cluster have no talosconfig yet.

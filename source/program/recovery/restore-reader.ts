@@ -22,7 +22,7 @@ import type {
 import { findNewerBackup, listClusterBackups } from '../../domain/recovery/snapshots.ts';
 import { listFoldersLostInWipe } from '../../domain/recovery/wipe-loss.ts';
 import { openRestoreAnswerStore, type RestoreAnswerStore } from '../../state/recovery/restore-answers.ts';
-import { selectEtcd, selectIncompleteReason, selectNodes } from '../../state/selectors.ts';
+import { selectEtcd, selectIncompleteListReason, selectNodes } from '../../state/selectors.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 import { toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -160,7 +160,7 @@ export function openRestoreReader(
       return {
         nodes,
         etcd,
-        isListIncomplete: selectIncompleteReason(state) !== null,
+        isListIncomplete: selectIncompleteListReason(state) !== null,
         details,
         orders,
         snapshot,

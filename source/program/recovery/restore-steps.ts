@@ -13,14 +13,14 @@ import {
 } from '../../domain/recovery/restore-state.ts';
 import {
   confirmationByRisk,
+  describeFailedSave,
+  describeKubeletRestarts,
   describeRestoreWait,
   directTalosctlLine,
+  explainRestoreQuestion,
   explainWipe,
   findRestoreRetryReason,
-  joinAdviceLines,
-  kubeletRestartLines,
-  restoreQuestionLines,
-  saveFailedLines,
+  formatJoinAdvice,
 } from '../../domain/recovery/restore-text.ts';
 import { describeWipeLosses } from '../../domain/recovery/wipe-loss.ts';
 import { abortableDelay } from '../../state/pause.ts';
@@ -63,7 +63,7 @@ async function openSavedSnapshot({ work, signal }: RestoreStepContext, file: str
 
 async function askRestoreQuestion(context: RestoreStepContext, question: RestoreQuestion): StepResult {
   const { guide } = context.work;
-  await guide.notify('info', ...restoreQuestionLines(context.observation, question));
+  await guide.notify('info', ...explainRestoreQuestion(context.observation, question));
   if (question.kind === 'choose') return askWhichSnapshot(context, question);
   if (question.kind === 'accept') await guide.confirm(...confirmationByRisk[question.risk]);
   else await guide.confirm(nodeName(question.plane), 'continue without it');
@@ -77,7 +77,7 @@ async function saveEtcdData(context: RestoreStepContext, { plane, canAsk }: Step
     await work.guide.notify(isSaved ? 'done' : 'failed', ...lines);
     return { ...memory, saved: new Map(memory.saved).set(plane.address, isSaved) };
   };
-  if (!canAsk) return recordResult(false, saveFailedLines(plane));
+  if (!canAsk) return recordResult(false, describeFailedSave(plane));
   await work.guide.announce(`saving what etcd has on ${name}`);
   const taken = await takeBackupFromAny(
     [plane.address],
@@ -85,7 +85,7 @@ async function saveEtcdData(context: RestoreStepContext, { plane, canAsk }: Step
     (message) => void work.guide.notify('warning', message),
     ...getSafetyBackupArgs('wipe', work.setup),
   );
-  if ('problem' in taken) return recordResult(false, saveFailedLines(plane));
+  if ('problem' in taken) return recordResult(false, describeFailedSave(plane));
   if ('snapshot' in taken) {
     const revision = taken.info?.revision ?? 'unknown';
     return recordResult(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
@@ -175,13 +175,13 @@ export async function runRestoreStep(
     case 'recover':
       return recoverEtcd(context, step);
     case 'advise':
-      await work.guide.notify('info', ...joinAdviceLines(observation, step, work.guide.place));
+      await work.guide.notify('info', ...formatJoinAdvice(observation, step, work.guide.place));
       return {
         ...memory,
         advised: [...memory.advised, { address: step.plane.address, problem: step.problem }],
       };
     case 'restart kubelet': {
-      await work.guide.notify('info', ...kubeletRestartLines(step));
+      await work.guide.notify('info', ...describeKubeletRestarts(step));
       work.guide.doing(`working on the kubelet of ${nodeName(step.plane)}`);
       const targets = [{ address: step.plane.address, service: 'kubelet' }];
       if (await confirmAndApplyChange(work, { kind: 'service', verb: 'restart', targets })) return memory;

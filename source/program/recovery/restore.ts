@@ -3,7 +3,7 @@ import { groupControlPlanes, hasSingleControlPlane } from '../../domain/etcd-mem
 import { joinNodeNames } from '../../domain/node.ts';
 import type { RecoveryPhase, RecoveryResult, RecoveryUi } from '../../domain/recovery/guide.ts';
 import { isEtcdUsable, nextRestoreStep, updateRestoreProgress } from '../../domain/recovery/next-restore.ts';
-import { restoreOutcomeLines } from '../../domain/recovery/restore-end.ts';
+import { describeRestoreOutcome } from '../../domain/recovery/restore-end.ts';
 import {
   createRestoreProgress,
   isRestoreOutcome,
@@ -48,7 +48,7 @@ function enterPhase(guide: RecoveryUi, step: RestoreStep): void {
   if (phase !== null) guide.phase(phase);
 }
 
-function introductionLines(
+function buildRestoreIntroduction(
   { nodes }: RestoreObservation,
   { lost }: RestoreProgress,
   { place }: RecoveryUi,
@@ -118,7 +118,7 @@ export async function restoreFromSnapshot(
   );
   let step = nextRestoreStep(observation, memory);
   if (!isRestoreOutcome(step) && !isEtcdUsable(observation, memory))
-    await guide.notify('info', ...introductionLines(observation, memory, guide));
+    await guide.notify('info', ...buildRestoreIntroduction(observation, memory, guide));
   while (!isRestoreOutcome(step)) {
     enterPhase(guide, step);
     const next = await runRestoreStep({ work, reader, observation, memory, snapshot, signal }, step);
@@ -134,5 +134,5 @@ export async function restoreFromSnapshot(
   }
   if (isEtcdUsable(observation, memory) && step.kind !== 'leaderless') reader.answers.forget();
   if (step.kind === 'finished') await deleteOldRestoreBackups(work, snapshot);
-  return { kind: toResultKind(step), lines: restoreOutcomeLines(observation, step, guide.place) };
+  return { kind: toResultKind(step), lines: describeRestoreOutcome(observation, step, guide.place) };
 }

@@ -6,7 +6,7 @@ import type { PowerRequest } from '../../domain/power/types.ts';
 import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
-import { makePlan } from '../../domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { HandlerOptions } from '../../state/run/effect-handlers.ts';
 import { createEffectHandlers } from '../../state/run/handlers/create-handlers.ts';
@@ -20,7 +20,7 @@ import type { Engine } from '../engine.ts';
 import { createReadyzChecker } from '../readyz.ts';
 import { type Transport, withDialer } from '../transport.ts';
 import { watchCordons } from '../watch-cordons.ts';
-import { createRunOpener, createUnfinishedRunCheck } from './unfinished-run.ts';
+import { createUnfinishedRunCheck, createUnfinishedRunOpener } from './unfinished-run.ts';
 
 export interface OpenRunOptions {
   readonly engine: Engine;
@@ -70,7 +70,7 @@ function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['be
     getState,
     subscribe,
     unfinished: createUnfinishedRunCheck(engine, runner),
-    open: createRunOpener(engine, runner),
+    open: createUnfinishedRunOpener(engine, runner),
     begin,
     confirm,
     choose,
@@ -82,7 +82,7 @@ function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['be
   };
 }
 
-const createDetachingLister =
+const createDetachingVolumeLister =
   (transport: Transport): HandlerOptions['listDetaching'] =>
   async (kubeconfig, name, limits) =>
     (await import('../../kubernetes/attached-volumes.ts')).listDetachingVolumes(
@@ -137,7 +137,7 @@ export function openRun(options: OpenRunOptions): RunServices {
         withDialer(transport, limits),
         ...rest,
       ),
-    listDetaching: createDetachingLister(transport),
+    listDetaching: createDetachingVolumeLister(transport),
     readStorage: createStorageReader(transport),
     listWorkloads: createWorkloadLister(transport),
     steadyMs: upgrade.steadyTime * 1000,
@@ -166,7 +166,7 @@ export function openRun(options: OpenRunOptions): RunServices {
 
   function begin(choices: UpgradeChoices): string | null {
     const input = buildInput(choices);
-    const plan = makePlan(input);
+    const plan = buildUpgradePlan(input);
     const { soak, gateCommand, gateRetries } = upgrade;
     const runPlan = buildUpgradeRunPlan(plan, input, { soak, gateCommand, gateRetries });
     return runPlan === null ? 'the plan is not ready' : runner.begin(runPlan);

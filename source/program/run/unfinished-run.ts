@@ -27,7 +27,7 @@ export async function loadClusterIdIntoSurvey({
 const retryIntervalMs = 3000;
 
 /** Returns a function that looks for an unfinished run, once, as soon as the cluster ID is known. */
-export function createRunOpener(
+export function createUnfinishedRunOpener(
   engine: Pick<Engine, 'store' | 'surveyStore' | 'survey' | 'feed' | 'client' | 'beforeStop'>,
   runner: Pick<RunDriver, 'open'>,
 ): () => void {

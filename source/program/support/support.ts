@@ -14,7 +14,7 @@ import type { SupportBundlePlan, SupportBundleRequest, SupportBundleSource } fro
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
 
-export function openSupportFiles({ client, feed, survey, beforeStop }: Engine): BundleCollector {
+export function openSupportBundleCollector({ client, feed, survey, beforeStop }: Engine): BundleCollector {
   const files = createBundleCollector({ client, channel: feed, survey });
   // A partly written bundle is deleted before the program exits.
   beforeStop(files.close);
@@ -23,7 +23,7 @@ export function openSupportFiles({ client, feed, survey, beforeStop }: Engine): 
 
 export function openSupportSource(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportBundleSource {
   const { workingDirectory, homeDirectory } = getHostEnvironment();
-  const files = openSupportFiles(engine);
+  const files = openSupportBundleCollector(engine);
 
   function canEncrypt(): boolean | null {
     const { version } = files.getState();

@@ -8,7 +8,7 @@ import type { Finding, KubernetesUpgradeSurvey } from '../../domain/preflight/su
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import {
   describeRemovedFeatureUse,
-  listLostResources,
+  listRemovedApiResources,
   listRemovedFeatureUses,
 } from '../../domain/upgrade-k8s/removals.ts';
 import { uncheckedApiServerText } from '../../domain/upgrade-k8s/serving.ts';
@@ -19,7 +19,7 @@ import { createControlPlaneReader } from '../../state/upgrade-k8s/control-plane-
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
-import { createFolderOpener, createRunningCluster } from '../drift/drift.ts';
+import { createFolderOpener, createRunningClusterAccess } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
 import { createReadyzChecker } from '../readyz.ts';
 import { withDialer } from '../transport.ts';
@@ -43,7 +43,7 @@ async function checkRemovedApisInUse(
     const { requested, lost } = await readRemovedApiUsage(
       kubeconfig.value,
       minors,
-      listLostResources(...minors),
+      listRemovedApiResources(...minors),
       limits,
     );
     const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${formatNameList(requested)}`;
@@ -144,7 +144,7 @@ export async function surveyKubernetesUpgrade(
   if (compareMinors(from, to) >= 0) return pods;
   // The folder is read in the background, so its program must not prompt for a password now.
   const folder = createFolderOpener(setup, false)().then((one) =>
-    one.read(createRunningCluster(state, engine), signal),
+    one.read(createRunningClusterAccess(state, engine), signal),
   );
   const [{ upgradeFindings, repairs }, ...others] = await Promise.all([
     pods,

@@ -1,6 +1,6 @@
 import { pluralize } from '../../domain/count-text.ts';
 import { minuteMs } from '../../domain/duration.ts';
-import { withPruning } from '../../domain/upgrade-k8s/manifests.ts';
+import { withoutNoPruneFlag } from '../../domain/upgrade-k8s/manifests.ts';
 import type { ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-prompter.ts';
 import { type ManifestChanges, parseManifestChanges } from '../../talosctl/parse/manifest-changes.ts';
 
@@ -16,19 +16,18 @@ export interface ManifestsUpdateOptions {
   readonly run: (command: CommandArguments, timeoutMs: number) => Promise<string | null>;
 }
 
-const indentedLines = (lines: readonly string[], verb = ''): readonly string[] =>
-  lines.map((line) => `  ${verb}${line}`);
+const indentLines = (lines: readonly string[], verb = ''): readonly string[] => lines.map((line) => `  ${verb}${line}`);
 
-function previewLines(changes: ManifestChanges | null): readonly string[] {
+function formatManifestPreview(changes: ManifestChanges | null): readonly string[] {
   if (changes === null) return ['talosctl printed no list of changes, so they are unknown.'];
   const { created, changed, deleted, unknown } = changes;
-  const known = [...indentedLines(created, 'create '), ...indentedLines(changed, 'change ')];
+  const known = [...indentLines(created, 'create '), ...indentLines(changed, 'change ')];
   const lines = [
     ...(known.length > 0 ? ['talosctl would also:', ...known] : []),
     ...(unknown.length > 0
-      ? ['talosctl printed lines that talos-tui does not understand:', ...indentedLines(unknown)]
+      ? ['talosctl printed lines that talos-tui does not understand:', ...indentLines(unknown)]
       : []),
-    ...(deleted.length > 0 ? ['These objects are no longer in the manifests:', ...indentedLines(deleted)] : []),
+    ...(deleted.length > 0 ? ['These objects are no longer in the manifests:', ...indentLines(deleted)] : []),
   ];
   return lines.length === 0 ? ['No other manifest changes.'] : lines;
 }
@@ -51,11 +50,11 @@ function confirmDeletion({ guide }: ManifestsUpdateOptions, objects: readonly st
   });
 }
 
-function resultLines(done: ManifestChanges | null, kept: readonly string[]): readonly string[] {
+function formatManifestResult(done: ManifestChanges | null, kept: readonly string[]): readonly string[] {
   const pruneHint = 'talosctl upgrade-k8s will delete them unless you pass --manifests-no-prune.';
   return [
     'The manifests are updated.',
-    ...indentedLines(done?.deleted ?? [], 'deleted '),
+    ...indentLines(done?.deleted ?? [], 'deleted '),
     ...(kept.length > 0 ? [`Kept ${pluralize(kept.length, 'object')}. A later ${pruneHint}`] : []),
   ];
 }
@@ -66,7 +65,7 @@ function resultLines(done: ManifestChanges | null, kept: readonly string[]): rea
  */
 export async function updateManifests(update: ManifestsUpdateOptions): Promise<boolean> {
   const { guide, clusterName, command, shown: formatCommand, run } = update;
-  const preview = () => run([...withPruning(command), '--dry-run'], 10 * minuteMs);
+  const preview = () => run([...withoutNoPruneFlag(command), '--dry-run'], 10 * minuteMs);
   await guide.doing('asking talosctl what it would change, which can take a few minutes');
   const printed = await preview();
   if (printed === null) return false;
@@ -74,11 +73,11 @@ export async function updateManifests(update: ManifestsUpdateOptions): Promise<b
   await guide.say([
     // Talos generates the kube-proxy manifest from the configuration, which a dry run leaves unchanged.
     'kube-proxy gets the new version if it is used; a dry run does not show that.',
-    ...previewLines(changes),
+    ...formatManifestPreview(changes),
   ]);
   const objects = listDeletableObjects(changes);
   const isPruning = objects.length > 0 && (await confirmDeletion(update, objects));
-  const chosen = isPruning ? withPruning(command) : command;
+  const chosen = isPruning ? withoutNoPruneFlag(command) : command;
   const isConfirmed = await guide.ask({
     key: 'update manifests',
     text: [`This deletes ${isPruning ? pluralize(objects.length, 'object') : 'nothing'}:`],
@@ -101,6 +100,6 @@ export async function updateManifests(update: ManifestsUpdateOptions): Promise<b
   }
   const done = await run(chosen, 30 * minuteMs);
   if (done === null) return false;
-  await guide.say(resultLines(parseManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
+  await guide.say(formatManifestResult(parseManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
   return true;
 }

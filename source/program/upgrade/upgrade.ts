@@ -1,4 +1,4 @@
-import { makePlan } from '../../domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { UpgradeSource } from '../../ui/core/screen.ts';
@@ -73,7 +73,7 @@ export function openUpgradeServices(
     refresh: survey.refresh,
     pull: survey.pull,
     plan: (choices) =>
-      makePlan(buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
+      buildUpgradePlan(buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now())),
     shown: (command) => formatPlannedCommand(command, transport.identity),
   };
   return { upgrade, power, folder, warnings: note === null ? [] : [note] };

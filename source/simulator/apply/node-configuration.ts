@@ -32,17 +32,17 @@ import type { SimulatedNodeState, World } from '../world-state.ts';
 import { formatDryRunSummary, formatUnifiedDiff } from './text-diff.ts';
 
 /** This is measured from when the node accepted a configuration, and is scaled by the scenario's `pace`. */
-const foreignTrialDelayMs = 1000;
+const otherUserTrialDelayMs = 1000;
 
 /** Simulates another user who applies one extra setting in `try` mode, on top of the active configuration. */
-function buildForeignTrialActions(
+function buildOtherUserTrialActions(
   { at, node }: ApplyAction,
   inUse: readonly YamlMapping[],
   pace: number,
 ): readonly RecordedAction[] {
   const documents = applyStrategicMerge(inUse, [{ machine: { sysctls: { 'vm.swappiness': '10' } } }]);
   const applied = toSimulatedConfiguration(documents, stringifyTalosDocuments(documents));
-  const then = at + Math.round(foreignTrialDelayMs * pace);
+  const then = at + Math.round(otherUserTrialDelayMs * pace);
   return [
     { at: then, node, applied, mode: 'try', lasts: 60_000 },
     { at: then, clear: 'trial-elsewhere', node },
@@ -119,7 +119,7 @@ async function applyToEachNode(call: TalosctlCall, text: string): Promise<number
   return errors.length === 0 ? 0 : failCall(call, errors.join('\n'));
 }
 
-const createInvalidArgument = (message: string) => createRpcError('InvalidArgument', message);
+const createInvalidArgumentError = (message: string) => createRpcError('InvalidArgument', message);
 
 const missingV1alpha1Message =
   "the applied machine configuration doesn't contain v1alpha1 config, did you mean to patch the machine config instead?";
@@ -137,12 +137,12 @@ function validateAndApply(call: TalosctlCall, state: SimulatedNodeState, text: s
   // As in Talos, a running trial is kept from reverting even before the file is parsed, and also in a dry run.
   if (line.apply.mode !== 'try') call.record({ at: call.look().now, node: address, keepsTrial: true });
   const documents = parseTalosDocuments(text, parseMinorVersion(state.node.talosVersion));
-  if ('problem' in documents) return createInvalidArgument(documents.problem);
-  if (!documents.some((one) => getDocumentKind(one) === '')) return createInvalidArgument(missingV1alpha1Message);
+  if ('problem' in documents) return createInvalidArgumentError(documents.problem);
+  if (!documents.some((one) => getDocumentKind(one) === '')) return createInvalidArgumentError(missingV1alpha1Message);
   // The node is already installed, so its install disk is not checked.
   const problems = [...validateTalosDocuments(documents, 'installed'), ...findKubernetesAgeErrors(world, state)];
   return problems.length > 0
-    ? createInvalidArgument(formatMultiError(problems))
+    ? createInvalidArgumentError(formatMultiError(problems))
     : applyValidConfiguration(call, state, { documents, text });
 }
 
@@ -174,7 +174,7 @@ function applyValidConfiguration(
     return createRpcError('Unimplemented', reason);
   }
   if (rebootDiff !== null && (mode === 'try' || mode === 'no-reboot')) {
-    return createInvalidArgument(`this config change can't be applied in immediate mode\ndiff:\n${rebootDiff}`);
+    return createInvalidArgumentError(`this config change can't be applied in immediate mode\ndiff:\n${rebootDiff}`);
   }
   const reboots = mode === 'reboot' || (mode === 'auto' && rebootDiff !== null);
   const details = describeApplyMode(mode, reboots);
@@ -231,7 +231,7 @@ function recordApply(
   if (reboots) call.record(buildRebootAction(call, state, null));
   if (!hasFault('trial-elsewhere')) return;
   const inUse = mode === 'staged' ? parseDocumentsOrEmpty(getNodeConfigurationText(world, state, 'active')) : documents;
-  for (const one of buildForeignTrialActions(action, inUse, world.scenario.pace)) call.record(one);
+  for (const one of buildOtherUserTrialActions(action, inUse, world.scenario.pace)) call.record(one);
 }
 
 const getActiveDocuments = ({ world }: TalosctlCall, state: SimulatedNodeState): readonly YamlMapping[] =>

@@ -1,9 +1,9 @@
 import {
-  buildMainDocument,
   getDocumentKind,
   getNestedString,
   getNestedValue,
   isYamlMapping,
+  mergeIntoMainDocument,
   type YamlMapping,
 } from '../generate/documents.ts';
 import type { AttachedDisk, SimulatedHardware } from '../scenario.ts';
@@ -11,7 +11,7 @@ import type { ControlPlaneComponents, SimulatedConfiguration } from './life-cycl
 
 /** Extracts the fields that the simulator uses from a valid machine configuration. */
 export function toSimulatedConfiguration(documents: readonly YamlMapping[], text: string): SimulatedConfiguration {
-  const main = buildMainDocument(documents);
+  const main = mergeIntoMainDocument(documents);
   const findDocument = (kind: string) => documents.find((document) => getDocumentKind(document) === kind);
   const version = /:(v[^:@]+)/.exec(getNestedString(main, 'machine', 'kubelet', 'image') ?? '')?.[1];
   return {
@@ -92,7 +92,7 @@ function toStringRecord(value: unknown): Readonly<Record<string, string>> {
 
 /** Returns the first disk that Talos could install to, such as "nvme0n1", or null if none matches. */
 export function selectInstallDisk(documents: readonly YamlMapping[], { disks }: SimulatedHardware): string | null {
-  const install = getNestedValue(buildMainDocument(documents), 'machine', 'install');
+  const install = getNestedValue(mergeIntoMainDocument(documents), 'machine', 'install');
   const path = getNestedString(install, 'disk');
   const selector = getNestedValue(install, 'diskSelector');
   const isSelected = isYamlMapping(selector)

@@ -13,7 +13,7 @@ const pidStep = 53;
 
 /** Simulates `containers [-k]`. With `-k`, each pod's sandbox is listed above its containers. */
 export async function simulateContainers(call: TalosctlCall): Promise<number> {
-  const buildRows = call.line.kubernetes ? kubernetesContainerRows : systemContainerRows;
+  const buildRows = call.line.kubernetes ? buildKubeContainerRows : buildSystemContainerRows;
   const responses = await requestAllNodes(call, 'error getting container list', (state) =>
     buildRows(call.world, state),
   );
@@ -27,7 +27,7 @@ export async function simulateContainers(call: TalosctlCall): Promise<number> {
   return 0;
 }
 
-function kubernetesContainerRows(world: World, state: SimulatedNodeState): readonly (readonly string[])[] {
+function buildKubeContainerRows(world: World, state: SimulatedNodeState): readonly (readonly string[])[] {
   return listSimulatedContainers(world, state).flatMap(({ pod, id, image, pid, hasExited }) =>
     hasExited
       ? [['k8s.io', `└─ ${id}`, image, '0', 'CONTAINER_EXITED']]
@@ -44,7 +44,7 @@ const listSystemContainers = ({ node: { role }, life }: SimulatedNodeState): rea
     (name) => !life || !['etcd', 'kubelet'].includes(name),
   );
 
-function systemContainerRows(_: World, state: SimulatedNodeState): readonly (readonly string[])[] {
+function buildSystemContainerRows(_: World, state: SimulatedNodeState): readonly (readonly string[])[] {
   return listSystemContainers(state).map((name, index) => [
     'system',
     name,
@@ -70,7 +70,7 @@ function buildStatsRow(
   return [id, (bytes / 1_000_000).toFixed(2), String(Math.round(seconds * 1e9))];
 }
 
-function kubernetesStatsRows(world: World, state: SimulatedNodeState): readonly (readonly string[])[] {
+function buildKubeStatsRows(world: World, state: SimulatedNodeState): readonly (readonly string[])[] {
   const ids = listSimulatedContainers(world, state).flatMap(({ pod, id }) => [pod, `└─ ${id}`]);
   // As in the recordings, usage grows with the order in which the pods started.
   const rankByPod = new Map(
@@ -86,12 +86,12 @@ function kubernetesStatsRows(world: World, state: SimulatedNodeState): readonly 
   });
 }
 
-function systemStatsRows(world: World, state: SimulatedNodeState): readonly (readonly string[])[] {
+function buildSystemStatsRows(world: World, state: SimulatedNodeState): readonly (readonly string[])[] {
   return listSystemContainers(state).map((name, at) => ['system', ...buildStatsRow(name, at, world, state)]);
 }
 
 export async function simulateStats(call: TalosctlCall): Promise<number> {
-  const buildRows = call.line.kubernetes ? kubernetesStatsRows : systemStatsRows;
+  const buildRows = call.line.kubernetes ? buildKubeStatsRows : buildSystemStatsRows;
   const responses = await requestAllNodes(call, 'error getting stats', (state) => buildRows(call.world, state));
   if (!responses) return 1;
   const rows = responses.flatMap(({ target, value }) => value.map((row) => [target, ...row]));

@@ -46,7 +46,7 @@ export async function simulateMounts(call: TalosctlCall): Promise<number> {
     ...(state.life ? listRuntimeMounts(call.world, state) : []),
   ]);
   if (!responses) return 1;
-  const rows = responses.flatMap(({ target, value }) => value.map((mount) => [target, ...mountCells(mount)]));
+  const rows = responses.flatMap(({ target, value }) => value.map((mount) => [target, ...formatMountCells(mount)]));
   call.stdout(formatGoTable([mountHeader, ...rows]));
   return 0;
 }
@@ -90,7 +90,7 @@ function listRuntimeMounts(world: World, state: SimulatedNodeState): readonly Mo
   ];
 }
 
-function mountCells({ device, bytes, availableBytes, path }: Mount): readonly string[] {
+function formatMountCells({ device, bytes, availableBytes, path }: Mount): readonly string[] {
   const gigabytes = (count: number) => (count / 1e9).toFixed(2);
   const used = (100 - (100 * availableBytes) / bytes).toFixed(2);
   return [device, gigabytes(bytes), gigabytes(bytes - availableBytes), gigabytes(availableBytes), `${used}%`, path];

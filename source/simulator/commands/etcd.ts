@@ -40,7 +40,7 @@ export async function simulateEtcd(call: TalosctlCall): Promise<number> {
 }
 
 /** Up to Talos 1.9.5 and in 1.10.0 `etcd status` and `etcd alarm list` need more than os:reader. */
-function checkReaderAccess(world: World, { talosVersion }: SimulatedNode): RpcFailure | null {
+function findReaderRoleRefusal(world: World, { talosVersion }: SimulatedNode): RpcFailure | null {
   const minor = parseMinorVersion(talosVersion);
   const isRestricted = minor < 9 || talosVersion === 'v1.10.0' || (minor === 9 && talosVersion !== 'v1.9.6');
   return getClientRole(world) === 'os:reader' && isRestricted ? notAuthorizedError : null;
@@ -51,7 +51,7 @@ async function simulateEtcdStatus(call: TalosctlCall): Promise<number> {
   const responses = await requestAllNodes(
     call,
     'error getting status',
-    (state) => checkReaderAccess(world, state.node) ?? connectToEtcdMember(state),
+    (state) => findReaderRoleRefusal(world, state.node) ?? connectToEtcdMember(state),
   );
   if (!responses) return 1;
   const hasStorageColumns = isTalosctlAtLeast(13, world.scenario);
@@ -124,7 +124,7 @@ async function simulateAlarmList(call: TalosctlCall): Promise<number> {
   const responses = await requestAllNodes(
     call,
     'error getting alarms',
-    (state) => checkReaderAccess(world, state.node) ?? connectToEtcdMember(state),
+    (state) => findReaderRoleRefusal(world, state.node) ?? connectToEtcdMember(state),
   );
   if (!responses) return 1;
   printEtcdAlarms(

@@ -90,12 +90,12 @@ function isFolderReported({ name, entries = [] }: SimulatedFile, next: Simulated
 }
 
 /** Lists folders down to `levels` deep, each after its subfolders. */
-function folderUsageRows(folder: SimulatedFile, levels: number, prefix = ''): TableRows {
+function buildFolderUsageRows(folder: SimulatedFile, levels: number, prefix = ''): TableRows {
   const folders = (folder.entries ?? []).filter(({ entries }) => entries !== undefined);
   const reported = levels === 0 ? [] : folders.filter((one, at) => isFolderReported(one, folders[at + 1]));
   return reported.flatMap((one) => {
     const name = `${prefix}${one.name}`;
-    return [...folderUsageRows(one, levels - 1, `${name}/`), [String(getTotalBytes(one)), name]];
+    return [...buildFolderUsageRows(one, levels - 1, `${name}/`), [String(getTotalBytes(one)), name]];
   });
 }
 
@@ -108,7 +108,7 @@ export function simulateUsage(call: TalosctlCall): Promise<number> {
   return printRowsFromNodes(call, ['SIZE', 'NAME'], (state) => {
     const entryAtPath = findSimulatedFile(buildRootFolder(call.world, state), path);
     if (!entryAtPath) return { error: `lstat ${path}: no such file or directory` };
-    return [...folderUsageRows(entryAtPath, levels), [String(getTotalBytes(entryAtPath)), '.']];
+    return [...buildFolderUsageRows(entryAtPath, levels), [String(getTotalBytes(entryAtPath)), '.']];
   });
 }
 

@@ -39,7 +39,7 @@ export async function simulateLogs(call: TalosctlCall): Promise<number> {
       formatNodeError(call, getTargetNodes(call)[0] ?? '', unreachable, `error fetching logs: ${unreachable}`),
     );
   }
-  const subscriptions = subscribeToNodes(call).map((one) => failIfLogMissing(call, one, service));
+  const subscriptions = subscribeToNodes(call).map((one) => withMissingLogError(call, one, service));
   const print = createLogPrinter(call);
   const { line, world } = call;
   const count = line.tail === null || line.tail < 0 ? maxRetainedLogLines : line.tail;
@@ -91,7 +91,7 @@ function getRequestedLog({ line }: TalosctlCall, world: World, target: string): 
 }
 
 /** A log that the machine does not have is reported like a failed node. */
-function failIfLogMissing(call: TalosctlCall, subscription: NodeSubscription, name: string): NodeSubscription {
+function withMissingLogError(call: TalosctlCall, subscription: NodeSubscription, name: string): NodeSubscription {
   if (subscription.loss || getRequestedLog(call, call.world, subscription.target)) return subscription;
   const error = call.line.kubernetes
     ? `rpc error: code = Unknown desc = container ${JSON.stringify(name)} not found`

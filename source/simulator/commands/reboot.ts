@@ -13,7 +13,7 @@ import { drainFromClient, recordSelfDrain, shutdownDurationsMs, uncordonFromClie
 import { isFaultActive } from '../faults.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
-import { listShutdownTasks, rebootSequenceLines, sequenceTaskLines } from '../shutdown-lines.ts';
+import { buildRebootSequenceLines, buildSequenceTaskLines, listShutdownTasks } from '../shutdown-lines.ts';
 import type { SimulatedNodeState } from '../world-state.ts';
 
 /** Simulates `reboot` of one node. talosctl 1.13 drains first with `--drain`. It waits unless `--wait=false`. */
@@ -57,7 +57,7 @@ async function performReboot(call: TalosctlCall, target: string, state: Simulate
   call.record({ at, node, descent: 'reboot', off: null });
   if (!isWaiting) return 'not waited for';
   // With the `reboot-fails` fault, the node never finishes shutting down.
-  const lines = rebootSequenceLines(call.world.scenario, { upgrades: false, powerCycle });
+  const lines = buildRebootSequenceLines(call.world.scenario, { upgrades: false, powerCycle });
   await waitForNodeDown(call, target, { at, takes, lines, ending: 'hangs', returnPollIntervalMs: null });
   return 'ended';
 }
@@ -111,7 +111,7 @@ export async function simulateShutdown(originalCall: TalosctlCall): Promise<numb
   call.record({ at, node: state.node.address, descent: 'shutdown', off: hangs ? null : off });
   if (drains) recordSelfDrain(call, state, at);
   if (line.wait === false) return 0;
-  const lines = sequenceTaskLines('shutdown', listShutdownTasks({ drains }));
+  const lines = buildSequenceTaskLines('shutdown', listShutdownTasks({ drains }));
   const ending = hangs ? 'hangs' : 'down';
   return (await waitForNodeDown(call, target, { at, takes: off, lines, ending, returnPollIntervalMs: null })) ? 0 : 1;
 }

@@ -10,7 +10,7 @@ import {
 } from '../call.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import { findResetFlagError, findResetRejection, planReset, recordReset } from '../reset-plan.ts';
-import { listResetTasks, sequenceFailureLines, sequenceTaskLines } from '../shutdown-lines.ts';
+import { buildSequenceFailureLines, buildSequenceTaskLines, listResetTasks } from '../shutdown-lines.ts';
 
 /** Simulates `reset` of one node. It waits unless `--wait=false`. */
 export async function simulateReset(originalCall: TalosctlCall): Promise<number> {
@@ -41,8 +41,11 @@ export async function simulateReset(originalCall: TalosctlCall): Promise<number>
   const tasks = listResetTasks(plan.course);
   const { failure } = plan;
   const reached = tasks.slice(0, failure ? tasks.findIndex(([, task]) => task === failure.task) + 1 : undefined);
-  const ending = failure ? sequenceFailureLines('reset', tasks, failure.task, failure.reason) : 'down';
+  const ending = failure ? buildSequenceFailureLines('reset', tasks, failure.task, failure.reason) : 'down';
   // Talos wipes the disks after its API has stopped, so talosctl does not print those phases.
-  const lines = sequenceTaskLines('reset', failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')));
+  const lines = buildSequenceTaskLines(
+    'reset',
+    failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')),
+  );
   return (await waitForNodeDown(call, target, { at, takes, lines, ending, returnPollIntervalMs })) ? 0 : 1;
 }

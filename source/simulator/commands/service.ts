@@ -94,7 +94,7 @@ export async function simulateService(call: TalosctlCall): Promise<number> {
   if (!responses) return 1;
   if (id === undefined) call.stdout(formatServiceTable(responses, call.world.now));
   else {
-    const details = responses.flatMap((response) => serviceDetailRows(response, id, call.world.now));
+    const details = responses.flatMap((response) => buildServiceDetailRows(response, id, call.world.now));
     if (details.length === 0) return failCall(call, `service "${id}" is not registered on any nodes`);
     call.stdout(formatGoTable(details));
   }
@@ -114,7 +114,7 @@ function formatServiceTable(responses: readonly ServicesResponse[], now: number)
   return formatGoTable([header, ...rows]);
 }
 
-function serviceDetailRows(
+function buildServiceDetailRows(
   { target, value }: ServicesResponse,
   id: string,
   now: number,

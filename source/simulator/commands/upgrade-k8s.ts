@@ -16,7 +16,7 @@ resourceManager returned "unchanged" for unexpected object ClusterRoleBinding/ar
 };
 
 /** A change to an immutable field is detected before anything is applied, so a dry run fails too. */
-const dryRunFaults: readonly FaultName[] = ['manifests-immutable', 'manifests-dns-address'];
+const faultsThatFailDryRun: readonly FaultName[] = ['manifests-immutable', 'manifests-dns-address'];
 
 /**
  * Simulates `upgrade-k8s` only for the version already running, which sets the kube-proxy image and applies the
@@ -67,7 +67,7 @@ async function simulateManifestUpdate(call: TalosctlCall): Promise<number> {
   const { dryRun, prunes } = call.line.kubernetesUpgrade;
   if (hasFault(call, 'manifests-hang') && !dryRun) await call.wait(Number.POSITIVE_INFINITY);
   const failed = call.world.faults.find(
-    ({ name }) => name in manifestErrorsByFault && (!dryRun || dryRunFaults.includes(name)),
+    ({ name }) => name in manifestErrorsByFault && (!dryRun || faultsThatFailDryRun.includes(name)),
   );
   if (failed) {
     call.stdout('updating manifests\n');

@@ -97,7 +97,7 @@ const kindsAddedInTalos14 =
   );
 
 /** Maps each main-document path that the simulator uses to the kind and field that replace it in Talos 1.14. */
-const newSourceByLegacyPath: Readonly<Record<string, string>> = {
+const talos14FieldByLegacyPath: Readonly<Record<string, string>> = {
   'machine.sysctls': 'SysctlConfig params',
   'machine.nodeLabels': 'KubeNodeConfig labels',
   'machine.kubelet.image': 'KubeletConfig image',
@@ -118,9 +118,9 @@ const nestUnderPath = (steps: readonly string[], value: unknown): YamlMapping =>
   steps.reduceRight<unknown>((inner, step) => ({ [step]: inner }), value) as YamlMapping;
 
 /** Returns the main document, with values from Talos 1.14 documents merged in at their old paths. */
-export function buildMainDocument(documents: readonly YamlMapping[]): YamlMapping {
+export function mergeIntoMainDocument(documents: readonly YamlMapping[]): YamlMapping {
   const own = documents.find((document) => getDocumentKind(document) === '') ?? {};
-  return Object.entries(newSourceByLegacyPath).reduce((main, [location, source]) => {
+  return Object.entries(talos14FieldByLegacyPath).reduce((main, [location, source]) => {
     const [kind, field = ''] = source.split(' ');
     const document = documents.find((one) => getDocumentKind(one) === kind);
     const value = getNestedValue(document, ...field.split('.'));
@@ -211,7 +211,7 @@ function mergeListsByKey(
 /** Returns the errors that Talos finds in a complete configuration, or none if it is valid. */
 export function validateTalosDocuments(documents: readonly YamlMapping[], mode: string): readonly string[] {
   if (!documents.some((document) => getDocumentKind(document) === '')) return [];
-  const main = buildMainDocument(documents);
+  const main = mergeIntoMainDocument(documents);
   if (!isYamlMapping(main.machine)) return ['machine instructions are required'];
   const role = getNestedString(main, 'machine', 'type');
   return [

@@ -28,7 +28,7 @@ const twoPi = 2 * Math.PI;
 const clockOffsetByAddress = new Map<string, number>();
 
 /** Returns the time in seconds, offset per machine so that the nodes' loads do not move in step. */
-function getLocalSeconds({ address, bootedAt }: LoadInputs, at: number): number {
+function getShiftedUptimeSeconds({ address, bootedAt }: LoadInputs, at: number): number {
   const offset = clockOffsetByAddress.get(address) ?? seededRandom(address, 'load') % 100_000;
   clockOffsetByAddress.set(address, offset);
   return (at - bootedAt) / 1000 + offset;
@@ -43,7 +43,7 @@ function integrateJobLoad({ period, length, height }: PeriodicJob, seconds: numb
 
 /** Returns how long one core was busy. `from` and `to` are in ms since the epoch. */
 export function getBusySeconds(node: LoadInputs, from: number, to: number): number {
-  const [start, end] = [getLocalSeconds(node, from), getLocalSeconds(node, to)];
+  const [start, end] = [getShiftedUptimeSeconds(node, from), getShiftedUptimeSeconds(node, to)];
   const base = node.load / 2;
   const done = periodicJobs.reduce((sum, job) => sum + integrateJobLoad(job, end) - integrateJobLoad(job, start), 0);
   return base * (end - start) + (1 - base) * done;
@@ -51,7 +51,7 @@ export function getBusySeconds(node: LoadInputs, from: number, to: number): numb
 
 /** Memory use drifts slowly, and grows during the first hour after a boot. */
 export function getUsedMemoryShare(node: LoadInputs, uptimeMs: number, at: number): number {
-  const wave = (period: number): number => Math.sin((twoPi * getLocalSeconds(node, at)) / period);
+  const wave = (period: number): number => Math.sin((twoPi * getShiftedUptimeSeconds(node, at)) / period);
   const waves = 0.05 * wave(31_000) + 0.03 * wave(9700) + 0.015 * wave(4100) + 0.01 * wave(1300);
   const coldness = uptimeMs < 0 ? 0 : Math.exp(-uptimeMs / 1_800_000);
   return (0.3 + node.load / 2 + waves) * (1 - 0.6 * coldness);

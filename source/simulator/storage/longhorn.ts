@@ -108,7 +108,7 @@ export function listLonghornBudgets(
     .map(({ id, labels }) => ({ id, labels, rule: { minAvailable: 1 } }));
 }
 
-const withLonghornMetadata = (name: string) => ({ metadata: { namespace: 'longhorn-system', name } });
+const buildLonghornMetadata = (name: string) => ({ metadata: { namespace: 'longhorn-system', name } });
 
 function buildVolumeObjects(
   claim: string,
@@ -136,7 +136,7 @@ function buildVolumeObjects(
   );
   return {
     volume: {
-      ...withLonghornMetadata(volumeName),
+      ...buildLonghornMetadata(volumeName),
       spec: { numberOfReplicas: replicas.length, accessMode: 'rwo', dataLocality: 'disabled' },
       status: {
         state: isAttached ? 'attached' : 'detached',
@@ -146,7 +146,7 @@ function buildVolumeObjects(
       },
     },
     engine: {
-      ...withLonghornMetadata(`${volumeName}-e-0`),
+      ...buildLonghornMetadata(`${volumeName}-e-0`),
       spec: { volumeName, nodeID: isAttached ? node : '' },
       status: {
         currentState: isAttached ? 'running' : 'stopped',
@@ -154,7 +154,7 @@ function buildVolumeObjects(
       },
     },
     replicas: replicas.map(({ host, replica, serves }) => ({
-      ...withLonghornMetadata(`${volumeName}-r-${host}`),
+      ...buildLonghornMetadata(`${volumeName}-r-${host}`),
       spec: {
         volumeName,
         nodeID: host,
@@ -178,9 +178,9 @@ export function buildLonghornResources(
     volumes: volumes.map(({ volume }) => volume),
     engines: volumes.map(({ engine }) => engine),
     replicas: volumes.flatMap(({ replicas }) => replicas),
-    settings: [{ ...withLonghornMetadata('node-drain-policy'), value: 'block-if-contains-last-replica' }],
+    settings: [{ ...buildLonghornMetadata('node-drain-policy'), value: 'block-if-contains-last-replica' }],
     nodes: conditions.hosts.map((node) => ({
-      ...withLonghornMetadata(node),
+      ...buildLonghornMetadata(node),
       spec: { allowScheduling: true },
       status: { conditions: [{ type: 'Ready', status: conditions.up.includes(node) ? 'True' : 'False' }] },
     })),

@@ -1,7 +1,7 @@
 import {
-  deathUnconfirmedMessage,
   findMachineNodeObjects,
   getMachineIdentifiers,
+  mayStillBeRunningMessage,
   stillReadyMessage,
 } from '../../domain/actions/dead-machine.ts';
 import type { StepObservation } from '../../domain/actions/observation.ts';
@@ -99,7 +99,7 @@ async function checkNodeObjectChange(
 }
 
 /** The machine may have a new address that the live view lacks, so the addresses listed by etcd are probed. */
-async function findLiveMemberBlockers(
+async function findMemberAliveBlockers(
   { cluster, feed, client, limits }: ActionDependencies,
   memberId: string,
   signal: AbortSignal,
@@ -136,7 +136,7 @@ async function checkMemberInKubernetes(
   const result = await readNodeObjects(options, signal);
   if ('problem' in result) {
     saveKubernetesReadError(options, result.problem);
-    return { blocked: [], warnings: [deathUnconfirmedMessage(member.name, result.problem)] };
+    return { blocked: [], warnings: [mayStillBeRunningMessage(member.name, result.problem)] };
   }
   await readStorageReplicas(options, signal);
   const own = findMachineNodeObjects(
@@ -162,7 +162,7 @@ async function runLiveChecks(
     if (request.kind !== 'remove member') return withoutWarnings(unlisted);
     notify('checking the member and its Node object');
     const [alive, { blocked, warnings }] = await Promise.all([
-      findLiveMemberBlockers(options, request.memberId, signal),
+      findMemberAliveBlockers(options, request.memberId, signal),
       checkMemberInKubernetes(options, request.memberId, signal),
     ]);
     return { blocked: [...unlisted, ...alive, ...blocked], warnings };

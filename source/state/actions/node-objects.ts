@@ -15,7 +15,7 @@ type KubernetesNodeList = KubernetesReport['nodes'];
 /** After these failures, it is unknown whether the change was made. */
 const inconclusiveFailureKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled'];
 
-function expectAppError(error: unknown): AppError {
+function asAppErrorOrRethrow(error: unknown): AppError {
   if (error instanceof AppError) return error;
   throw error;
 }
@@ -43,7 +43,7 @@ export async function readNodeObjects(
     const kubeconfig = await fetchKubeconfigOrThrow(options, signal);
     return { nodes: await read(kubeconfig, { signal, timeoutMs: limits.kubernetes }) };
   } catch (error) {
-    return { problem: expectAppError(error).message };
+    return { problem: asAppErrorOrRethrow(error).message };
   }
 }
 
@@ -58,7 +58,10 @@ async function changeNodeObject(
   try {
     const kubeconfig = await fetchKubeconfigOrThrow(options, signal);
     note({ ...entry, outcome: 'begun' });
-    const failure = await change(kubeconfig, { signal, timeoutMs: limits.kubernetes }).then(() => null, expectAppError);
+    const failure = await change(kubeconfig, { signal, timeoutMs: limits.kubernetes }).then(
+      () => null,
+      asAppErrorOrRethrow,
+    );
     try {
       note({ ...entry, outcome: failure?.message ?? 'done' });
     } catch {
@@ -67,7 +70,7 @@ async function changeNodeObject(
     if (failure === null) return { kind: 'taken' };
     return { kind: inconclusiveFailureKinds.includes(failure.kind) ? 'lost' : 'refused', words: failure.message };
   } catch (error) {
-    return { kind: 'refused', words: expectAppError(error).message };
+    return { kind: 'refused', words: asAppErrorOrRethrow(error).message };
   }
 }
 
@@ -167,7 +170,7 @@ export async function evictUntilEmpty(
       // After the deadline, the text gives the API server's refusal instead of "waiting for" an operator.
       text = describeRemainingPods(remaining, now() < until ? node.released : []);
     } catch (error) {
-      const { kind, message } = expectAppError(error);
+      const { kind, message } = asAppErrorOrRethrow(error);
       if (permanentFailureKinds.includes(kind)) return refused(`not drained: ${message}`);
       text = message;
     }

@@ -9,7 +9,7 @@ import type { ClusterState } from '../cluster.ts';
 import { abortableDelay } from '../pause.ts';
 import { respondingContact } from '../retry-scheduler.ts';
 import { selectNodes } from '../selectors.ts';
-import { applyContacts, applyReading } from '../updates.ts';
+import { applyContactStatuses, applyReading } from '../updates.ts';
 import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
 import type { ActionDependencies } from './options.ts';
 
@@ -42,7 +42,7 @@ function applyEtcdStatuses(state: ClusterState, statuses: readonly Reading<EtcdS
   const errors = new Map(silent.map(({ address }) => [address, noEtcdStatusFailure]));
   const contacts = new Map([...values.keys()].map((address) => [address, respondingContact]));
   const updated = applyReading(state, 'etcdStatus', values, errors, 0);
-  return { values, nodes: selectNodes(applyContacts(updated, contacts).nodes) };
+  return { values, nodes: selectNodes(applyContactStatuses(updated, contacts).nodes) };
 }
 
 /** Reads the current state of etcd from its members. A hanging member does not delay the others. */

@@ -1,4 +1,4 @@
-import { inferPendingKind, type NodeConfigurations, type PendingConfigKind } from '../../domain/drift/node-drift.ts';
+import { type ActiveAndDiskConfigs, inferPendingKind, type PendingConfigKind } from '../../domain/drift/node-drift.ts';
 import type { ConfigReplacement, RunNodeObservation } from '../../domain/run/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
@@ -30,7 +30,7 @@ export async function readCurrentConfigs(
 
 /** Computes the digests of the active and saved configurations. `replacement` holds digests from a run's journal. */
 export function getConfigDigests(
-  { active, disk }: NodeConfigurations,
+  { active, disk }: ActiveAndDiskConfigs,
   replacement?: ConfigReplacement,
 ): NonNullable<RunNodeObservation['configuration']> {
   const known = replacement && [replacement.from, replacement.to];
@@ -39,14 +39,14 @@ export function getConfigDigests(
 }
 
 /** Detects a configuration that is on trial or staged. Every value is compared, unlike on the differences page. */
-export function findPendingConfig(configs: NodeConfigurations): PendingConfigKind | null {
+export function findPendingConfig(configs: ActiveAndDiskConfigs): PendingConfigKind | null {
   const { active, disk } = getConfigDigests(configs);
   if (disk === null || active === null || active === disk) return null;
   return inferPendingKind(configs);
 }
 
 /** Returns a blocker if applying now would end another trial or drop a staged configuration, or else null. */
-export function findPendingConfigBlocker(configs: NodeConfigurations): UnreadyChangeStatus | null {
+export function findPendingConfigBlocker(configs: ActiveAndDiskConfigs): UnreadyChangeStatus | null {
   const pending = findPendingConfig(configs);
   if (pending === null) return null;
   const [reason, remedy] =

@@ -14,7 +14,7 @@ import {
 } from '../../domain/drift/difference.ts';
 import type { FolderConfiguration, FolderReading, PartialReadReason } from '../../domain/drift/drift-state.ts';
 import { matchConfigsToNodes, type NodeMatchResult } from '../../domain/drift/match-nodes.ts';
-import { getPersistedDocuments, type NodeConfigurations } from '../../domain/drift/node-drift.ts';
+import { type ActiveAndDiskConfigs, getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -23,7 +23,7 @@ import type { ApplyTask } from '../../domain/power/types.ts';
 import { listPreservedImagePaths } from '../../domain/upgrade-k8s/version-changes.ts';
 import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
-import { findRewriteBlocker, rewriteToNewForm } from '../../talosctl/parse/converted-text.ts';
+import { findRewriteBlocker, moveFieldsToDocuments } from '../../talosctl/parse/converted-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { compareNodeWithFolder, toMatchedNode } from '../drift/compare-nodes.ts';
 
@@ -48,7 +48,7 @@ export const toBlockedStatus = (reason: string, remedy: string | null = null): U
 });
 
 /** A partly read folder does not determine the node's whole configuration, so nothing is applied. */
-const blockPartlyReadFolder = ({ reason, next }: PartialReadReason): UnreadyChangeStatus => ({
+const toPartlyReadFolderStatus = ({ reason, next }: PartialReadReason): UnreadyChangeStatus => ({
   kind: 'blocked',
   reason: `only part of the folder could be read, so nothing is applied: ${reason}`,
   remedy: sentenceToRemedy(next),
@@ -104,7 +104,7 @@ function findFolderEntry(
 }
 
 /** `kept` is the text saved on the node's disk, or the active text before Talos 1.10. It contains secrets. */
-export interface CurrentNodeConfig extends NodeConfigurations {
+export interface CurrentNodeConfig extends ActiveAndDiskConfigs {
   readonly kept: string;
 }
 
@@ -186,7 +186,7 @@ function convertToFolderLayout(
   const version = getLastValue(node.facts.version)?.talosVersion ?? null;
   const plan = kept && planToMatchFolder(folder, kept, { name: hostname ?? address, role, version });
   if (!plan || findRewriteBlocker(configs.kept) !== null) return configs;
-  const text = rewriteToNewForm(configs.kept, plan);
+  const text = moveFieldsToDocuments(configs.kept, plan);
   const read = parseConfigDocuments(text);
   if (!('documents' in read)) return configs;
   const { active, disk } = configs;
@@ -206,7 +206,7 @@ export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig |
   const configs = convertToFolderLayout(entry, node, input.there);
   const { documents, drift, missing, stays, unset } = buildDesiredConfig({ ...input, there: configs }, entry);
   const missingPart = entry.missing ?? missing;
-  if (missingPart) return blockPartlyReadFolder(missingPart);
+  if (missingPart) return toPartlyReadFolderStatus(missingPart);
   if (!drift) return toBlockedStatus('its configuration cannot be read');
   if (!drift.isThisCluster) return toBlockedStatus(`${entry.file} has the configuration of another cluster`);
   const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes);

@@ -10,7 +10,7 @@ interface QuestionReminderOptions {
 }
 
 /** Notifies the user once for each unanswered question of a run. Returns a function that stops this. */
-export function reportUnansweredQuestions({ run, awayMs, timeoutMs, notify }: QuestionReminderOptions): () => void {
+export function remindOfUnansweredQuestions({ run, awayMs, timeoutMs, notify }: QuestionReminderOptions): () => void {
   let currentKey: string | null = null;
   let timer: NodeJS.Timeout | undefined;
 

@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
-import { isKubernetesComponent, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
+import { isComponentFinding, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
@@ -143,7 +143,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
       groups.flatMap(({ addresses, follows }) => [addresses, ...follows.map((one) => one.addresses)]).flat(),
     );
     await readParts(planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), unhealthy), signal);
-    if (signal.aborted || !collectFindings(checks).some(isKubernetesComponent)) return;
+    if (signal.aborted || !collectFindings(checks).some(isComponentFinding)) return;
     store.setState({ wayBack: await options.readWayBack(signal) });
   }
 

@@ -2,7 +2,7 @@ import { findEndpointOutliers } from '../../domain/doctor/compare-nodes.ts';
 import type { DiagnosedNode, NodeDetailName } from '../../domain/doctor/diagnosed-node.ts';
 import type { LogToRead } from '../../domain/doctor/evidence-logs.ts';
 import { hasKernelDiskErrors } from '../../domain/doctor/kernel-disks.ts';
-import { listHistoriesToRead } from '../../domain/doctor/service-loop.ts';
+import { listServicesToInspect } from '../../domain/doctor/service-loop.ts';
 import { listSymptoms } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
@@ -91,13 +91,13 @@ const firstPassRequests: readonly DoctorPartRequest[] = [
 ];
 
 /** Requests the log of each node whose cluster endpoint differs from the others', to see if that endpoint works. */
-function listComparisonRequests(patients: readonly DiagnosedNode[]): DoctorPartRequest {
+function buildEndpointLogRequest(patients: readonly DiagnosedNode[]): DoctorPartRequest {
   const odd = findEndpointOutliers(patients);
   return ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'];
 }
 
 /** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
-const listBootDefaultRequests = (
+const listDefaultVersionRequests = (
   patients: readonly DiagnosedNode[],
   unhealthy: ReadonlySet<string>,
 ): readonly DoctorPartRequest[] =>
@@ -119,7 +119,7 @@ const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
 /** The first pass includes the events of services that may be in a restart loop. */
 export const planFirstPass = (nodes: readonly NodeRecord[], now: number): readonly DoctorPartRequest[] => [
   ...firstPassRequests,
-  ...listHistoriesToRead(nodes, now).map(
+  ...listServicesToInspect(nodes, now).map(
     ({ id, addresses }): DoctorPartRequest => ['serviceHistory', ({ address }) => addresses.includes(address), id],
   ),
 ];
@@ -136,8 +136,8 @@ export const planSecondPass = (
       argument,
     ],
   ),
-  listComparisonRequests(patients),
-  ...listBootDefaultRequests(patients, unhealthy),
+  buildEndpointLogRequest(patients),
+  ...listDefaultVersionRequests(patients, unhealthy),
 ];
 
 export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [

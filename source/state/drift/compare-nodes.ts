@@ -13,10 +13,10 @@ import { fillFromNode } from '../../domain/drift/left-to-node.ts';
 import { matchConfigsToNodes, type NodeToMatch } from '../../domain/drift/match-nodes.ts';
 import { withPatchLayers } from '../../domain/drift/merge-patches.ts';
 import {
+  type ActiveAndDiskConfigs,
   computeNodeDrift,
   detectPendingConfig,
   getPersistedDocuments,
-  type NodeConfigurations,
   type NodeDrift,
 } from '../../domain/drift/node-drift.ts';
 import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/placeholder-values.ts';
@@ -86,7 +86,7 @@ const provideValueRemedy =
 /** Returns the folder's documents, with the node's own values wherever the folder specifies none. */
 function buildDesiredDocuments(
   { documents, layers, alsoSet, leftToNode, missing }: FolderConfiguration,
-  there: NodeConfigurations,
+  there: ActiveAndDiskConfigs,
 ): Pick<FolderComparison, 'documents' | 'missing'> {
   const own = getPersistedDocuments(there) ?? [];
   if (layers) return { documents: withPatchLayers(own, layers, alsoSet ?? null), missing: missing ?? null };
@@ -112,7 +112,7 @@ export interface FolderComparison {
 export function compareNodeWithFolder(
   { facts }: NodeRecord,
   entry: FolderConfiguration,
-  there: NodeConfigurations,
+  there: ActiveAndDiskConfigs,
   publicKeyOf: PublicKeyGetter,
 ): FolderComparison {
   // If the folder does not specify the installer, the running version and schematic cannot count as drift.
@@ -141,11 +141,11 @@ const getEntryDocuments = ({ documents, layers }: FolderConfiguration) => layers
 function convertToEntryLayout(
   node: NodeRecord,
   entry: FolderConfiguration,
-  there: NodeConfigurations,
+  there: ActiveAndDiskConfigs,
   convertLayout: LayoutConverter | null,
-): { readonly there: NodeConfigurations; readonly oldForm: readonly string[] | null } {
+): { readonly there: ActiveAndDiskConfigs; readonly oldForm: readonly string[] | null } {
   const { hostname, role, address } = toMatchedNode(node);
-  const convert = (one: NodeConfigurations['disk']) =>
+  const convert = (one: ActiveAndDiskConfigs['disk']) =>
     one?.documents && convertLayout?.(getEntryDocuments(entry), one.documents, { name: hostname ?? address, role });
   const [active, disk] = [convert(there.active), convert(there.disk)];
   if (!active && !disk) return { there, oldForm: null };
@@ -168,7 +168,7 @@ export async function compareNodesWithFolder(
 ): Promise<void> {
   const convertLayout = await loadLayoutConverter(reading);
 
-  function compare(node: NodeRecord, entry: FolderConfiguration, own: NodeConfigurations): NodeComparison {
+  function compare(node: NodeRecord, entry: FolderConfiguration, own: ActiveAndDiskConfigs): NodeComparison {
     const { file, locate } = entry;
     const { there, oldForm } = convertToEntryLayout(node, entry, own, convertLayout);
     const { drift, missing } = compareNodeWithFolder(node, entry, there, publicKeyOf);

@@ -30,7 +30,7 @@ function hasAnyVersionChanged({ nodes }: ClusterState, { nodes: before }: Cluste
 export type DriftStore = StoreApi<DriftState>;
 
 /** Gives access to this cluster's configuration folder, wherever it is. */
-export interface ConfigurationFolder {
+export interface ConfigFolderSource {
   /** Reads or renders the folder. Values that it does not specify are taken from the running nodes. */
   read(cluster: ClusterState, signal: AbortSignal): Promise<FolderReading>;
   /** Calls `changed` when a file in the folder changes. Returns a function that stops watching. */
@@ -38,7 +38,7 @@ export interface ConfigurationFolder {
 }
 
 export interface DriftReaderOptions extends DriftCompareOptions {
-  readonly folder: ConfigurationFolder;
+  readonly folder: ConfigFolderSource;
 }
 
 /** Compares the nodes with their configuration in the folder. */

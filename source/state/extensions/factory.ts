@@ -16,7 +16,7 @@ import { type NodeExtensions, type NodeRecord, nodeName } from '../../domain/nod
 import { getTalosVersion } from '../../domain/node-facts.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { compareVersions } from '../../domain/versions.ts';
-import { isMatchingSchematic } from '../../talosctl/parse/resources.ts';
+import { isVerifiedSchematicText } from '../../talosctl/parse/resources.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { fetchFactoryJson, fetchFactoryText, type ImageFactoryClient } from '../releases/read-lists.ts';
 
@@ -69,9 +69,9 @@ async function resolveSchematicText(
     return list.length === 0 ? formatSchematicYaml([]) : { problem: 'it runs a custom image' };
   }
   const known = contents ?? formatSchematicYaml(list.map(({ name }) => `siderolabs/${name}`));
-  if (isMatchingSchematic(schematic, known)) return known;
+  if (isVerifiedSchematicText(schematic, known)) return known;
   const response = await fetchFactoryText(factory, `schematics/${encodeURIComponent(schematic)}`);
-  if ('text' in response && isMatchingSchematic(schematic, response.text)) return response.text;
+  if ('text' in response && isVerifiedSchematicText(schematic, response.text)) return response.text;
   const reason = 'problem' in response ? response.problem : 'the response does not match the id';
   return { problem: `neither the node nor ${getFactoryHost(factory)} shows its schematic: ${reason}` };
 }
@@ -133,7 +133,7 @@ async function registerNewSchematic(
   const response = await fetchFactoryJson(factory, 'schematics', one.text);
   if ('problem' in response) return { problem: `${host} did not accept the schematic: ${response.problem}` };
   const { id = '', schematic: text = one.text } = createdSchematicSchema.safeParse(response.value).data ?? {};
-  const isSame = isMatchingSchematic(id, text) && stripFormatting(text) === stripFormatting(one.text);
+  const isSame = isVerifiedSchematicText(id, text) && stripFormatting(text) === stripFormatting(one.text);
   return isSame ? { ...one, to: id, text } : { problem: `${host} did not return the id of the schematic` };
 }
 

@@ -1,5 +1,5 @@
 import { formatRemedyClause } from '../../domain/doctor/finding.ts';
-import { talosHealthChecks } from '../../domain/health/talos-checks.ts';
+import { checkTalosHealth } from '../../domain/health/talos-checks.ts';
 import { createHealthCheck, createHealthFinding, type HealthCheck } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';
 import { formatProblemWithNode, selectOtherProblems } from '../findings.ts';
@@ -7,7 +7,7 @@ import { memoizeStable, selectEtcd, selectNodes } from '../selectors.ts';
 
 /** Evaluates the health checks that Talos would report, using the current data. */
 export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoizeStable((state) =>
-  talosHealthChecks({
+  checkTalosHealth({
     now: state.clock,
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),

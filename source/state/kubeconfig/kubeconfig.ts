@@ -108,7 +108,7 @@ async function fetchKubeconfigText(
   }
 }
 
-async function loadKubeconfigOffer(
+async function loadAdminKubeconfig(
   options: KubeconfigExporterOptions,
   signal: AbortSignal,
 ): Promise<AdminKubeconfig | Failure> {
@@ -220,7 +220,7 @@ export function createKubeconfigExporter(options: KubeconfigExporterOptions): Ku
       session = own;
       offer = null;
       store.setState({ ...initialKubeconfigState, isReading: true });
-      const response = await loadKubeconfigOffer(options, own.signal);
+      const response = await loadAdminKubeconfig(options, own.signal);
       if (own.signal.aborted) return;
       if ('offered' in response) offer = response;
       const failure = 'offered' in response ? null : response;

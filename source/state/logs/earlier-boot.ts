@@ -1,5 +1,5 @@
 import type { LogSource } from '../../domain/logs/source.ts';
-import { findBootLogAt, splitBoots } from '../../domain/timeline/boot-log.ts';
+import { findBootLogAt, splitKernelLogByBoot } from '../../domain/timeline/boot-log.ts';
 import type { FailoverChannel } from '../channel.ts';
 import { abortableDelay } from '../pause.ts';
 import { sanitizeLogLine } from './output-parser.ts';
@@ -15,7 +15,7 @@ export async function readEarlierBootLog(
   // The whole file is read, because the requested boot started at an unknown time before `moment`.
   const saved = await readSavedKernelLog(follow, address, { signal, since: moment ? 0 : undefined });
   if ('problem' in saved) return saved;
-  const boot = findBootLogAt(splitBoots(saved.text), moment);
+  const boot = findBootLogAt(splitKernelLogByBoot(saved.text), moment);
   if (boot) return { lines: boot.lines.map(({ text }) => sanitizeLogLine(text)) };
   return {
     kind: 'no-file',

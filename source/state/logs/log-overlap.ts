@@ -53,7 +53,7 @@ function getTimeDifferenceMs(a: LogLineKey, b: LogLineKey): number {
 }
 
 /** Handles a read that starts at one of the known lines, by tracking the possible start positions. */
-function createStartsWithinMatcher({ known, history, tolerance }: OverlapFinderOptions, same: LineComparator) {
+function createInnerStartMatcher({ known, history, tolerance }: OverlapFinderOptions, same: LineComparator) {
   let starts: readonly number[] = [];
   let count = 0;
 
@@ -91,7 +91,7 @@ function createStartsWithinMatcher({ known, history, tolerance }: OverlapFinderO
 }
 
 /** Handles a read that starts before the known lines, by searching it for the last of them. */
-function createStartsBeforeMatcher({ known, tolerance }: OverlapFinderOptions, same: LineComparator) {
+function createEarlierStartMatcher({ known, tolerance }: OverlapFinderOptions, same: LineComparator) {
   const pattern = known.slice(-searchPatternLength);
   const last = pattern.at(-1);
   /** Each entry is the number of pattern lines matched so far from one possible start. */
@@ -145,8 +145,8 @@ export function createOverlapFinder(options: OverlapFinderOptions): OverlapFinde
   const { known, history, tolerance } = options;
   const same: LineComparator = (a, b) =>
     a.key === b.key && (tolerance === null || getTimeDifferenceMs(a, b) < tolerance);
-  const within = createStartsWithinMatcher(options, same);
-  const before = history > known.length ? createStartsBeforeMatcher(options, same) : null;
+  const within = createInnerStartMatcher(options, same);
+  const before = history > known.length ? createEarlierStartMatcher(options, same) : null;
   const progress = createTimePositionTracker(known);
   let count = 0;
 

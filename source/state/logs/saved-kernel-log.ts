@@ -1,4 +1,4 @@
-import { splitBoots } from '../../domain/timeline/boot-log.ts';
+import { splitKernelLogByBoot } from '../../domain/timeline/boot-log.ts';
 import { classifyFailure } from '../../talosctl/failures.ts';
 import type { FailoverChannel } from '../channel.ts';
 import { downloadNodeFile } from '../download-node-file.ts';
@@ -50,7 +50,7 @@ export async function readSavedKernelLog(
   const newer = await readLogFile(follow, address, kernelLogPath, signal);
   if ('problem' in newer && newer.kind !== 'no-file') return newer;
   const text = 'text' in newer ? newer.text : '';
-  const [first, ...later] = splitBoots(text);
+  const [first, ...later] = splitKernelLogByBoot(text);
   const firstLineAt = first?.lines.find(({ at }) => at !== null)?.at ?? Infinity;
   if (first?.hasStart || (later.length >= 2 && firstLineAt <= since)) return newer;
   const older = await readLogFile(follow, address, `${kernelLogPath}.1`, signal);

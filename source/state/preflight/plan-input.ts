@@ -8,7 +8,7 @@ import { withoutOwnCordons } from '../../domain/run/cordons.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectProblems } from '../findings.ts';
 import { selectEtcd, selectNodes } from '../selectors.ts';
-import { applyContacts } from '../updates.ts';
+import { applyContactStatuses } from '../updates.ts';
 
 /** A hanging machine counts as unresponsive long before its requests time out. */
 function markHangingAsFailed(cluster: ClusterState, now: number): ClusterState {
@@ -25,7 +25,7 @@ function markHangingAsFailed(cluster: ClusterState, now: number): ClusterState {
       },
     ] as const;
   });
-  return contacts.length === 0 ? cluster : applyContacts(cluster, new Map(contacts));
+  return contacts.length === 0 ? cluster : applyContactStatuses(cluster, new Map(contacts));
 }
 
 /** Collects everything that a plan is derived from. `now` is in ms since the epoch. */

@@ -2,7 +2,7 @@ import pLimit from 'p-limit';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import { isImageName } from '../../talosctl/survey-client.ts';
+import { isSafeImageName } from '../../talosctl/survey-client.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ApiServerReader, createClusterSurveyReader } from './cluster-reader.ts';
@@ -86,7 +86,7 @@ function createImagePuller(options: ImagePullerOptions): ImagePuller {
     for (const [address, image] of Object.entries(images)) {
       if (isDone(address, image, isAgain)) continue;
       if (isReadOnly()) fail(address, image, 'refused: read only');
-      else if (!isImageName(image)) fail(address, image, 'refused: not a valid image name');
+      else if (!isSafeImageName(image)) fail(address, image, 'refused: not a valid image name');
       else {
         updateSurvey(survey, (state) => withImagePull(state, address, image, { state: 'pulling' }));
         void limit(() => pull(address, image, pullSignal));

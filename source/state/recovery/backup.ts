@@ -130,7 +130,7 @@ async function describeMissingSpace({ expectedBytes, encrypt, privateFolder }: B
 }
 
 /** The folder is at fault, so trying another control plane would not help. */
-async function toStorageRefusal(job: BackupJob, folder: string, error: unknown): Promise<SnapshotFailure> {
+async function toFolderWriteFailure(job: BackupJob, folder: string, error: unknown): Promise<SnapshotFailure> {
   const { target } = job;
   if (isDiskFullError(error)) {
     return {
@@ -159,9 +159,9 @@ export async function takeBackup(job: BackupJob): Promise<CompletedBackup | Snap
     }
     const taken = await takeEtcdSnapshot({ ...job, path: path.join(at, buildUnfinishedFileName(cluster, now)) });
     if ('snapshot' in taken) return await finalizeBackup(job, taken);
-    return 'writeError' in taken ? await toStorageRefusal(job, at, taken.writeError) : taken;
+    return 'writeError' in taken ? await toFolderWriteFailure(job, at, taken.writeError) : taken;
   } catch (error) {
-    return toStorageRefusal(job, folder, error);
+    return toFolderWriteFailure(job, folder, error);
   }
 }
 

@@ -8,14 +8,14 @@ import {
 } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
-interface PageGuideOptions {
+interface RecoveryPageUiOptions {
   readonly change: (next: (session: RecoverySession) => RecoverySession) => void;
   readonly nextTicket: () => number;
   /** This is aborted when the session ends. */
   readonly signal: AbortSignal;
 }
 
-export interface PageGuide extends RecoveryUi {
+export interface RecoveryPageUi extends RecoveryUi {
   /** Answers the open question, provided that the ticket matches and the typed word is one it accepts. */
   answer(ticket: number, typed: string): void;
 }
@@ -24,7 +24,7 @@ const sanitizeGuideLine = (line: MessageLine): MessageLine =>
   typeof line === 'string' ? sanitizeLine(line) : { command: sanitizeLine(line.command) };
 
 /** Creates a recovery UI that shows its messages and questions by updating the session on the page. */
-export function createPageGuide({ change, nextTicket, signal }: PageGuideOptions): PageGuide {
+export function createRecoveryPageUi({ change, nextTicket, signal }: RecoveryPageUiOptions): RecoveryPageUi {
   let open: { readonly question: RecoveryQuestion; readonly resolve: (typed: string) => void } | null = null;
 
   function show(next: (session: RecoverySession) => RecoverySession): Promise<void> {

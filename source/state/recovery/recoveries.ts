@@ -7,7 +7,7 @@ import {
   type RecoverySession,
   recoveryNounByTask,
 } from '../../domain/recovery/session.ts';
-import { createPageGuide, type PageGuide } from './page-guide.ts';
+import { createRecoveryPageUi, type RecoveryPageUi } from './page-guide.ts';
 
 export interface RecoveryManagerState {
   /** The draft holds the settings entered before the start. It is null until the page is first opened. */
@@ -38,7 +38,7 @@ export function createRecoveryManager({ blocker, work }: RecoveryManagerOptions)
   const store = createStore<RecoveryManagerState>()(() => ({ draft: null, session: null }));
   const change = (next: (session: RecoverySession) => RecoverySession): void =>
     store.setState(({ session }) => ({ session: session && next(session) }));
-  let current: { readonly guide: PageGuide; readonly end: (result: RecoveryResult) => void } | null = null;
+  let current: { readonly guide: RecoveryPageUi; readonly end: (result: RecoveryResult) => void } | null = null;
   let tickets = 0;
 
   return {
@@ -51,7 +51,7 @@ export function createRecoveryManager({ blocker, work }: RecoveryManagerOptions)
       const refusal = blocker(request);
       if (refusal !== null) return refusal;
       const controller = new AbortController();
-      const guide = createPageGuide({ change, nextTicket: () => ++tickets, signal: controller.signal });
+      const guide = createRecoveryPageUi({ change, nextTicket: () => ++tickets, signal: controller.signal });
       const end = (result: RecoveryResult): void => {
         if (controller.signal.aborted) return;
         controller.abort();

@@ -11,7 +11,7 @@ import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../
 import { explainError } from '../../text/file-text.ts';
 import { type Downloader, fetchKubernetesReleases, fetchTalosReleases } from './read-lists.ts';
 
-const day = z.iso.date();
+const isoDateSchema = z.iso.date();
 const versionListSchema = z.array(z.string()).max(1000).transform(extractStableVersions);
 /** An invalid field is dropped, so that it does not invalidate the rest of the file. */
 const optionalField = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
@@ -20,10 +20,10 @@ const optionalField = <Schema extends z.ZodType>(schema: Schema) => schema.optio
 const releaseCacheSchema = z.object({
   version: z.literal(1),
   factory: z.string(),
-  date: optionalField(day),
+  date: optionalField(isoDateSchema),
   latest: optionalField(versionListSchema),
   withdrawn: optionalField(versionListSchema),
-  kubernetes: optionalField(z.object({ address: z.string(), date: day, latest: versionListSchema })),
+  kubernetes: optionalField(z.object({ address: z.string(), date: isoDateSchema, latest: versionListSchema })),
   /** The user has asked for the lists once, so they may be refreshed in the background. */
   agreed: optionalField(z.boolean()),
   /** This is when the last request started, whether or not it succeeded, in ms since the epoch. */

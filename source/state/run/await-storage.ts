@@ -1,7 +1,11 @@
-import { evaluateStorageWait, listReducedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
+import { evaluateStorageWait, listHealedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
-import { type FirstStatusTimes, type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/blockers.ts';
+import {
+  type StatusTimesAfterReturn,
+  type StorageBlocker,
+  summarizeStorageBlockers,
+} from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
@@ -19,7 +23,7 @@ export async function readRunStorage(
   const read = await tools.handlers
     .readStorage(node, signal)
     .catch((error: unknown) => ({ problem: explainError(error) }));
-  const reduced = signal.aborted ? [] : listReducedBlockers(state(), read);
+  const reduced = signal.aborted ? [] : listHealedBlockers(state(), read);
   if (reduced.length > 0) answer({ type: 'storage improved', reduced });
   return read;
 }
@@ -31,7 +35,7 @@ const serializeBlockers = (blockers: readonly StorageBlocker[]): string =>
 /** Returns the event that ends the wait. The event is meaningless once the signal is aborted. */
 async function waitForHealthyStorage(context: EffectContext, ticket: number, signal: AbortSignal): Promise<RunEvent> {
   const { notify } = context.reporter(signal);
-  let marks: FirstStatusTimes = new Map();
+  let marks: StatusTimesAfterReturn = new Map();
   let last: readonly StorageBlocker[] = [];
   // This adds up the pauses instead of using the clock, so that a suspended computer does not time out.
   let stalledMs = 0;

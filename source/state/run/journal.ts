@@ -48,7 +48,7 @@ const encodeHeader = (plan: RunPlan, at: number): Buffer =>
 
 const encodeEntry = ({ at, event }: JournalEntry): Buffer => encodeLine({ at: toIsoString(at), event });
 
-function invalidLineError(name: string, line: number, cause: unknown): AppError {
+function createInvalidLineError(name: string, line: number, cause: unknown): AppError {
   const hint = 'The file was not changed. Check the nodes, then move the file away to start a new run.';
   return new AppError('parse', `${name}, line ${line}: not a line of a journal`, hint, cause);
 }
@@ -65,11 +65,11 @@ function parseLine<T>(schema: z.ZodType<T>, name: string, line: number, content:
   try {
     value = JSON.parse(content);
   } catch (error) {
-    throw invalidLineError(name, line, error);
+    throw createInvalidLineError(name, line, error);
   }
   if (line === 1) checkVersion(name, value);
   const { success, data, error } = schema.safeParse(value);
-  if (!success) throw invalidLineError(name, line, error);
+  if (!success) throw createInvalidLineError(name, line, error);
   return data;
 }
 

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { auditOutcomes } from '../../domain/history.ts';
 import { summarizeConfigChange } from '../../domain/run/change-summary.ts';
-import { inferInstalled, isInterruptedInDrain, type ReportedProgress } from '../../domain/run/progress.ts';
+import { inferInstallStatus, isInterruptedInDrain, type ReportedProgress } from '../../domain/run/progress.ts';
 import type { RunEvent, RunPlan, RunPlanNode, StepAttempt, TalosctlExit } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { openPrivateInput } from '../../talosctl/private-file.ts';
@@ -187,7 +187,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
       address: target.node.address,
       ticket,
       end,
-      installed: inferInstalled(told, action, end),
+      installed: inferInstallStatus(told, action, end),
       ...(isLost && { isLostInDrain: true }),
       ...(errors.length > 0 && { errors }),
       ...getTimeSinceExit(tools, getFolder(target)),

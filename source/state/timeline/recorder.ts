@@ -7,12 +7,12 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { hasBootMarkerChanged } from '../../domain/node.ts';
 import { buildTimelineEntries, findUnexpectedBoots, type TimelineInput } from '../../domain/timeline/entries.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
-import { filterNotesByKind, withoutPartialWatches } from '../../domain/timeline/notes.ts';
+import { filterNotesByKind, withoutPartialWatchNotes } from '../../domain/timeline/notes.ts';
 import {
   buildBaselineNotes,
+  type ProblemTrackingState,
   type TimelineObservation,
-  trackPeriods,
-  type WatchState,
+  trackProblemPeriods,
 } from '../../domain/timeline/observe.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import { selectHealthByKey } from '../changes/report-changes.ts';
@@ -49,11 +49,11 @@ export interface TimelineRecorder {
 
 export const emptyTimeline: Timeline = { entries: [], lastLookedAt: null, missing: [], isReading: true };
 
-const debounceMs = 1000;
+const tickDelayMs = 1000;
 /** The history is read after this long, even if some node has neither responded nor failed. */
 const initialReadTimeoutMs = 15_000;
 
-const toClusterMoment = (state: ClusterState, at: number): TimelineObservation => ({
+const toTimelineObservation = (state: ClusterState, at: number): TimelineObservation => ({
   at,
   nodes: selectNodes(state.nodes),
   etcd: selectEtcd(state),
@@ -82,13 +82,13 @@ function findNodesWorthReading(state: ClusterState, before: ClusterState): reado
 function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timeline>) {
   const { cluster, now, only } = options;
   const book = openNoteStore(options.folder, now);
-  const known = () => withoutPartialWatches(book.all(), only);
+  const known = () => withoutPartialWatchNotes(book.all(), only);
   const ends = filterNotesByKind(known(), 'watch').map(({ until }) => Math.min(until, now()));
   const lastObservedAt = ends.length === 0 ? null : Math.max(...ends);
   const history = createHistoryReader(book, options, lastObservedAt ?? 0);
   /** The reads take turns, so that the doctor and the live view never read the same file twice. */
   const inTurn = pLimit(1);
-  let watching: WatchState | null = null;
+  let watching: ProblemTrackingState | null = null;
   const nodes = () => selectNodes(cluster.getState().nodes);
   const input = (): TimelineInput => ({
     notes: known(),
@@ -99,8 +99,8 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
 
   /** Returns true if anything other than the time has changed. */
   function observe(isLive: boolean): boolean {
-    const moment = toClusterMoment(cluster.getState(), now());
-    const { ended, watching: next } = trackPeriods(watching, moment);
+    const moment = toTimelineObservation(cluster.getState(), now());
+    const { ended, watching: next } = trackProblemPeriods(watching, moment);
     const hasChanged =
       ended.length > 0 || next.open.size !== watching?.open.size || next.watch.at !== watching.watch.at;
     watching = next;
@@ -177,7 +177,7 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
   function tick(): void {
     timer = undefined;
     const state = cluster.getState();
-    const isDue = Math.abs(now() - (publishedAt ?? 0)) >= minuteMs - debounceMs;
+    const isDue = Math.abs(now() - (publishedAt ?? 0)) >= minuteMs - tickDelayMs;
     const shouldGiveUp = isReading && !isRequesting && state.trouble !== null;
     if (shouldGiveUp) isReading = false;
     if (isDue) record().book.reload();
@@ -187,7 +187,7 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
   }
 
   function scheduleTick(): void {
-    if (!running.signal.aborted) timer ??= setTimeout(tick, debounceMs);
+    if (!running.signal.aborted) timer ??= setTimeout(tick, tickDelayMs);
   }
 
   function refresh(): void {

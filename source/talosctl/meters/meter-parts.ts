@@ -1,7 +1,7 @@
 import type { CpuSample } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { createWholeTextParser } from '../parsers.ts';
-import { proxiedReader } from '../reading.ts';
+import { createProxiedReader } from '../reading.ts';
 import { createPolledPart } from '../tabs/part.ts';
 
 /** This is the unit of /proc/stat (USER_HZ) on amd64 and arm64. */
@@ -19,10 +19,10 @@ export function parseProcStatCpu(text: string): CpuSample {
 
 /** Both entries read a file on the node, which needs the os:admin role. */
 export const meterParts = {
-  kernelCpu: createPolledPart(proxiedReader(['read', '/proc/stat'], createWholeTextParser(parseProcStatCpu))),
+  kernelCpu: createPolledPart(createProxiedReader(['read', '/proc/stat'], createWholeTextParser(parseProcStatCpu))),
   /** The argument is the path of a file with a single line. */
   sensorFile: createPolledPart(([path = '']) =>
-    proxiedReader(
+    createProxiedReader(
       ['read', path],
       createWholeTextParser((text) => sanitizeLine(text.trim())),
     ),

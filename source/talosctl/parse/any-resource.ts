@@ -3,12 +3,12 @@ import * as z from 'zod';
 import {
   applyWatchEvents,
   emptyResourceWatch,
-  isSafeArgument,
+  isSafeGetArgument,
   isSensitiveTypeName,
-  type PrintColumn,
   type ResourceField,
   type ResourceTable,
   type ResourceType,
+  type ResourceTypeColumn,
   type ResourceWatch,
   type ResourceYaml,
   type WatchEvent,
@@ -67,7 +67,7 @@ const resourceDefinitionSchema = z.object({
 /** Only simple paths such as `{.status.ready}` and `{@}` are supported. */
 const simpleJsonPathPattern = /^\{(?:@|\.([\w.]+))\}$/;
 
-function toPrintColumn({ name, jsonPath }: { readonly name: string; readonly jsonPath: string }): PrintColumn {
+function toPrintColumn({ name, jsonPath }: { readonly name: string; readonly jsonPath: string }): ResourceTypeColumn {
   const match = simpleJsonPathPattern.exec(jsonPath);
   return { title: name.toUpperCase(), path: match ? (match[1] ?? '') : null };
 }
@@ -76,7 +76,7 @@ function toPrintColumn({ name, jsonPath }: { readonly name: string; readonly jso
 export const readResourceTypes: ResourceReader<readonly ResourceType[]> = (resources) =>
   resources.flatMap(({ metadata, spec }): readonly ResourceType[] => {
     const name = String(metadata.id);
-    if (!isSafeArgument(name)) return [];
+    if (!isSafeGetArgument(name)) return [];
     const { aliases, defaultNamespace, displayType, printColumns, sensitivity } = resourceDefinitionSchema.parse(spec);
     return [
       {

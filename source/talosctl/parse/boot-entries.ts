@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import { type ResourceReader, textSchema } from './resources.ts';
 
-export const defaultBootEntryPath = '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
+export const defaultBootEfiVarPath =
+  '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
 
 const bootedEntrySchema = z.object({ bootedEntry: textSchema.nullish() });
 

@@ -49,12 +49,12 @@ const toNonEmptyString = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' ? sanitizeLine(value) : null;
 
 /** Talos reads the values of these maps as strings, so 010 and 1.10 are not numbers there. */
-const stringMapKeyPattern = /^(?:node)?(?:labels|annotations|taints)$|^(?:sysctls|sysfs|env|extraArgs)$/i;
+const stringMapFieldPattern = /^(?:node)?(?:labels|annotations|taints)$|^(?:sysctls|sysfs|env|extraArgs)$/i;
 
 function preserveStringValues(document: YAML.Document.Parsed): void {
   YAML.visit(document, {
     Pair(_, { key, value }) {
-      if (!YAML.isScalar(key) || !YAML.isMap(value) || !stringMapKeyPattern.test(String(key.value))) return;
+      if (!YAML.isScalar(key) || !YAML.isMap(value) || !stringMapFieldPattern.test(String(key.value))) return;
       for (const { value: one } of value.items) {
         if (YAML.isScalar(one) && typeof one.value === 'number') one.value = one.source;
       }

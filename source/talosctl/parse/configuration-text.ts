@@ -1,5 +1,5 @@
 import * as YAML from 'yaml';
-import { type ConfigurationText, withoutSecrets } from '../../domain/tabs/secrets.ts';
+import { type FullAndRedactedConfig, withoutSecrets } from '../../domain/tabs/secrets.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 
 /** No talosctl adds this many layers of quotes. */
@@ -58,7 +58,7 @@ export function withoutConfigurationSecrets(text: string): string | null {
  * Parses `get machineconfig v1alpha1 -o yaml`. The spec is a string with all documents, or in older versions the
  * mapping itself. @throws Error that does not quote the configuration
  */
-export function parseConfigurationText(stdout: string): ConfigurationText {
+export function parseConfigurationText(stdout: string): FullAndRedactedConfig {
   if (stdout.length > maxConfigLength) return { whole: toSanitizedLines(stdout), hidden: null };
   const [first] = YAML.parseAllDocuments(stdout, yamlParseOptions);
   if (!first || first.errors.length > 0) throw new Error('no YAML');

@@ -8,7 +8,7 @@ import { parseHumanSize } from './etcd.ts';
 import { messageSchema, type ResourceReader, textSchema } from './resources.ts';
 import type { TalosctlRow } from './table.ts';
 
-export interface ContainerName {
+export interface ContainerLogSource {
   /** `logs -k` takes this ID: `NAMESPACE/POD:CONTAINER`, plus `:` and the container's hash in newer versions. */
   readonly id: string;
   /** This is the ID, sanitised for display. */
@@ -23,7 +23,7 @@ const treePrefixPattern = /^└─ /;
  * Parses a row of `containers -k`, or returns null for an invalid row. It returns `no container` for a sandbox, which
  * has no log, and for an unprintable ID, which would be displayed differently from what talosctl needs.
  */
-export function parseContainerName(row: TalosctlRow): ContainerName | 'no container' | null {
+export function parseContainerName(row: TalosctlRow): ContainerLogSource | 'no container' | null {
   const { ID, STATUS } = row;
   if (ID === undefined || STATUS === undefined) return null;
   if (!treePrefixPattern.test(ID)) return 'no container';

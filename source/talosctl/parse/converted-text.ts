@@ -133,7 +133,7 @@ function mergeDocuments(documents: readonly NewDocument[]): readonly NewDocument
 }
 
 /** These sections contain the fields that a conversion moves, and may keep their other fields. */
-const partlyMovedSections: readonly FieldPath[] = [
+const movedFieldParentPaths: readonly FieldPath[] = [
   ...new Set(convertibleSubsystems.flatMap(({ takes }) => takes.map((place) => place.replace(/\.?[^.]*$/, '')))),
 ]
   .flatMap((place) => place.split('.').map((_, index, steps) => steps.slice(0, index + 1)))
@@ -156,7 +156,7 @@ export function findRewriteBlocker(text: string): string | null {
   if (found[0] !== undefined) return found[0];
   if (YAML.isMap(contents) && contents.flow) return 'the file is written in one line, or as JSON';
   // Removing a field from an aliased or merged section would also change other places, or have no effect.
-  const shared = partlyMovedSections.find((path) => {
+  const shared = movedFieldParentPaths.find((path) => {
     const section = path.length === 0 ? contents : findYamlPair(contents, path)?.value;
     if (!YAML.isMap(section)) return YAML.isAlias(section);
     return section.items.some(isMergeKey) || aliased.has(section.anchor ?? '');
@@ -260,7 +260,7 @@ const hasOnlyComments = (text: string): boolean =>
   text.split('\n').every((line) => /^\s*(?:#.*|---.*|\.\.\.)?\s*$/.test(line));
 
 /** Moves the fields that the plan names into separate documents. Everything else is preserved byte for byte. */
-export function rewriteToNewForm(original: string, plan: FileConversionPlan): string {
+export function moveFieldsToDocuments(original: string, plan: FileConversionPlan): string {
   if (plan.moves.length === 0) return original;
   const hasReturns = original.includes('\r\n');
   const text = hasReturns ? original.replaceAll('\r\n', '\n') : original;

@@ -31,7 +31,7 @@ const isSafeToShow = (value: unknown, redacted: unknown): boolean =>
   Object.is(value, redacted) && !isPlaceholderLike(String(value));
 
 /** Collects the secrets of a text under unique names, along with the edits that hide them. */
-function createSecretCollector(text: string) {
+function createSecretHider(text: string) {
   const secrets = new Map<string, HiddenValue>();
   const edits = new Map<number, TextEdit>();
 
@@ -81,14 +81,14 @@ function createSecretCollector(text: string) {
   return { secrets, edits, placeholderFor, hide };
 }
 
-type SecretCollector = ReturnType<typeof createSecretCollector>;
+type SecretHider = ReturnType<typeof createSecretHider>;
 
 /** Hides each value of a document that differs from `redacted`, its version without secrets. */
 function hideDocumentSecrets(
   document: YAML.Document,
   redacted: unknown,
   kind: readonly string[],
-  { hide }: SecretCollector,
+  { hide }: SecretHider,
 ): void {
   function walkField({ key, value }: YAML.Pair, counterpart: unknown, path: readonly string[]): void {
     const name = YAML.isScalar(key) ? String(key.value ?? '') : null;
@@ -125,7 +125,7 @@ export function toEditableConfiguration(whole: string): EditableConfiguration | 
   const text = normalizeLineEndings(whole);
   const read = parseConfigDocuments(text);
   if ('reason' in read) return read;
-  const collector = createSecretCollector(text);
+  const collector = createSecretHider(text);
   try {
     for (const document of YAML.parseAllDocuments(text, configYamlOptions)) {
       const redacted = withoutSecrets(document.toJS({ maxAliasCount: 100 }));

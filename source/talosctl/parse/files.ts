@@ -51,7 +51,7 @@ interface NodeRow<T> {
 }
 
 /** A line that is not a row continues the previous row's name, which contains a line break. */
-function parseRows<T>(
+function parseMultilineRows<T>(
   lines: readonly string[],
   read: (line: string) => NodeRow<T> | null,
   appendLine: (value: T, rest: string) => T,
@@ -125,7 +125,7 @@ function parseEntryRow(line: string, header: string, now: number): NodeRow<FileE
 export const parseFolderListing: OutputParser<FolderListing> = (...args) => {
   const [stdout, , , now] = args;
   const [header = '', ...lines] = findTableLines(stdout, /^NODE +MODE .*NAME$/) ?? [];
-  const nodeRows = parseRows(
+  const nodeRows = parseMultilineRows(
     lines,
     (line) => parseEntryRow(line, header, now),
     (entry, rest) => ({ ...entry, name: sanitizeLine(`${entry.name} ${rest}`), isWhole: false }),
@@ -140,7 +140,7 @@ export const parseFolderListing: OutputParser<FolderListing> = (...args) => {
 export const parseDiskUsage: OutputParser<DiskUsageTree> = (...args) => {
   const [header = '', ...lines] = findTableLines(args[0], /^(NODE +)?SIZE +NAME$/) ?? [];
   const row = header.startsWith('NODE') ? /^(\S+) {3,}(\d+) {3,}(.*)$/ : /^()(\d+) {3,}(.*)$/;
-  const nodeRows = parseRows(
+  const nodeRows = parseMultilineRows(
     lines,
     (line) => {
       const [, node = '', bytes, name = ''] = row.exec(line) ?? [];

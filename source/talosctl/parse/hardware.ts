@@ -2,11 +2,11 @@ import * as z from 'zod';
 import type { PciCard } from '../../domain/deploy/machine.ts';
 import type { MemoryUsage } from '../../domain/node.ts';
 import type {
+  ClockOffset,
   LoadAverage,
   MemoryModule,
   Processor,
   SystemInformation,
-  TimeCheck,
   TimeStatus,
 } from '../../domain/tabs/overview.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -122,7 +122,7 @@ function parseGoTime(cell: string | undefined): { readonly seconds: number; read
   return Number.isNaN(seconds) ? null : { seconds, fraction: Number(digits.padEnd(9, '0')) / 1e6 };
 }
 
-export function parseTimeCheckRow(row: TalosctlRow): TimeCheck | null {
+export function parseTimeCheckRow(row: TalosctlRow): ClockOffset | null {
   const [own, server] = [parseGoTime(row['NODE-TIME']), parseGoTime(row['NTP-SERVER-TIME'])];
   const name = sanitizeLine(row['NTP-SERVER'] ?? '');
   if (own === null || server === null || name === '') return null;

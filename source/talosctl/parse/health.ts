@@ -18,7 +18,7 @@ export interface HealthProgressParser {
 
 const stepLinePattern = /^waiting for (.+?): (.*)$/;
 /** An error line like this ends the list of steps, and is not part of the last step's message. */
-const endLinePattern = /^(healthcheck error: |rpc error: |error )/;
+const finalErrorLinePattern = /^(healthcheck error: |rpc error: |error )/;
 const errorCountPattern = /^\d+ errors? occurred:$/;
 
 function joinMessageLines(messageLines: readonly string[]): string | null {
@@ -50,7 +50,7 @@ export function createHealthProgressParser(): HealthProgressParser {
   function read(line: string): void {
     const step = stepLinePattern.exec(line);
     if (step) updateStep(sanitizeLine(step[1] ?? ''), sanitizeMessage(step[2] ?? '').trim());
-    else if (endLinePattern.test(line)) current = null;
+    else if (finalErrorLinePattern.test(line)) current = null;
     else if (line.trim() !== '') {
       const text = line.replace(/^\s*\* /, '');
       const named = /^([^\s"]+): (rpc error: .*)$/.exec(text);

@@ -124,7 +124,7 @@ function findObsoleteContainerd(
   return found.length === 0 ? {} : { oldContainerd: [...new Set(found)] };
 }
 
-const toConfigDocuments = (fields: readonly z.infer<typeof documentSchema>[]) =>
+const toUnnamedDocuments = (fields: readonly z.infer<typeof documentSchema>[]) =>
   fields.map((value) => ({ kind: value.kind ?? 'v1alpha1', name: null, value }));
 
 const sanitizeOrNull = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
@@ -154,7 +154,7 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
     clusterEndpoint: sanitizeOrNull(endpoint) ?? sanitizeOrNull(main.cluster?.controlPlane?.endpoint),
     ...(apiServerPort ? { apiServerPort } : {}),
     virtualAddresses: listVirtualAddresses(main, others),
-    ...(type ? { kubernetesImages: listImageTags(toConfigDocuments(others), role) } : {}),
+    ...(type ? { kubernetesImages: listImageTags(toUnnamedDocuments(others), role) } : {}),
     ...extractModulesAndServices(main, others),
     ...findObsoleteContainerd(
       main,
@@ -187,7 +187,7 @@ function parseConfigResource(text: string): PrintedConfiguration {
     const { metadata, spec } = configResourceSchema.parse(YAML.parse(text, yamlParseOptions));
     const documents = parseSpecDocuments(spec).filter((one) => one !== null);
     const fields = documents.map((one) => documentSchema.parse(one));
-    const digest = computeConfigDigest(toConfigDocuments(fields));
+    const digest = computeConfigDigest(toUnnamedDocuments(fields));
     const updatedAt = metadata?.updated ? Date.parse(metadata.updated) : null;
     return { node, isOnDisk, value: summarizeConfiguration(documents), revision: { digest, updatedAt } };
   } catch {

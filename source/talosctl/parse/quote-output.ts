@@ -1,4 +1,4 @@
-import { isSecretText } from '../../domain/tabs/resources.ts';
+import { containsSecret } from '../../domain/tabs/resources.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { truncate } from '../../text/width.ts';
 
@@ -13,7 +13,7 @@ export function quoteOutput(output: string): string {
       .join()
       .slice(0, 10 * maxQuoteLength),
   );
-  return isSecretText(line)
+  return containsSecret(line)
     ? 'a line that may contain a secret'
     : `"${truncate(sanitizeMessage(line), maxQuoteLength)}"`;
 }

@@ -98,7 +98,7 @@ export const readMachineType: ResourceReader<NodeRole> = (resources) => {
 export const readHostname: ResourceReader<string> = (resources) =>
   z.object({ hostname: textSchema }).parse(requireFirstResource(resources).spec).hostname;
 
-export const readIdentity: ResourceReader<string> = (resources) =>
+export const readNodeId: ResourceReader<string> = (resources) =>
   z.object({ nodeId: textSchema }).parse(requireFirstResource(resources).spec).nodeId;
 
 /** Reads the version from the image in `get kubeletspec`, or from 1.14 on in `get kubeletstatus`. */
@@ -131,7 +131,7 @@ const extensionSchema = z.object({
 const pseudoExtensionNames = new Set(['schematic', 'modules.dep']);
 
 /** Returns true if the ID is the hash of this text, and nothing in the text could confuse a terminal. */
-export const isMatchingSchematic = (id: string | null, contents: string): boolean =>
+export const isVerifiedSchematicText = (id: string | null, contents: string): boolean =>
   createHash('sha256').update(contents).digest('hex') === id && !/[^\n\P{C}]/u.test(contents);
 
 /** An Image Factory adds a row with the schematic's ID, the factory's address and, since Talos 1.7, the schematic text. */
@@ -141,7 +141,7 @@ export const readExtensions: ResourceReader<NodeExtensions> = (resources) => {
   const factory = /\(https?:\/\/([\w.:-]+)/.exec(author ?? '')?.[1];
   return {
     schematic,
-    ...(extraInfo && isMatchingSchematic(schematic, extraInfo) && { contents: extraInfo }),
+    ...(extraInfo && isVerifiedSchematicText(schematic, extraInfo) && { contents: extraInfo }),
     ...(factory && { factory }),
     list: rows.filter((row) => !pseudoExtensionNames.has(row.name)).map(({ name, version }) => ({ name, version })),
   };

@@ -1,5 +1,5 @@
 import * as YAML from 'yaml';
-import { isSecretKey } from '../../domain/tabs/resources.ts';
+import { isSecretFieldName } from '../../domain/tabs/resources.ts';
 import { isLikelySecret } from '../../domain/tabs/secrets.ts';
 
 /* For editing, the secrets of a configuration are replaced by placeholders, even in comments. */
@@ -78,7 +78,7 @@ function createSecretMatcher(hidden: readonly HiddenValue[]): (comment: string) 
 const commentedFieldPattern = /^#[#\s-]*["']?([\w.-]+)["']?:(?:\s+|$)/;
 
 /** `authorizationConfig` and the like hold settings, not secrets. */
-const isSecretField = (key: string): boolean => isSecretKey(key) && !key.endsWith('Config');
+const isSecretField = (key: string): boolean => isSecretFieldName(key) && !key.endsWith('Config');
 
 /**
  * Finds the parts of comments that hold one of the `hidden` secrets, or look like a secret. A commented-out field keeps

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import {
-  extractKernelProtection,
-  type KernelProtection,
+  extractKernelSecurityArgs,
+  type KernelSecurityArgs,
   type SecurityState,
   type VolumeEncryption,
 } from '../../domain/tabs/security.ts';
@@ -46,12 +46,12 @@ export const readFullSecurityState: ResourceReader<SecurityState> = (resources) 
 };
 
 /** Reads `get cmdline` (Talos 1.11 and newer). */
-export const readKernelProtection: ResourceReader<KernelProtection> = (resources) =>
-  extractKernelProtection(readKernelArguments(resources));
+export const readKernelProtection: ResourceReader<KernelSecurityArgs> = (resources) =>
+  extractKernelSecurityArgs(readKernelArguments(resources));
 
 /** Parses the output of `read /proc/cmdline`. */
-export const parseKernelProtection = (line: string): KernelProtection =>
-  extractKernelProtection(splitKernelArguments(line));
+export const parseKernelProtection = (line: string): KernelSecurityArgs =>
+  extractKernelSecurityArgs(splitKernelArguments(line));
 
 const getResourceName = ({ metadata }: TalosResource): string => sanitizeLine(String(metadata.id));
 

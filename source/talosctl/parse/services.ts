@@ -6,7 +6,7 @@ import { getFirstCellLine, parseGoDuration, type TalosctlRow } from './table.ts'
  * Talos never health-checks these services (internal/app/machined/pkg/system/services), but 1.7.7 and 1.8.0 to 1.8.3
  * report "Fail" for them once they have started.
  */
-const uncheckedServicePattern = /^(ext-|dashboard$)/;
+const noHealthCheckPattern = /^(ext-|dashboard$)/;
 
 const healthValues: readonly TalosService['health'][] = ['OK', 'Fail', '?'];
 
@@ -28,7 +28,7 @@ export function parseServiceRow(row: TalosctlRow, now: number): TalosService | n
   return {
     id,
     state,
-    health: uncheckedServicePattern.test(id) ? '?' : health,
+    health: noHealthCheckPattern.test(id) ? '?' : health,
     message: sanitizeMessage(row['LAST EVENT'] ?? ''),
     changedAt: parseLastChange(row['LAST CHANGE'] ?? '', now),
   };

@@ -8,7 +8,7 @@ import {
   type UpgradeParserState,
 } from './upgrade-steps.ts';
 
-type ClientLineKind =
+type TalosctlWorkLineKind =
   | 'pulled'
   | 'installer'
   | 'installer ended'
@@ -26,7 +26,7 @@ function consumeInstallerOutput(state: UpgradeParserState, words: string): boole
 }
 
 /** Handles the work that talosctl does itself, from 1.13 on. */
-export function createClientLineHandlers(state: UpgradeParserState): UpgradeLineHandlers<ClientLineKind> {
+export function createClientLineHandlers(state: UpgradeParserState): UpgradeLineHandlers<TalosctlWorkLineKind> {
   return {
     pulled({ words }, at) {
       if (state.generation === 'legacy' || state.command.action === 'reboot') return;

@@ -109,7 +109,7 @@ function getProblemHint(recorded: RawProblem): string | null {
   return kind === 'connection' ? classifyFailure(text).hint : getHintsByKind()[kind];
 }
 
-const refusalKinds: readonly ReportedProblemKind[] = ['etcd', 'image', 'permission', 'other'];
+const refusalProblemKinds: readonly ReportedProblemKind[] = ['etcd', 'image', 'permission', 'other'];
 
 export function createProblemCollector(): UpgradeProblemCollector {
   const recorded: RawProblem[] = [];
@@ -129,7 +129,7 @@ export function createProblemCollector(): UpgradeProblemCollector {
         kind: problem.kind,
         message: formatProblemMessage(problem),
         hint: getProblemHint(problem),
-        isRefusal: !problem.wasBegun && refusalKinds.includes(problem.kind),
+        isRefusal: !problem.wasBegun && refusalProblemKinds.includes(problem.kind),
       })),
   };
 }

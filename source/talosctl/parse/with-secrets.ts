@@ -20,7 +20,7 @@ const toQuotedYaml = (text: string): string =>
   );
 
 /** This matches a NAME=value pair that needs no quotes. */
-const plainVariablePattern = /^[A-Za-z_]\w*=[\w.:/+=@%~-]*(?<!:)$/;
+const unquotedEnvPairPattern = /^[A-Za-z_]\w*=[\w.:/+=@%~-]*(?<!:)$/;
 
 const getSecretText = (secret: HiddenValue | undefined): string =>
   typeof secret?.value === 'string' ? secret.value : (secret?.source ?? '');
@@ -63,7 +63,7 @@ function buildScalarEdit(
     if (lines !== null) return { start: first, end, text: lines };
   }
   const value = scalar.value.replace(placeholderPattern, (_, one: string) => getSecretText(secrets.get(one)));
-  return { start, end, text: `${plainVariablePattern.test(value) ? value : toQuotedYaml(value)}${rest}` };
+  return { start, end, text: `${unquotedEnvPairPattern.test(value) ? value : toQuotedYaml(value)}${rest}` };
 }
 
 /** Returns the reason that a value's placeholders cannot be replaced, or null if they can. */

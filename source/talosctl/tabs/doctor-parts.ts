@@ -13,7 +13,7 @@ import { readBootedEntry } from '../parse/boot-entries.ts';
 import { messageSchema, type ResourceReader, textSchema } from '../parse/resources.ts';
 import { parseServiceEventLines } from '../parse/services.ts';
 import { groupByNode, type OutputParser } from '../parsers.ts';
-import { proxiedReader, resourceReader } from '../reading.ts';
+import { createProxiedReader, createResourceReader } from '../reading.ts';
 import { defaultVersionReader } from '../survey-client.ts';
 import { createPolledPart } from './part.ts';
 
@@ -119,19 +119,25 @@ const parseServiceHistories: OutputParser<ServiceHistory> = (stdout, requested, 
 const configDateCommand = ['get', 'machineconfig', 'v1alpha1', '-o', 'jsonpath={.node}{.metadata.updated}'];
 
 const createLogPart = (service: string, lines: number) =>
-  createPolledPart(proxiedReader(['logs', service, '--tail', String(lines)], parseLogLines));
+  createPolledPart(createProxiedReader(['logs', service, '--tail', String(lines)], parseLogLines));
 
 /** This many lines are enough to reach the error above a stack trace or a usage text. */
 const evidenceTailFlags = ['--tail', '300'];
 
 export const doctorParts = {
-  kubeSpanPeers: createPolledPart(resourceReader('kubespanpeerstatuses', readKubeSpanPeers, 'null-when-none')),
-  memoryActions: createPolledPart(resourceReader('oomactions', readOomActions, 'null-when-none'), { since: '1.12' }),
-  nameServers: createPolledPart(resourceReader('dnsupstreams', readNameServers, 'null-when-none'), { since: '1.7' }),
-  wantedLinks: createPolledPart(resourceReader('linkspecs', readDesiredLinks, 'null-when-none')),
-  sharedAddresses: createPolledPart(resourceReader('operatorspecs', readVirtualIps, 'null-when-none')),
-  clusterEndpoint: createPolledPart(resourceReader('kubeprismendpoints', readClusterEndpoint, 'null-when-none')),
-  bootedEntry: createPolledPart(resourceReader('bootedentry', readBootedEntry, 'null-when-none'), { since: '1.11' }),
+  kubeSpanPeers: createPolledPart(createResourceReader('kubespanpeerstatuses', readKubeSpanPeers, 'null-when-none')),
+  memoryActions: createPolledPart(createResourceReader('oomactions', readOomActions, 'null-when-none'), {
+    since: '1.12',
+  }),
+  nameServers: createPolledPart(createResourceReader('dnsupstreams', readNameServers, 'null-when-none'), {
+    since: '1.7',
+  }),
+  wantedLinks: createPolledPart(createResourceReader('linkspecs', readDesiredLinks, 'null-when-none')),
+  sharedAddresses: createPolledPart(createResourceReader('operatorspecs', readVirtualIps, 'null-when-none')),
+  clusterEndpoint: createPolledPart(createResourceReader('kubeprismendpoints', readClusterEndpoint, 'null-when-none')),
+  bootedEntry: createPolledPart(createResourceReader('bootedentry', readBootedEntry, 'null-when-none'), {
+    since: '1.11',
+  }),
   defaultVersion: createPolledPart(defaultVersionReader),
   configurationAt: createPolledPart({
     command: configDateCommand,
@@ -141,11 +147,15 @@ export const doctorParts = {
   etcdLog: createLogPart('etcd', 200),
   kubeletLog: createLogPart('kubelet', 50),
   /** These two parts take a service ID. */
-  serviceLog: createPolledPart(([id = '']) => proxiedReader(['logs', id, ...evidenceTailFlags], parseLogLines)),
-  serviceHistory: createPolledPart(([id = '']) => proxiedReader(['service', id], parseServiceHistories)),
+  serviceLog: createPolledPart(([id = '']) => createProxiedReader(['logs', id, ...evidenceTailFlags], parseLogLines)),
+  serviceHistory: createPolledPart(([id = '']) => createProxiedReader(['service', id], parseServiceHistories)),
   /** These two parts take the ID of a Kubernetes container. */
-  containerLog: createPolledPart(([id = '']) => proxiedReader(['logs', '-k', id, ...evidenceTailFlags], parseLogLines)),
-  containerLogEnd: createPolledPart(([id = '']) => proxiedReader(['logs', '-k', id, '--tail', '1'], parseLogLines)),
+  containerLog: createPolledPart(([id = '']) =>
+    createProxiedReader(['logs', '-k', id, ...evidenceTailFlags], parseLogLines),
+  ),
+  containerLogEnd: createPolledPart(([id = '']) =>
+    createProxiedReader(['logs', '-k', id, '--tail', '1'], parseLogLines),
+  ),
   /** This reads the whole log since the last boot, because talosctl cannot print just its tail and exit. */
-  kernelLog: createPolledPart(proxiedReader(['dmesg'], parseLogLines)),
+  kernelLog: createPolledPart(createProxiedReader(['dmesg'], parseLogLines)),
 } as const;

@@ -41,12 +41,12 @@ import {
   parseTimeCheck,
 } from '../parsers.ts';
 import {
+  createProxiedReader,
+  createResourceReader,
   mergeReadings,
-  proxiedReader,
   type Reader,
   type Reading,
   type RequestOptions,
-  resourceReader,
 } from '../reading.ts';
 import { doctorParts } from './doctor-parts.ts';
 import { createPolledPart, type PerItemPart, type StreamPart, type TabPart } from './part.ts';
@@ -54,21 +54,26 @@ import { createPolledPart, type PerItemPart, type StreamPart, type TabPart } fro
 const configurationParts = {
   /** The ID is needed because a second resource holds the config for the next boot. This needs os:admin. */
   machineConfiguration: createPolledPart(
-    proxiedReader(['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'], createWholeTextParser(parseConfigurationText)),
+    createProxiedReader(
+      ['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'],
+      createWholeTextParser(parseConfigurationText),
+    ),
   ),
 } as const;
 
 const containerParts = {
-  talosContainers: createPolledPart(proxiedReader(['containers'], parseContainerRows)),
-  talosStats: createPolledPart(proxiedReader(['stats'], parseContainerStats)),
-  pods: createPolledPart(proxiedReader(['containers', '-k'], parseContainerRows)),
-  podStats: createPolledPart(proxiedReader(['stats', '-k'], parseContainerStats)),
-  staticPods: createPolledPart(resourceReader('staticpodstatus', readStaticPods, 'null-when-none')),
+  talosContainers: createPolledPart(createProxiedReader(['containers'], parseContainerRows)),
+  talosStats: createPolledPart(createProxiedReader(['stats'], parseContainerStats)),
+  pods: createPolledPart(createProxiedReader(['containers', '-k'], parseContainerRows)),
+  podStats: createPolledPart(createProxiedReader(['stats', '-k'], parseContainerStats)),
+  staticPods: createPolledPart(createResourceReader('staticpodstatus', readStaticPods, 'null-when-none')),
 } as const;
 
 const diagnosticParts = {
   /** A healthy node has no diagnostics. */
-  diagnostics: createPolledPart(resourceReader('diagnostics', readDiagnostics, 'null-when-none'), { since: '1.8' }),
+  diagnostics: createPolledPart(createResourceReader('diagnostics', readDiagnostics, 'null-when-none'), {
+    since: '1.8',
+  }),
 } as const;
 
 /** Since this version, disks and their contents are available as resources. */
@@ -78,19 +83,22 @@ const maxDiskAgeMs = 5 * 60_000;
 const diskPartOptions = { since: minDiskResourceVersion, maxAgeMs: maxDiskAgeMs } as const;
 
 export const diskParts = {
-  mounts: createPolledPart(proxiedReader(['mounts'], parseMounts)),
-  disks: createPolledPart(resourceReader('disks', readDisks, 'null-when-none'), diskPartOptions),
-  systemDisk: createPolledPart(resourceReader('systemdisk', readSystemDisk, 'null-when-none'), diskPartOptions),
-  partitions: createPolledPart(resourceReader('discoveredvolumes', readPartitions, 'null-when-none'), diskPartOptions),
-  volumes: createPolledPart(resourceReader('volumestatus', readVolumes, 'null-when-none'), {
+  mounts: createPolledPart(createProxiedReader(['mounts'], parseMounts)),
+  disks: createPolledPart(createResourceReader('disks', readDisks, 'null-when-none'), diskPartOptions),
+  systemDisk: createPolledPart(createResourceReader('systemdisk', readSystemDisk, 'null-when-none'), diskPartOptions),
+  partitions: createPolledPart(
+    createResourceReader('discoveredvolumes', readPartitions, 'null-when-none'),
+    diskPartOptions,
+  ),
+  volumes: createPolledPart(createResourceReader('volumestatus', readVolumes, 'null-when-none'), {
     since: minDiskResourceVersion,
   }),
-  diskHealth: createPolledPart(resourceReader('smartstatuses', readDiskHealth, 'null-when-none'), {
+  diskHealth: createPolledPart(createResourceReader('smartstatuses', readDiskHealth, 'null-when-none'), {
     since: '1.15',
     maxAgeMs: maxDiskAgeMs,
   }),
   /** talosctl 1.9 and newer refuse this command with an error message of their own. */
-  diskTable: createPolledPart(proxiedReader(['disks'], parseDisks), {
+  diskTable: createPolledPart(createProxiedReader(['disks'], parseDisks), {
     before: minDiskResourceVersion,
     maxAgeMs: maxDiskAgeMs,
   }),
@@ -118,17 +126,20 @@ const maxUsageAgeMs = 60 * 60_000;
 const getUsageDepth = (path: string): string => String(path === '/' ? diskUsageDepth - 1 : diskUsageDepth);
 
 const fileParts = {
-  list: createPolledPart(([path = '/']) => proxiedReader(['list', '-l', path], parseFolderListing)),
-  usage: createPolledPart(([path = '/']) => proxiedReader(['usage', '-d', getUsageDepth(path), path], parseDiskUsage), {
-    maxAgeMs: maxUsageAgeMs,
-    timeoutMs: usageTimeoutMs,
-  }),
+  list: createPolledPart(([path = '/']) => createProxiedReader(['list', '-l', path], parseFolderListing)),
+  usage: createPolledPart(
+    ([path = '/']) => createProxiedReader(['usage', '-d', getUsageDepth(path), path], parseDiskUsage),
+    {
+      maxAgeMs: maxUsageAgeMs,
+      timeoutMs: usageTimeoutMs,
+    },
+  ),
 } as const;
 
 const imageParts = {
   /** The argument is a containerd namespace, `cri` or `system`. */
   images: createPolledPart(([namespace = 'cri']) =>
-    proxiedReader(['image', 'list', '--namespace', namespace], parseImages),
+    createProxiedReader(['image', 'list', '--namespace', namespace], parseImages),
   ),
 } as const;
 
@@ -136,20 +147,23 @@ const imageParts = {
 const networkConfigOptions = { maxAgeMs: 60_000 } as const;
 
 export const networkParts = {
-  addresses: createPolledPart(resourceReader('addresses', readAddresses, 'null-when-none')),
-  links: createPolledPart(resourceReader('links', readLinks, 'null-when-none')),
-  neighbors: createPolledPart(resourceReader('lldpneighborstatus', readNeighbors, 'null-when-none'), {
+  addresses: createPolledPart(createResourceReader('addresses', readAddresses, 'null-when-none')),
+  links: createPolledPart(createResourceReader('links', readLinks, 'null-when-none')),
+  neighbors: createPolledPart(createResourceReader('lldpneighborstatus', readNeighbors, 'null-when-none'), {
     since: '1.15',
     ...networkConfigOptions,
   }),
-  routes: createPolledPart(resourceReader('routes', readRoutes, 'null-when-none'), networkConfigOptions),
-  resolvers: createPolledPart(resourceReader('resolvers', readResolvers, 'null-when-none'), networkConfigOptions),
-  timeServers: createPolledPart(resourceReader('timeservers', readTimeServers, 'null-when-none'), networkConfigOptions),
+  routes: createPolledPart(createResourceReader('routes', readRoutes, 'null-when-none'), networkConfigOptions),
+  resolvers: createPolledPart(createResourceReader('resolvers', readResolvers, 'null-when-none'), networkConfigOptions),
+  timeServers: createPolledPart(
+    createResourceReader('timeservers', readTimeServers, 'null-when-none'),
+    networkConfigOptions,
+  ),
   /** This lists all sockets, including listening ones. The argument `--programs` adds their processes. */
-  connections: createPolledPart((args) => proxiedReader(['netstat', '--all', ...args], parseConnections)),
+  connections: createPolledPart((args) => createProxiedReader(['netstat', '--all', ...args], parseConnections)),
   /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
   deviceCounters: createPolledPart(
-    proxiedReader(['read', '/proc/net/dev'], createWholeTextParser(parseDeviceCounters)),
+    createProxiedReader(['read', '/proc/net/dev'], createWholeTextParser(parseDeviceCounters)),
   ),
 } as const;
 
@@ -158,29 +172,29 @@ const hardwarePartOptions = { maxAgeMs: 10 * 60_000 } as const;
 
 export const overviewParts = {
   systemInformation: createPolledPart(
-    resourceReader('systeminformation', hardware.readSystemInformation, 'null-when-none'),
+    createResourceReader('systeminformation', hardware.readSystemInformation, 'null-when-none'),
     hardwarePartOptions,
   ),
   /** The full name is needed because `cpus` also matches cpustats and is refused as ambiguous. */
   processors: createPolledPart(
-    resourceReader('processors.hardware.talos.dev', hardware.readProcessors, 'null-when-none'),
+    createResourceReader('processors.hardware.talos.dev', hardware.readProcessors, 'null-when-none'),
     hardwarePartOptions,
   ),
   memoryModules: createPolledPart(
-    resourceReader('memorymodules', hardware.readMemoryModules, 'null-when-none'),
+    createResourceReader('memorymodules', hardware.readMemoryModules, 'null-when-none'),
     hardwarePartOptions,
   ),
-  timeStatus: createPolledPart(resourceReader('timestatus', hardware.readTimeStatus), { maxAgeMs: 60_000 }),
+  timeStatus: createPolledPart(createResourceReader('timestatus', hardware.readTimeStatus), { maxAgeMs: 60_000 }),
   /** Each check makes the node query a third-party time server, so checks should be rare. */
   timeCheck: createPolledPart(
-    ([server]) => proxiedReader(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck),
+    ([server]) => createProxiedReader(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck),
     {
       maxAgeMs: 5 * 60_000,
     },
   ),
   /** Reading a file needs os:admin. */
   loadAverage: createPolledPart(
-    proxiedReader(['read', '/proc/loadavg'], createWholeTextParser(hardware.parseLoadAverage)),
+    createProxiedReader(['read', '/proc/loadavg'], createWholeTextParser(hardware.parseLoadAverage)),
   ),
 } as const;
 
@@ -201,7 +215,7 @@ const processParentsPart: PerItemPart<ProcessParents> = {
     const missing = pids.filter((pid) => byPid[pid] === undefined);
     return { value: { byPid: Object.fromEntries(retained), all: pids.length }, missing };
   },
-  reader: ([pid = '']) => proxiedReader(['read', `/proc/${pid}/stat`], createWholeTextParser(parseParentPid)),
+  reader: ([pid = '']) => createProxiedReader(['read', `/proc/${pid}/stat`], createWholeTextParser(parseParentPid)),
   put: ({ byPid, all }, pid, parent) => ({
     byPid: { ...byPid, [pid]: typeof parent === 'number' ? parent : null },
     all,
@@ -209,7 +223,7 @@ const processParentsPart: PerItemPart<ProcessParents> = {
 };
 
 const processParts = {
-  processes: createPolledPart(proxiedReader(['processes'], parseProcesses)),
+  processes: createPolledPart(createProxiedReader(['processes'], parseProcesses)),
   processParents: processParentsPart,
 } as const;
 
@@ -221,7 +235,7 @@ const resourceWatchPart: StreamPart<WatchParserState> = {
 };
 
 export const resourceParts = {
-  resourceTypes: createPolledPart(resourceReader('rd', readResourceTypes)),
+  resourceTypes: createPolledPart(createResourceReader('rd', readResourceTypes)),
   /** The argument is a resource type. */
   resourceTable: createPolledPart((args) => ({
     command: ['get', ...args],
@@ -239,19 +253,19 @@ export const resourceParts = {
 } as const;
 
 const securityParts = {
-  securityState: createPolledPart(resourceReader('securitystate', security.readFullSecurityState)),
-  kernelProtection: createPolledPart(resourceReader('cmdline', security.readKernelProtection), { since: '1.11' }),
+  securityState: createPolledPart(createResourceReader('securitystate', security.readFullSecurityState)),
+  kernelProtection: createPolledPart(createResourceReader('cmdline', security.readKernelProtection), { since: '1.11' }),
   /** Reading a file needs os:admin. */
   kernelProtectionFile: createPolledPart(
-    proxiedReader(['read', '/proc/cmdline'], createWholeTextParser(security.parseKernelProtection)),
+    createProxiedReader(['read', '/proc/cmdline'], createWholeTextParser(security.parseKernelProtection)),
     {
       before: '1.11',
     },
   ),
-  encryption: createPolledPart(resourceReader('volumestatus', security.readVolumeEncryption, 'null-when-none'), {
+  encryption: createPolledPart(createResourceReader('volumestatus', security.readVolumeEncryption, 'null-when-none'), {
     since: '1.8',
   }),
-  mountEncryption: createPolledPart(resourceReader('mounts', security.readMountEncryption, 'null-when-none'), {
+  mountEncryption: createPolledPart(createResourceReader('mounts', security.readMountEncryption, 'null-when-none'), {
     before: '1.8',
   }),
 } as const;
@@ -270,13 +284,13 @@ const parseServiceEvents: OutputParser<readonly ServiceEvent[]> = (stdout, reque
 };
 
 export const serviceParts = {
-  serviceEvents: createPolledPart(([id = '']) => proxiedReader(['service', id], parseServiceEvents)),
+  serviceEvents: createPolledPart(([id = '']) => createProxiedReader(['service', id], parseServiceEvents)),
 } as const;
 
 /** This reads the raw resources of any type. Their specs may contain secrets. */
 const derivedParts = {
   derived: createPolledPart(([type = '']) =>
-    resourceReader(
+    createResourceReader(
       type,
       (resources) => resources.map(({ metadata, spec }) => ({ id: String(metadata.id), spec })),
       'null-when-none',

@@ -40,7 +40,7 @@ const eraseScreenSequence = '\x1b[m\x1b[H\x1b[J';
 type TerminalSize = Pick<WriteStream, 'columns' | 'rows'>;
 
 /** Output up to this size fits in one network packet, so it appears at once without a synchronized update. */
-const packetSizeBytes = 1200;
+const syncUpdateThresholdBytes = 1200;
 
 export function createPainter(options: PainterOptions): Painter {
   const { stdout, output, pace } = options;
@@ -83,7 +83,7 @@ export function createPainter(options: PainterOptions): Painter {
     const bytes = buildScreenUpdate(next, shown);
     shown = next;
     if (bytes === '') return;
-    const isLong = bytes.length > packetSizeBytes && options.isSynchronized();
+    const isLong = bytes.length > syncUpdateThresholdBytes && options.isSynchronized();
     stdout.write((isLong ? `\x1b[?2026h${bytes}\x1b[?2026l` : bytes) + options.question());
     pace.painted();
     if (!output.isDrained()) output.onceDrained(pace.drained);

@@ -105,7 +105,7 @@ export const actionStatusTones: Readonly<Record<ActionStepStatus, Tone>> = {
 export const capitalize = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
 
 /** Returns a summary such as "2 done, 1 failed, 1 skipped". */
-function describeOutcomes(state: ActionState): string {
+function summarizeStepOutcomes(state: ActionState): string {
   const counts = new Map<string, number>();
   for (const at of listActionSteps(state)) {
     const label = at.progress.state === 'waiting' ? 'not started' : actionStatusLabels[getActionStepStatus(at)];
@@ -123,7 +123,7 @@ export function describeActionProgress(state: ActionState): string {
     return `${position}${actionStatusLabels[getActionStepStatus(current)]}`;
   }
   const isDone = all.length > 0 && all.every(({ progress }) => progress.state === 'done');
-  return isDone ? 'done' : describeOutcomes(state);
+  return isDone ? 'done' : summarizeStepOutcomes(state);
 }
 
 /** Returns the text for the header of other pages, e.g. "restart kubelet 1/2: kubelet on intel · in progress". */
@@ -136,7 +136,7 @@ export function actionHeaderText(state: ActionState | null): { readonly text: st
 }
 
 /** Adapts the action page to the guard that drops keys typed before the user could have read a question. */
-export function createActionAskingPage(
+export function createActionPromptAdapter(
   view: ViewStore,
   actions: Pick<ActionsSource, 'getState'>,
   openField: () => void,

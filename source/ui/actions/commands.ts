@@ -2,7 +2,7 @@ import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { serviceLogSource } from '../../domain/logs/source.ts';
+import { createServiceLogSource } from '../../domain/logs/source.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { explainUnsupportedVerb, type ServiceVerb } from '../../domain/service-verbs.ts';
 import { defineKeyAction, type Screen } from '../core/screen.ts';
@@ -37,7 +37,7 @@ export function startAction(screen: Screen, request: ActionRequest): void {
   else screen.showNote(problem);
 }
 
-export function openActionsPage(screen: Screen): void {
+export function openActionListOrProgress(screen: Screen): void {
   openPage(screen, screen.sources.actions.getState() === null ? 'actions' : 'action');
 }
 
@@ -80,7 +80,7 @@ export function findActionEnterBlocker(screen: Screen): string | null {
 }
 
 /** Builds the behaviour of a key that retries or skips the current step and shows its details. */
-const currentStepAction = (
+const defineCurrentStepAction = (
   operation: 'retry' | 'skip',
   findBlocker: (screen: Screen, state: ActionState) => string | null,
 ) =>
@@ -96,13 +96,13 @@ const currentStepAction = (
     );
   });
 
-export const retryStepAction = currentStepAction('retry', (screen, state) =>
+export const retryStepAction = defineCurrentStepAction('retry', (screen, state) =>
   getCurrentActionStep(state)?.progress.state === 'failed'
     ? findReadOnlyBlocker(screen)
     : 'nothing was refused or failed',
 );
 
-export const skipStepAction = currentStepAction('skip', (_screen, state) => {
+export const skipStepAction = defineCurrentStepAction('skip', (_screen, state) => {
   if (isActionInProgress(state)) return 'in progress, so it cannot be skipped';
   return state.plan.steps.length === 1 ? 'this is the only step; Esc goes back' : null;
 });
@@ -120,7 +120,7 @@ export const showStepLogAction = defineKeyAction((screen) => {
   return () => {
     // The page is removed directly, because closing it would discard a finished request.
     screen.view.setState(({ pages }) => ({ pages: pages.filter((name) => name !== 'action') }));
-    showTabLog(screen, serviceLogSource(log.address, log.service), 'action');
+    showTabLog(screen, createServiceLogSource(log.address, log.service), 'action');
   };
 });
 

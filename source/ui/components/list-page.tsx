@@ -5,7 +5,13 @@ import type { ListPageContent } from '../format/layout.ts';
 import { getRowsAroundCursor, layoutListPage } from '../format/layout.ts';
 import { blankLine, type Line } from '../text/lines.ts';
 import { LineList, LineText, TitleRule } from './lines.tsx';
-import { createRowWheelSteps, findRowTarget, findTextTarget, getTextWheelSteps, useMouseArea } from './mouse-areas.tsx';
+import {
+  createRowWheelSteps,
+  findRowTarget,
+  findTextTarget,
+  getScrollWheelSteps,
+  useMouseArea,
+} from './mouse-areas.tsx';
 
 const rowPrefixes = { cursor: ' ▸ ', other: '   ' } as const;
 
@@ -54,7 +60,7 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
       const text = above[line];
       return text ? findTextTarget(text, column) : findRowTarget(visible, line - above.length);
     },
-    wheelSteps: isText ? getTextWheelSteps : createRowWheelSteps(visible),
+    wheelSteps: isText ? getScrollWheelSteps : createRowWheelSteps(visible),
   });
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">

@@ -63,7 +63,7 @@ export function findTextTarget(line: Line, column: number): ClickTarget | null {
 const linesPerWheelNotch = 3;
 
 /** This step size applies to text and to lists that do not fit on the screen. */
-export const getTextWheelSteps = (direction: 1 | -1): number => direction * linesPerWheelNotch;
+export const getScrollWheelSteps = (direction: 1 | -1): number => direction * linesPerWheelNotch;
 
 interface VisibleRows {
   /** This holds the height in lines of every row, including those that are not visible. */
@@ -86,16 +86,16 @@ export function findRowTarget({ heights, top, end, cursor }: VisibleRows, line: 
 export const createRowWheelSteps =
   ({ heights, top, end }: VisibleRows) =>
   (direction: 1 | -1): number =>
-    end - top < heights.length ? getTextWheelSteps(direction) : direction;
+    end - top < heights.length ? getScrollWheelSteps(direction) : direction;
 
-interface MouseRowsProps {
+interface ClickableRowsProps {
   readonly pane: Pane | null;
   readonly visible: VisibleRows;
   readonly children: ReactNode;
 }
 
 /** A click selects a row, and the wheel moves through the rows. */
-export function ClickableRows({ pane, visible, children }: MouseRowsProps): ReactElement {
+export function ClickableRows({ pane, visible, children }: ClickableRowsProps): ReactElement {
   const area = useMouseArea({
     pane,
     targetAt: (line) => findRowTarget(visible, line),

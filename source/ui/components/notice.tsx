@@ -10,7 +10,7 @@ import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherHealthReasons, selectUnavailableData } from '../../state/findings.ts';
 import {
   selectEtcd,
-  selectIncompleteReason,
+  selectIncompleteListReason,
   selectIsVirtualEndpoint,
   selectNodes,
   selectNodeVerdict,
@@ -18,7 +18,7 @@ import {
 import { truncate, wrapWords } from '../../text/width.ts';
 
 /** With more nodes than this, some are off-screen, so the notice names an unhealthy one. */
-const maxVisibleNodes = 20;
+const offScreenNodeThreshold = 20;
 
 /** A notice is a plain string, so that an unchanged one causes no redraw. Its first glyph gives its severity. */
 const errorGlyph = '✖';
@@ -36,7 +36,7 @@ function listEtcdReasons(etcd: EtcdSummary): readonly string[] {
 type HiddenNodeCause = 'order' | 'filter' | null;
 
 function unhealthyNodeNotice({ nodes }: ClusterState, hiddenBy: HiddenNodeCause): string | null {
-  if (hiddenBy === null || nodes.ids.length <= maxVisibleNodes) return null;
+  if (hiddenBy === null || nodes.ids.length <= offScreenNodeThreshold) return null;
   const unhealthy = selectNodes(nodes).filter((node) => selectNodeVerdict(node).health === 'unhealthy');
   const [first, ...others] = unhealthy;
   if (!first) return null;
@@ -63,7 +63,7 @@ function jumpHostNotice({ jump }: ClusterState): string | null {
 }
 
 function tipNotice(state: ClusterState): string | null {
-  const incomplete = selectIncompleteReason(state);
+  const incomplete = selectIncompleteListReason(state);
   if (incomplete !== null) return `! nodes may be missing: ${incomplete} → add them to config.json`;
   if (!selectIsVirtualEndpoint(state)) return null;
   return `! endpoint ${state.endpoint} is a virtual IP, which can move between nodes → set the control planes as endpoints`;

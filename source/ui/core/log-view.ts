@@ -110,7 +110,7 @@ export const initialLogPicker: LogPickerState = {
   containers: {},
 };
 
-export interface LogChoice {
+export interface LogPickerEntry {
   readonly name: string;
   /** The nodes that the logs come from, e.g. "ryzen" or "all nodes". It is empty if that depends on the cursor. */
   readonly place: string;

@@ -29,10 +29,10 @@ const generalPages = [
 ] as const;
 
 /** These are the steps of the upgrade wizard and of a run. At most one of them is open. */
-export const wizardStepPages = ['target', 'plan', 'preflight', 'commands', 'run', 'report'] as const;
+export const wizardStepPageNames = ['target', 'plan', 'preflight', 'commands', 'run', 'report'] as const;
 
 /** This adds the pages that open on top of a step: the row details and the prompt about pulling images. */
-const allWizardPages = [...wizardStepPages, 'sheet', 'pull'] as const;
+const allWizardPages = [...wizardStepPageNames, 'sheet', 'pull'] as const;
 
 export const isWizardPage = (page: PageName): boolean => allWizardPages.some((one) => one === page);
 

@@ -14,7 +14,7 @@ import { productionBadgeText } from '../format/header.ts';
 import type { LayoutWithInput } from '../format/layout.ts';
 import type { KeyName } from '../input/keys.ts';
 import type { PageSources } from './data-sources.ts';
-import type { ContainerChoice, LogChoice, LogReader, LogWindowSize } from './log-view.ts';
+import type { ContainerChoice, LogPickerEntry, LogReader, LogWindowSize } from './log-view.ts';
 import type { PageName } from './page-names.ts';
 import type { FaultListItem } from './page-states.ts';
 import type { KeyboardFocus, ViewStore } from './view-state.ts';
@@ -212,7 +212,7 @@ export interface Screen {
   readonly reader: LogReader;
   logSize(): LogWindowSize;
   /** Returns the log picker's entries that match the typed text. */
-  choices(): readonly LogChoice[];
+  choices(): readonly LogPickerEntry[];
   readonly readContainers: ContainerReader;
   readonly exporter: LineExporter;
   /** Returns the binding whose default key is `key` in this focus, with the user's custom keys applied. */

@@ -10,7 +10,7 @@ import type { Screen } from './screen.ts';
 /** `over` means that the service has finished or is not needed on this node. */
 type ServiceStatus = 'up' | 'down' | 'over';
 
-export function getServiceStatus(service: TalosService): ServiceStatus {
+export function classifyServiceStatus(service: TalosService): ServiceStatus {
   const { up, total } = countServices([service]);
   if (total === 0) return 'over';
   return up === 1 ? 'up' : 'down';
@@ -18,8 +18,8 @@ export function getServiceStatus(service: TalosService): ServiceStatus {
 
 /** Puts the services that are down first, and keeps talosctl's order otherwise. */
 export const sortServicesForPane = memoize((services: readonly TalosService[]): readonly TalosService[] => [
-  ...services.filter((service) => getServiceStatus(service) === 'down'),
-  ...services.filter((service) => getServiceStatus(service) !== 'down'),
+  ...services.filter((service) => classifyServiceStatus(service) === 'down'),
+  ...services.filter((service) => classifyServiceStatus(service) !== 'down'),
 ]);
 
 /**
@@ -31,7 +31,7 @@ export function getServiceCursorIndex(ordered: readonly TalosService[], chosen: 
   if (!first) return -1;
   const at = ordered.findIndex(({ id }) => id === chosen);
   if (at >= 0) return at;
-  if (getServiceStatus(first) === 'down') return 0;
+  if (classifyServiceStatus(first) === 'down') return 0;
   return Math.max(
     0,
     ordered.findIndex(({ id }) => id === 'kubelet'),
@@ -47,7 +47,7 @@ const minWidthForEvents = 44;
 
 /** Returns e.g. "● running, healthy" or "▲ failed · exit code 1", in exactly `columns` columns. */
 export function serviceStateLine(service: TalosService, columns: number): Line {
-  const status = getServiceStatus(service);
+  const status = classifyServiceStatus(service);
   const health = service.state === 'Running' ? healthSuffixes[service.health] : '';
   const state = `${glyphsByStatus[status]} ${formatServiceState(service)}${health}`;
   // A healthy service's last event is not shown, because it only says that it started or passed its health check.

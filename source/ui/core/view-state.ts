@@ -133,7 +133,7 @@ export function getFocus({ dialog, pane, log, pages }: ViewState): KeyboardFocus
 }
 
 /** Returns true if no page or dialog covers the first screen. */
-export const isFirstScreen = (view: ViewState): boolean => panesInTabOrder.some((pane) => pane === getFocus(view));
+export const isOverviewFocused = (view: ViewState): boolean => panesInTabOrder.some((pane) => pane === getFocus(view));
 
 /** Falls back to the first row if the selected id is not in the list. */
 export function getCursorIndex(ids: readonly string[], selected: string | null): number {

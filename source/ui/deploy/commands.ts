@@ -167,7 +167,7 @@ export function openDeployConfirm(screen: Screen): void {
 }
 
 /** Protects the questions from keys that were typed before they appeared. */
-export function createDeployAskingPage(screen: Screen): PromptPageAdapter {
+export function createDeployPromptAdapter(screen: Screen): PromptPageAdapter {
   const getField = (): PageField | null => getPageViewState(screen, 'deploy-run').field;
   const isHere = (): boolean => getFocus(screen.view.getState()) === 'deploy-run';
   return {
@@ -225,7 +225,7 @@ export function goBackInDeploy(screen: Screen): void {
 }
 
 /** Closes the full details if they are shown, and otherwise quits the program. */
-export function quitDeploy(screen: Screen): void {
+export function collapseDetailsOrQuit(screen: Screen): void {
   if (isDeployDetailsExpanded(screen)) toggleFullDetails(screen);
   else screen.quit();
 }

@@ -39,12 +39,12 @@ export interface ChoicesContext {
 }
 
 type MachineRowFields = Omit<DeployChoiceRow, 'key' | 'problem'>;
-type MachineUpdater = (changed: Partial<MachineChoices>) => DeployChoices;
+type MachineChoicesUpdater = (changed: Partial<MachineChoices>) => DeployChoices;
 
 const describeDataLoss = (data: string | null): string =>
   data === null ? 'The disk is empty.' : `Everything on this disk is erased: ${data}.`;
 
-function diskRow(choice: MachineChoices, machine: BareMachine, change: MachineUpdater): MachineRowFields {
+function diskRow(choice: MachineChoices, machine: BareMachine, change: MachineChoicesUpdater): MachineRowFields {
   const disks = listInstallDisks(machine);
   const disk = disks.find(({ id }) => id === choice.disk);
   const data = disk ? describeDiskContents(disk) : null;
@@ -105,7 +105,11 @@ function describeImage(machine: BareMachine, extensions: readonly string[]): Ima
   };
 }
 
-function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, change: MachineUpdater): MachineRowFields {
+function extensionsRow(
+  { extensions }: MachineChoices,
+  machine: BareMachine,
+  change: MachineChoicesUpdater,
+): MachineRowFields {
   const { help, risk } = describeImage(machine, extensions);
   const { isSigned } = machine.image;
   const none = findReadFailureText(machine, 'extensions') ? 'unknown' : 'none';
@@ -135,7 +139,7 @@ export function machineChoiceRows(choice: MachineChoices, input: ChoicesContext)
   const { address, hostname, role, network } = choice;
   const machine = machines.find((one) => one.address === address);
   if (!machine) return [];
-  const change: MachineUpdater = (changed) => ({
+  const change: MachineChoicesUpdater = (changed) => ({
     ...choices,
     machines: choices.machines.map((one) => (one === choice ? { ...one, ...changed } : one)),
   });

@@ -112,7 +112,7 @@ function describeFailedReads({ unread: [first, ...rest] }: BareMachine): string 
 }
 
 /** This is shown until the first address has been added. */
-const introParagraphs = () => [
+const getIntroParagraphs = () => [
   'Boot each machine from the Talos ISO or a USB stick. Its console then shows its address.',
   'https://factory.talos.dev builds the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',
   `Then press ${actionKeyLabel('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
@@ -149,7 +149,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   const head = deployStatusLines(state, columns);
   const address = getSelectedDeployAddress(screen);
   if (address === undefined) {
-    const details = introParagraphs().flatMap((text) => [...wrapHanging(' ', text, columns), blankLine]);
+    const details = getIntroParagraphs().flatMap((text) => [...wrapHanging(' ', text, columns), blankLine]);
     return { head, rows: [], keys: [], title: 'new machines', details };
   }
   const one = seen[address];

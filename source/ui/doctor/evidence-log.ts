@@ -12,19 +12,22 @@ import { getViewNodeAtCursor, getViewRowAtCursor } from '../pages/view-table.ts'
 import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 
 /** The excerpt is omitted if fewer lines than this fit, because it would add nothing to the quote above it. */
-const minLines = 4;
+const minExcerptLines = 4;
 /** A blank line and the heading take this many rows. */
 const headingRows = 2;
 /** Only this many lines at the end of a log are searched, because each must be parsed and kernel logs can be long. */
 const maxSearchedLines = 2000;
 
-interface ReadLog {
+interface LoadedLog {
   readonly name: string;
   readonly lines: readonly string[];
 }
 
 /** Returns the logs that the finding refers to and that the doctor has already read, most relevant first. */
-function listLogs({ evidenceLogs = [], opens }: DoctorFinding, exam: DiagnosedNode['getDetail']): readonly ReadLog[] {
+function listEvidenceLogs(
+  { evidenceLogs = [], opens }: DoctorFinding,
+  exam: DiagnosedNode['getDetail'],
+): readonly LoadedLog[] {
   const named = evidenceLogs.filter(({ about }) => about === undefined);
   const opened = 'log' in opens ? [{ kind: 'service', name: opens.log }] : [];
   return [...named, ...opened].flatMap(({ kind, name }) => {
@@ -36,13 +39,13 @@ function listLogs({ evidenceLogs = [], opens }: DoctorFinding, exam: DiagnosedNo
 }
 
 /** The cleaned lines of each log are cached, because every key press redraws the page. */
-const cleanLines = new WeakMap<readonly string[], readonly string[]>();
+const cleanedLinesCache = new WeakMap<readonly string[], readonly string[]>();
 
 /** Returns the index of the last line that the finding quotes, or -1 if it quotes none. */
 function findQuotedLine({ evidence = [] }: DoctorFinding, lines: readonly string[]): number {
   const first = lines.length - maxSearchedLines;
-  const texts = cleanLines.get(lines) ?? lines.map((line, at) => (at < first ? '' : cleanLogLine(line)));
-  cleanLines.set(lines, texts);
+  const texts = cleanedLinesCache.get(lines) ?? lines.map((line, at) => (at < first ? '' : cleanLogLine(line)));
+  cleanedLinesCache.set(lines, texts);
   return texts.findLastIndex((text) => text !== '' && evidence.some((one) => one.text.includes(text)));
 }
 
@@ -50,11 +53,11 @@ function findQuotedLine({ evidence = [] }: DoctorFinding, lines: readonly string
 export function evidenceLogLines(screen: Screen, columns: number, rows: number): readonly Line[] {
   const row = getViewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
   const count = rows - headingRows;
-  if (!row || count < minLines) return [];
+  if (!row || count < minExcerptLines) return [];
   const { finding } = row;
   const address = finding.node ?? getViewNodeAtCursor(screen, 'doctor');
   if (address === null) return [];
-  const logs = listLogs(finding, createDetailsLookup(screen.sources.doctor.getState().nodes.get(address))).map(
+  const logs = listEvidenceLogs(finding, createDetailsLookup(screen.sources.doctor.getState().nodes.get(address))).map(
     (log) => ({
       ...log,
       quoted: findQuotedLine(finding, log.lines),

@@ -1,6 +1,6 @@
 import { isTalosUpgradeDifference } from '../../domain/apply/differences.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
-import { assignmentLines, reassignHint } from '../../domain/drift/assignment.ts';
+import { formatAssignments, reassignHint } from '../../domain/drift/assignment.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getShortHostname } from '../../domain/drift/match-nodes.ts';
 import { findOlderSide, getFolderVersionUpdate, isSchematicDifference } from '../../domain/drift/meaning.ts';
@@ -39,7 +39,7 @@ export function openTrustField(screen: Screen): void {
 }
 
 /** Opening a field with this non-zero ticket lets non-text keys scroll the question, which may exceed the screen. */
-const scrollableTicket = 1;
+const scrollingFieldTicket = 1;
 
 const createConfirmField = (
   word: string,
@@ -83,7 +83,7 @@ const patchAssignmentField: FieldDefinition = {
       return name === address ? address : getShortHostname(name);
     });
     const problem = drift.patches.change(field.state.text, names);
-    if (problem === null) openPageField(screen, 'drift', 'patches', '', scrollableTicket);
+    if (problem === null) openPageField(screen, 'drift', 'patches', '', scrollingFieldTicket);
     else clearFieldWithError(screen, 'drift', field, problem);
   },
   confirms: () => true,
@@ -96,7 +96,7 @@ export function getPatchAssignments(screen: Screen) {
 
 export function openPatchesField(screen: Screen): void {
   screen.sources.drift.patches.propose();
-  openPageField(screen, 'drift', 'patches', '', scrollableTicket);
+  openPageField(screen, 'drift', 'patches', '', scrollingFieldTicket);
 }
 
 const patchAssignmentDetails = ({ proposal }: DriftState): readonly DetailLine[] =>
@@ -104,7 +104,7 @@ const patchAssignmentDetails = ({ proposal }: DriftState): readonly DetailLine[]
     'Which nodes get which patch? They are applied in this order. The answer is saved in config.json.',
     `To change a line, type ${reassignHint}.`,
     '',
-    ...assignmentLines(proposal?.patches ?? []),
+    ...formatAssignments(proposal?.patches ?? []),
   ].map((text) => ({ label: null, text: sanitizeLine(text), tone: 'plain' }));
 
 export const findConversionBlocker = (screen: Screen): string | null =>
@@ -116,7 +116,7 @@ export async function openConversionConfirm(screen: Screen): Promise<void> {
   screen.showNote('checking what can move to the documents of Talos 1.14 …');
   const blocker = await screen.sources.conversion.find();
   screen.showNote(blocker ?? '');
-  if (blocker === null) openPageField(screen, 'drift', 'conversion', '', scrollableTicket);
+  if (blocker === null) openPageField(screen, 'drift', 'conversion', '', scrollingFieldTicket);
 }
 
 const hasOutdatedVersions = memoize(({ nodes }: DriftState): boolean =>
@@ -131,7 +131,7 @@ export const findWriteVersionsBlocker = (screen: Screen): string | null =>
 /** Finds the outdated version lines, and asks whether to update them. */
 export async function openVersionsConfirm(screen: Screen): Promise<void> {
   const blocker = await screen.sources.drift.findVersions();
-  if (blocker === null) openPageField(screen, 'drift', 'versions', '', scrollableTicket);
+  if (blocker === null) openPageField(screen, 'drift', 'versions', '', scrollingFieldTicket);
   else screen.showNote(blocker);
 }
 

@@ -1,11 +1,11 @@
 import {
+  formatExtraUpgradeNotice,
+  formatSchematicProposal,
+  formatUploadNotice,
   listChangedSchematics,
-  proposalLines,
   type SchematicProposal,
   toUpgradeChoices,
-  upgradeNoticeLines,
   uploadFailedMessage,
-  uploadNoticeText,
 } from '../../domain/extensions/proposal.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { type ExtensionRow, getExtensionKey, listNodesInView } from '../../views/extensions.ts';
@@ -30,7 +30,7 @@ import { createViewPage } from '../views/view-page.ts';
 
 const pageName = 'extensions';
 /** Opening a field with this non-zero ticket lets non-text keys scroll the question's text. */
-const scrollableTicket = 1;
+const scrollingFieldTicket = 1;
 
 const getDraft = (screen: Screen) => screen.sources.extensions.getState();
 const getVisibleNodes = (screen: Screen) => listNodesInView(getViewInput(screen, pageName));
@@ -103,7 +103,7 @@ function openUpgradeWizard(screen: Screen, proposal: SchematicProposal): void {
 async function sendToFactory(screen: Screen, proposal: SchematicProposal): Promise<void> {
   const sent = await screen.sources.extensions.send(proposal);
   if (sent) openUpgradeWizard(screen, sent);
-  else if (getDraft(screen).problem !== null) openPageField(screen, pageName, 'offline', '', scrollableTicket);
+  else if (getDraft(screen).problem !== null) openPageField(screen, pageName, 'offline', '', scrollingFieldTicket);
 }
 
 const proposalConfirmField = defineConfirmField(pageName, {
@@ -123,7 +123,7 @@ const proposalConfirmField = defineConfirmField(pageName, {
 async function reviewProposal(screen: Screen): Promise<void> {
   const proposal = await screen.sources.extensions.propose(getVisibleNodes(screen));
   if (proposal === null) return;
-  if (listChangedSchematics(proposal).length > 0) openPageField(screen, pageName, 'send', '', scrollableTicket);
+  if (listChangedSchematics(proposal).length > 0) openPageField(screen, pageName, 'send', '', scrollingFieldTicket);
   else screen.showNote(proposal.problems[0] ?? 'the nodes already have this; nothing to change');
 }
 
@@ -132,10 +132,10 @@ function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
   const { proposal } = getDraft(screen);
   if (proposal === null || (kind !== 'send' && kind !== 'offline')) return null;
   const notices =
-    kind === 'send' ? [uploadNoticeText(proposal), ...upgradeNoticeLines(proposal)] : [uploadFailedMessage];
+    kind === 'send' ? [formatUploadNotice(proposal), ...formatExtraUpgradeNotice(proposal)] : [uploadFailedMessage];
   return [
     ...notices.map((text): DetailLine => ({ label: null, text, tone: 'warning' })),
-    ...['', ...proposalLines(proposal, kind === 'offline')].map((text) => ({ label: null, text })),
+    ...['', ...formatSchematicProposal(proposal, kind === 'offline')].map((text) => ({ label: null, text })),
   ];
 }
 

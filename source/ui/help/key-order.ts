@@ -19,7 +19,7 @@ const tableKeyOrder: readonly string[] = Object.values(tableKeysBySection).flat(
 const movementBindingIds: readonly string[] = ['down', 'up', 'page-down', 'page-up', 'top', 'bottom'];
 
 /** Everybody tries the arrow keys, so the first page of the help omits these. */
-export const isMoveKey = (binding: KeyBinding): boolean =>
+export const isCursorMoveBinding = (binding: KeyBinding): boolean =>
   movementBindingIds.includes(getBindingId(binding)) && binding.footer === null;
 
 /** People guess these keys or rarely need them, so they are only shown if there is space. */
@@ -28,7 +28,7 @@ const minorBindingIds: readonly string[] = [
   ...['help', 'ctrl+c', 'ctrl+z', 'redraw', ...'1234567890', ...movementBindingIds],
 ];
 
-export const isMinorKey = (binding: KeyBinding): boolean =>
+export const isMinorBinding = (binding: KeyBinding): boolean =>
   minorBindingIds.includes(getBindingId(binding)) &&
   (binding.footer === null || getKeyGroups(binding).includes('everywhere'));
 
@@ -39,13 +39,13 @@ export function getHelpSection(binding: KeyBinding, currentFocus: KeyboardFocus)
   if (currentFocus !== 'table') return isShared && !getKeyGroups(binding).includes('practice') ? 'general' : 'own';
   const id = getBindingId(binding);
   if (tableKeysBySection.inspect.includes(id)) return 'inspect';
-  return isShared || isMinorKey(binding) || tableKeysBySection.general.includes(id) ? 'general' : 'maintain';
+  return isShared || isMinorBinding(binding) || tableKeysBySection.general.includes(id) ? 'general' : 'maintain';
 }
 
 /** More frequently used keys get a lower rank. Outside the table, keys with a footer label come first. */
 function getUsageRank(currentFocus: KeyboardFocus, binding: KeyBinding): number {
   const id = getBindingId(binding);
-  if (isMinorKey(binding)) return 1000 + minorBindingIds.indexOf(id);
+  if (isMinorBinding(binding)) return 1000 + minorBindingIds.indexOf(id);
   if (currentFocus === 'table') return tableKeyOrder.includes(id) ? tableKeyOrder.indexOf(id) : tableKeyOrder.length;
   if (id === 'palette') return 0;
   const shared = binding.focus.length > 2 ? 100 : 0;

@@ -6,7 +6,13 @@ import { healthGlyphs } from '../format/cells.ts';
 import { blankLine, type Line, lineToText, span, toLine } from '../text/lines.ts';
 import { shortenDescription } from '../text/shorten-description.ts';
 import { keyGroupByFocus } from './key-groups.ts';
-import { getHelpSection, type HelpSection, isMinorKey, isMoveKey, listBindingsByUsage } from './key-order.ts';
+import {
+  getHelpSection,
+  type HelpSection,
+  isCursorMoveBinding,
+  isMinorBinding,
+  listBindingsByUsage,
+} from './key-order.ts';
 
 /** An entry is a binding, a section heading, or null for the gap between two sections. */
 type HelpEntry = KeyBinding | string | null;
@@ -88,12 +94,13 @@ function helpColumnLines(screen: Screen, cells: readonly HelpEntry[], columns: n
 export function pageKeysHelpLines(screen: Screen, columns: number, rows: number): readonly Line[] {
   const focus = getFocus({ ...screen.view.getState(), dialog: 'none' });
   const keys = listBindingsByUsage(screen.bindings, focus).filter(
-    (binding) => binding.keys.length > 0 && !isMoveKey(binding) && (!binding.practice || screen.faults !== null),
+    (binding) =>
+      binding.keys.length > 0 && !isCursorMoveBinding(binding) && (!binding.practice || screen.faults !== null),
   );
   const hasLegend = focus === 'table' && rows >= 20;
   const capacity = hasLegend ? rows - 1 : rows;
   const needed = buildHelpEntries(
-    keys.filter((binding) => !isMinorKey(binding)),
+    keys.filter((binding) => !isMinorBinding(binding)),
     focus,
   ).length;
   const count = columns >= minTwoColumnWidth || (needed > capacity && columns >= 70) ? 2 : 1;

@@ -12,7 +12,7 @@ import {
   findRunningActionBlocker,
   findServiceActionBlocker,
   openActionConfirm,
-  openActionsPage,
+  openActionListOrProgress,
   retryStepAction,
   showStepLogAction,
   skipStepAction,
@@ -30,7 +30,7 @@ const isCordoned = (node: NodeRecord | undefined): boolean =>
   node !== undefined && getLastValue(node.facts.kubernetes)?.cordoned === true;
 
 /** Builds the key behaviour of an action that applies to only one node at a time. */
-const singleNodeAction = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => ActionRequest) =>
+const defineSingleNodeAction = (kind: 'cordon' | 'drain', requestFor: (node: NodeRecord) => ActionRequest) =>
   defineKeyAction((screen) => {
     const reason =
       findPermissionBlocker(screen.cluster(), kind) ??
@@ -72,7 +72,7 @@ const nodeTableBindings: readonly KeyBinding[] = [
     description: 'list all actions, or show the one in progress',
     urgent: (screen) => screen.sources.actions.getState() !== null,
     unavailable: (screen) => (screen.cluster().nodes.ids.length === 0 ? 'no nodes found yet' : null),
-    run: openActionsPage,
+    run: openActionListOrProgress,
   },
   {
     keys: [' '],
@@ -99,7 +99,7 @@ const nodeTableBindings: readonly KeyBinding[] = [
     footer: null,
     description: 'cordon the node, or uncordon it; asks first',
     isRowAction: true,
-    ...singleNodeAction('cordon', buildCordonToggleRequest),
+    ...defineSingleNodeAction('cordon', buildCordonToggleRequest),
   },
   {
     name: 'drain',
@@ -109,7 +109,7 @@ const nodeTableBindings: readonly KeyBinding[] = [
     footer: null,
     description: 'drain the node: cordon it and evict its pods; asks first',
     isRowAction: true,
-    ...singleNodeAction('drain', ({ address }) => ({ kind: 'drain', address })),
+    ...defineSingleNodeAction('drain', ({ address }) => ({ kind: 'drain', address })),
   },
   {
     name: 'delete-node',

@@ -1,6 +1,6 @@
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { Check } from '../../domain/preflight/plan.ts';
-import { isSecretText } from '../../domain/tabs/resources.ts';
+import { containsSecret } from '../../domain/tabs/resources.ts';
 import { truncate } from '../../text/width.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { getSelectedActionCommands } from '../actions/actions-page.ts';
@@ -63,7 +63,7 @@ function findSecretBlocker({ view }: Screen, text: string): string | null {
     return `press ${actionKeyLabel('secrets', 'v')} to hide the secrets first`;
   }
   // The arguments of a process, for example, may contain a secret.
-  return isSecretText(text) ? 'this may contain a secret, so it is not copied' : null;
+  return containsSecret(text) ? 'this may contain a secret, so it is not copied' : null;
 }
 
 /** The confirmation message quotes at most this many columns of the copied text. */

@@ -2,6 +2,7 @@ import { type DeployPageName, deployPageNames } from '../core/page-names.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getSelectedDeployChoice, setDeployChoices } from '../deploy/choices-page.ts';
 import {
+  collapseDetailsOrQuit,
   confirmAndWriteFiles,
   confirmOrOpenLiveView,
   continueToFilesPage,
@@ -18,11 +19,10 @@ import {
   isDeployDetailsExpanded,
   isDeploymentFinished,
   openChoicesPage,
-  quitDeploy,
   removeSelectedMachine,
 } from '../deploy/commands.ts';
 import { getDeploySession } from '../deploy/deploy-view.ts';
-import { changeChoice, findChoiceBlocker } from '../pages/choice-rows.ts';
+import { cycleOrEditChoice, findChoiceBlocker } from '../pages/choice-rows.ts';
 import { openPageField } from '../pages/commands.ts';
 import { movePageCursor } from '../router/content.ts';
 import { stepsToEnd } from './move.ts';
@@ -36,7 +36,7 @@ const createPageBinding = (page: DeployPageName, binding: Omit<KeyBinding, 'focu
 
 function editSelectedChoice(screen: Screen): void {
   const row = getSelectedDeployChoice(screen);
-  if (row) changeChoice(screen, 'deploy-choices', row, (choices) => setDeployChoices(screen, choices));
+  if (row) cycleOrEditChoice(screen, 'deploy-choices', row, (choices) => setDeployChoices(screen, choices));
 }
 
 export const deployBindings: readonly KeyBinding[] = [
@@ -142,6 +142,6 @@ export const deployBindings: readonly KeyBinding[] = [
     footer: 'quit',
     footerNow: (screen) => (isDeployDetailsExpanded(screen) ? 'back' : 'quit'),
     description: 'quit; `talos-tui deploy` continues it',
-    run: quitDeploy,
+    run: collapseDetailsOrQuit,
   },
 ];

@@ -59,7 +59,7 @@ function createSearchField(
 }
 
 /** `change` receives the field's new state, or null to close the field. */
-function createDefinedField<F extends FieldState>(
+function createFieldFromDefinition<F extends FieldState>(
   screen: Screen,
   field: F,
   definition: FieldDefinition<F>,
@@ -115,10 +115,12 @@ export function getActiveField(screen: Screen): ActiveField | null {
   if (page) {
     const { name, field, definition } = page;
     const change = (changed: typeof field | null): void => updatePageView(screen, name, { field: changed });
-    return createDefinedField(screen, field, definition, change, field.ticket !== 0);
+    return createFieldFromDefinition(screen, field, definition, change, field.ticket !== 0);
   }
   if (log.field)
-    return createDefinedField(screen, log.field, logFieldDefinition, (field) => updateLogView(screen, { field }));
+    return createFieldFromDefinition(screen, log.field, logFieldDefinition, (field) =>
+      updateLogView(screen, { field }),
+    );
   return (
     filterField && createSearchField(filterField, (field, text) => view.setState({ filterField: field, filter: text }))
   );

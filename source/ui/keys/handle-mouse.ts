@@ -10,7 +10,7 @@ import { getActiveField, handleKey } from './handle-key.ts';
 import { moveCursorIn, moveFocusedCursor } from './move.ts';
 
 /** While a text field is open, a click neither adds to the text nor submits it. */
-function triggerPress(screen: Screen, target: ClickAction | ((screen: Screen) => void)): void {
+function runClickAction(screen: Screen, target: ClickAction | ((screen: Screen) => void)): void {
   if (getActiveField(screen) !== null) return;
   if (typeof target === 'string') handleKey(target, screen);
   else if (typeof target === 'object') showTab(screen, target.tab);
@@ -22,7 +22,7 @@ function handleRowClick(screen: Screen, steps: number, hadFocus: boolean): void 
   if (steps !== 0 || !hadFocus) moveFocusedCursor(screen, steps);
   // In this list, Enter applies to the row and not to the text field.
   else if (getActivePageField(screen)?.definition.movesRows) handleKey('enter', screen);
-  else triggerPress(screen, 'enter');
+  else runClickAction(screen, 'enter');
 }
 
 function handleClick(screen: Screen, { column, row }: MouseEvent): void {
@@ -32,7 +32,7 @@ function handleClick(screen: Screen, { column, row }: MouseEvent): void {
   const hadFocus = area.pane === null || screen.view.getState().pane === area.pane;
   screen.view.setState({ note: null, ...(area.pane === null ? {} : { pane: area.pane }) });
   if (!spot) return;
-  if ('press' in spot) triggerPress(screen, spot.press);
+  if ('press' in spot) runClickAction(screen, spot.press);
   else handleRowClick(screen, spot.steps, hadFocus);
 }
 

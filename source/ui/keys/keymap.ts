@@ -54,7 +54,7 @@ const nonTypingFocuses: readonly KeyboardFocus[] = [
 const focusesIncludingTyping: readonly KeyboardFocus[] = [...nonTypingFocuses, 'sources'];
 
 /** Opens the faults dialog for the node that `getNode` returns, falling back to the selected node. */
-const openFaultsAction = (getNode: (screen: Screen) => string | null | undefined) =>
+const defineOpenFaultsAction = (getNode: (screen: Screen) => string | null | undefined) =>
   defineKeyAction((screen) => {
     const address = getNode(screen) ?? screen.selectedId();
     return address === null ? 'no nodes to show' : () => openFaultsDialog(screen, address);
@@ -258,7 +258,7 @@ const coreBindings: readonly KeyBinding[] = [
     footer: null,
     description: 'cause or repair a fault (practice cluster only)',
     practice: true,
-    ...openFaultsAction(getOpenNodeAddress),
+    ...defineOpenFaultsAction(getOpenNodeAddress),
   },
   {
     name: 'faults',
@@ -267,7 +267,7 @@ const coreBindings: readonly KeyBinding[] = [
     footer: null,
     description: 'cause or repair a fault on the run’s current node',
     practice: true,
-    ...openFaultsAction(({ upgrade }) => getActiveRunNode(upgrade.run.getState())?.address),
+    ...defineOpenFaultsAction(({ upgrade }) => getActiveRunNode(upgrade.run.getState())?.address),
   },
   {
     name: 'quit',

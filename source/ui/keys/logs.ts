@@ -3,7 +3,7 @@ import { focusPane } from '../core/commands.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import type { KeyboardFocus, ViewState } from '../core/view-state.ts';
 import {
-  clearNextLogState,
+  clearNextLogSetting,
   copyCursorLine,
   copyLogLines,
   cycleLogLevel,
@@ -60,7 +60,7 @@ const footerWhileLogShown =
     screen.log().sources.length > 0 ? footer : null;
 
 /** The action applies to the selected line, or to the newest one if none is selected. */
-const lineAction = (action: (screen: Screen) => void): Pick<KeyBinding, 'unavailable' | 'run'> => ({
+const defineLogLineAction = (action: (screen: Screen) => void): Pick<KeyBinding, 'unavailable' | 'run'> => ({
   unavailable: findLineActionBlocker,
   run(screen) {
     pauseAtNewestLine(screen);
@@ -213,7 +213,7 @@ const selectAndExportBindings: readonly KeyBinding[] = [
     footerNow: footerWhilePaused('details'),
     urgent: isPaused,
     description: 'show the line’s details',
-    ...lineAction(openLineDetails),
+    ...defineLogLineAction(openLineDetails),
   },
   {
     name: 'mark-line',
@@ -221,7 +221,7 @@ const selectAndExportBindings: readonly KeyBinding[] = [
     focus: logFocuses,
     footer: null,
     description: 'mark or unmark the line',
-    ...lineAction(toggleLineMark),
+    ...defineLogLineAction(toggleLineMark),
   },
   {
     name: 'next-mark',
@@ -240,7 +240,7 @@ const selectAndExportBindings: readonly KeyBinding[] = [
     footerNow: footerWhilePaused('select'),
     urgent: isPaused,
     description: 'select a range of lines',
-    ...lineAction(toggleRangeSelection),
+    ...defineLogLineAction(toggleRangeSelection),
   },
   {
     name: 'copy',
@@ -312,7 +312,7 @@ const fullScreenAndBackBindings: readonly KeyBinding[] = [
     footer: 'nodes',
     description: 'go back to the nodes; first clears the selection, search and filter',
     run: (screen) => {
-      if (!clearNextLogState(screen)) focusPane(screen, 'table');
+      if (!clearNextLogSetting(screen)) focusPane(screen, 'table');
     },
   },
   {
@@ -321,7 +321,7 @@ const fullScreenAndBackBindings: readonly KeyBinding[] = [
     footer: null,
     description: 'go back; first clears the selection, search and filter',
     run: (screen) => {
-      if (!clearNextLogState(screen)) returnFromLog(screen);
+      if (!clearNextLogSetting(screen)) returnFromLog(screen);
     },
   },
 ];

@@ -5,8 +5,8 @@ import { getFocus, getSelectedService, type KeyboardFocus, moveSelection } from 
 import type { Pane } from '../format/layout.ts';
 import { pauseAtNewestLine, updateLogView } from '../logs/commands.ts';
 import { movePickerCursor } from '../logs/sources-commands.ts';
-import { moveFaultPicker } from '../rehearsal/bindings.ts';
-import { getTopPageStepSize, movePageCursor } from '../router/content.ts';
+import { moveFaultPickerCursor } from '../rehearsal/bindings.ts';
+import { getTopPageScrollStep, movePageCursor } from '../router/content.ts';
 
 function moveNodeCursor(screen: Screen, steps: number): void {
   const ids = screen.shownIds();
@@ -62,7 +62,7 @@ const moveHandlersByFocus: Readonly<Record<KeyboardFocus, (screen: Screen, steps
   line: scrollDialog,
   dialog: scrollDialog,
   faults: moveFaultCursor,
-  rehearsal: moveFaultPicker,
+  rehearsal: moveFaultPickerCursor,
   quit: () => {},
   ...moveHandlersByPage,
 };
@@ -83,7 +83,7 @@ export function getPageStepSize(screen: Screen): number {
   const focus = getFocus(screen.view.getState());
   const { page, table, card, log: logRows } = screen.layout();
   const isPage = focus !== 'table' && focus !== 'services' && focus !== 'log' && focus !== 'logs';
-  if (isPage) return screen.view.getState().dialog === 'none' ? getTopPageStepSize(screen) : Math.max(1, page - 3);
+  if (isPage) return screen.view.getState().dialog === 'none' ? getTopPageScrollStep(screen) : Math.max(1, page - 3);
   const { log } = screen.view.getState();
   // With wrapping, a step counts the visible log lines rather than the screen rows, so that no line is skipped.
   if ((focus === 'log' || focus === 'logs') && log.wrap) {

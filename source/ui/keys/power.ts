@@ -7,7 +7,7 @@ import {
   findFolderUpgradeTarget,
   findOpenRunBlocker,
   findPowerCopyBlocker,
-  findPowerFindingBlocker,
+  findPowerNextFindingBlocker,
   findPowerOptionBlocker,
   findPowerPageBlocker,
   findPowerStartBlocker,
@@ -40,13 +40,13 @@ function createOpenPageBinding(key: KeyName, kind: PowerKind, description: strin
   };
 }
 
-export function findNeededUpgradeBlocker(screen: Screen): string | null {
+export function findRunOrUpgradeBlocker(screen: Screen): string | null {
   const reason = findOpenRunBlocker(screen);
   return reason === null || findFolderUpgradeTarget(screen) ? null : reason;
 }
 
 /** Opens the run in progress or, if there is none, the wizard with the image that the config folder names. */
-export function openNeededUpgrade(screen: Screen): void {
+export function openRunOrFolderUpgrade(screen: Screen): void {
   if (findOpenRunBlocker(screen) === null) {
     showRunPage(screen);
     return;
@@ -106,9 +106,9 @@ export const powerBindings: readonly KeyBinding[] = [
     focus: ['power'],
     footer: 'upgrade',
     description: 'open the run in progress, or the upgrade to the image that the folder names',
-    urgent: (screen) => findNeededUpgradeBlocker(screen) === null,
-    unavailable: findNeededUpgradeBlocker,
-    run: openNeededUpgrade,
+    urgent: (screen) => findRunOrUpgradeBlocker(screen) === null,
+    unavailable: findRunOrUpgradeBlocker,
+    run: openRunOrFolderUpgrade,
   },
   {
     name: 'next-finding',
@@ -116,7 +116,7 @@ export const powerBindings: readonly KeyBinding[] = [
     focus: ['power'],
     footer: 'next finding',
     description: 'go to the next blocker or warning',
-    unavailable: findPowerFindingBlocker,
+    unavailable: findPowerNextFindingBlocker,
     run: goToNextPowerFinding,
   },
   {

@@ -8,7 +8,7 @@ import { findNodeRemains, selectEtcd } from '../../state/selectors.ts';
 import { findRunningActionBlocker } from '../actions/commands.ts';
 import { getSingleTargetNode } from '../actions/marks.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
-import { changeChoice } from '../pages/choice-rows.ts';
+import { cycleOrEditChoice } from '../pages/choice-rows.ts';
 import { closePage, getTopPage } from '../pages/commands.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
 import {
@@ -16,7 +16,7 @@ import {
   getRecoverySession,
   openRecoveryConfirmField,
   openRecoveryPlan,
-  planRecoveryKey,
+  resolveRecoveryKeyAction,
   startRecovery,
   stopRecovery,
 } from '../recovery/commands.ts';
@@ -39,7 +39,7 @@ function buildTaskBinding(task: RecoveryTask, start: (screen: Screen) => string 
     footerNow: (screen: Screen) =>
       isOpen(screen) ? `show ${recoveryNounByTask[task]}` : getSuggestedTask(screen) === task ? task : null,
     urgent: isOpen,
-    ...defineKeyAction((screen) => planRecoveryKey(screen, task, () => start(screen))),
+    ...defineKeyAction((screen) => resolveRecoveryKeyAction(screen, task, () => start(screen))),
   };
 }
 
@@ -72,7 +72,7 @@ function getMemberNodeOrError(screen: Screen): NodeRecord | string {
   return screen.cluster().nodes.byId[member?.address ?? ''] ?? 'no node is known for this row';
 }
 
-const openTaskBindings: readonly KeyBinding[] = [
+const recoveryTaskBindings: readonly KeyBinding[] = [
   {
     keys: ['b'],
     focus: ['table', 'etcd'],
@@ -125,7 +125,7 @@ const planPageBindings: readonly KeyBinding[] = [
     description: 'edit this row',
     run(screen) {
       const row = getSelectedDraftRow(screen);
-      if (row) changeChoice(screen, 'recovery-plan', row, screen.sources.recovery.setDraft);
+      if (row) cycleOrEditChoice(screen, 'recovery-plan', row, screen.sources.recovery.setDraft);
     },
   },
 ];
@@ -172,7 +172,7 @@ const sessionPageBindings: readonly KeyBinding[] = [
 ];
 
 export const recoveryBindings: readonly KeyBinding[] = [
-  ...openTaskBindings,
+  ...recoveryTaskBindings,
   ...planPageBindings,
   ...sessionPageBindings,
 ];

@@ -6,7 +6,7 @@ import {
   getActiveRunNode,
   getChoiceBindingName,
   getRunProgress,
-  isConfirmedChoice,
+  needsTypedConfirmation,
 } from '../pages/run-view.ts';
 import {
   collectRunSupportBundle,
@@ -16,9 +16,9 @@ import {
   findDismissBlocker,
   findPauseBlocker,
   findReportBlocker,
+  findRunBundleBlocker,
   findRunChoiceBlocker,
   findRunConfirmBlocker,
-  findRunSupportBlocker,
   findRunUncordonBlocker,
   isRunPaused,
   openChoiceConfirmField,
@@ -39,11 +39,11 @@ function createChoiceBinding(choice: RunUserChoice, footer: string, description:
     keys: [defaultKeysByChoice[choice]],
     focus: ['run'],
     footer,
-    description: isConfirmedChoice(choice) ? `${description}; explains the result and asks first` : description,
-    ...(!isConfirmedChoice(choice) && { urgent: isOffered }),
+    description: needsTypedConfirmation(choice) ? `${description}; explains the result and asks first` : description,
+    ...(!needsTypedConfirmation(choice) && { urgent: isOffered }),
     unavailable: (screen) => findRunChoiceBlocker(screen, choice),
     run: (screen) =>
-      isConfirmedChoice(choice) ? openChoiceConfirmField(screen, choice) : submitRunChoice(screen, choice),
+      needsTypedConfirmation(choice) ? openChoiceConfirmField(screen, choice) : submitRunChoice(screen, choice),
   };
 }
 
@@ -113,7 +113,7 @@ const runDetailBindings: readonly KeyBinding[] = [
     focus: ['run'],
     footer: null,
     description: 'collect a support bundle of the node; changes nothing',
-    unavailable: findRunSupportBlocker,
+    unavailable: findRunBundleBlocker,
     run: (screen) => void collectRunSupportBundle(screen),
   },
 ];

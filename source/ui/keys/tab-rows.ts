@@ -1,4 +1,4 @@
-import { containerLogSource, serviceLogSource } from '../../domain/logs/source.ts';
+import { createContainerLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
 import type { LinkTarget, SheetRow } from '../../views/sheet.ts';
 import { findServiceActionBlocker, startServiceAction } from '../actions/commands.ts';
@@ -54,7 +54,7 @@ export const servicesTabBindings: readonly KeyBinding[] = [
     footer: 'log',
     description: 'open the selected service’s log',
     ...withSelectedService((screen, service) =>
-      showTabLog(screen, serviceLogSource(getOpenNodeAddress(screen), service)),
+      showTabLog(screen, createServiceLogSource(getOpenNodeAddress(screen), service)),
     ),
   },
   createServiceBinding('R', 'restart'),
@@ -94,8 +94,8 @@ function getSelectedRowLog(screen: Screen) {
   const row = getSelectedContainer(screen);
   const [kind, ...rest] = row?.key.split(':') ?? [];
   const id = rest.join(':');
-  if (kind === 'talos') return serviceLogSource(getOpenNodeAddress(screen), id);
-  return kind === 'pod' && row?.depth === 1 ? containerLogSource(getOpenNodeAddress(screen), id) : null;
+  if (kind === 'talos') return createServiceLogSource(getOpenNodeAddress(screen), id);
+  return kind === 'pod' && row?.depth === 1 ? createContainerLogSource(getOpenNodeAddress(screen), id) : null;
 }
 
 export const containersBindings: readonly KeyBinding[] = [
@@ -114,7 +114,7 @@ export const containersBindings: readonly KeyBinding[] = [
 
 function openDiagnosticTarget(screen: Screen, opens: LinkTarget): void {
   if ('log' in opens) {
-    showTabLog(screen, serviceLogSource(getOpenNodeAddress(screen), opens.log));
+    showTabLog(screen, createServiceLogSource(getOpenNodeAddress(screen), opens.log));
     return;
   }
   if ('type' in opens) updateTabChoices(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });

@@ -1,8 +1,8 @@
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
-import { type WizardPage, wizardPages, wizardStepPages } from '../core/page-names.ts';
+import { type WizardPage, wizardPages, wizardStepPageNames } from '../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
-import { changeChoice } from '../pages/choice-rows.ts';
+import { cycleOrEditChoice } from '../pages/choice-rows.ts';
 import { closePage, goBackOneStep, openPage } from '../pages/commands.ts';
 import { findRunStartBlocker, getUpgradeView, goToWizardPage } from '../pages/upgrade-view.ts';
 import { findPowerStartBlocker, refreshPowerPlan, setPowerTask, startPowerRun } from '../power/commands.ts';
@@ -80,7 +80,7 @@ function startUpgrade(screen: Screen): void {
 }
 
 /** Disables a key that changes the nodes or their order while a Kubernetes upgrade is being planned. */
-const forTalosOnly =
+const withKubernetesPlanBlocker =
   (findBlocker: (screen: Screen) => string | null) =>
   (screen: Screen): string | null =>
     getKubernetesPlan(screen) ? 'Kubernetes is upgraded on all nodes, in a fixed order' : findBlocker(screen);
@@ -134,7 +134,7 @@ const pageSpecificBindings: readonly KeyBinding[] = [
     focus: ['plan'],
     footer: 'later',
     description: 'move the node down, to upgrade it later',
-    unavailable: forTalosOnly((screen) => findMoveBlocker(screen, 1)),
+    unavailable: withKubernetesPlanBlocker((screen) => findMoveBlocker(screen, 1)),
     run: (screen) => moveNodeInOrder(screen, 1),
   },
   {
@@ -143,7 +143,7 @@ const pageSpecificBindings: readonly KeyBinding[] = [
     focus: ['plan'],
     footer: 'sooner',
     description: 'move the node up, to upgrade it sooner',
-    unavailable: forTalosOnly((screen) => findMoveBlocker(screen, -1)),
+    unavailable: withKubernetesPlanBlocker((screen) => findMoveBlocker(screen, -1)),
     run: (screen) => moveNodeInOrder(screen, -1),
   },
   {
@@ -152,7 +152,7 @@ const pageSpecificBindings: readonly KeyBinding[] = [
     focus: ['plan'],
     footer: 'exclude',
     description: 'exclude or include the node',
-    unavailable: forTalosOnly(findExcludeBlocker),
+    unavailable: withKubernetesPlanBlocker(findExcludeBlocker),
     run: toggleExcluded,
   },
   {
@@ -161,7 +161,7 @@ const pageSpecificBindings: readonly KeyBinding[] = [
     focus: ['plan'],
     footer: 'canary',
     description: 'toggle the canary, which is upgraded first',
-    unavailable: forTalosOnly(findCanaryBlocker),
+    unavailable: withKubernetesPlanBlocker(findCanaryBlocker),
     run: toggleCanary,
   },
   {
@@ -170,7 +170,7 @@ const pageSpecificBindings: readonly KeyBinding[] = [
     focus: ['plan'],
     footer: 'order',
     description: 'switch between control planes first and workers first',
-    unavailable: forTalosOnly(findRoleOrderBlocker),
+    unavailable: withKubernetesPlanBlocker(findRoleOrderBlocker),
     run: toggleRoleOrder,
   },
   {
@@ -181,7 +181,7 @@ const pageSpecificBindings: readonly KeyBinding[] = [
     ...defineKeyAction((screen) => {
       const option = getOptionAtCursor(screen);
       if (!option) return 'nothing to change in this row';
-      return () => changeChoice(screen, 'plan', option, (task) => setPowerTask(screen, task));
+      return () => cycleOrEditChoice(screen, 'plan', option, (task) => setPowerTask(screen, task));
     }),
   },
   {
@@ -314,7 +314,7 @@ const navigationBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['tab', 'right'],
-    focus: wizardStepPages,
+    focus: wizardStepPageNames,
     footer: 'next page',
     description: 'go to the next page',
     unavailable: findNextPageBlocker,
@@ -322,7 +322,7 @@ const navigationBindings: readonly KeyBinding[] = [
   },
   {
     keys: ['backtab', 'left'],
-    focus: wizardStepPages,
+    focus: wizardStepPageNames,
     footer: null,
     description: 'go to the previous page',
     unavailable: (screen) => findPageTurnBlocker(screen, -1),
@@ -331,7 +331,7 @@ const navigationBindings: readonly KeyBinding[] = [
   ...wizardPages.map(
     (page, index): KeyBinding => ({
       keys: [String(index + 1)],
-      focus: [...wizardStepPages, 'sheet'],
+      focus: [...wizardStepPageNames, 'sheet'],
       footer: null,
       description: descriptionByPage[page],
       isPage: true,
@@ -341,7 +341,7 @@ const navigationBindings: readonly KeyBinding[] = [
   {
     name: 'back',
     keys: ['escape', 'q'],
-    focus: wizardStepPages,
+    focus: wizardStepPageNames,
     footer: 'back',
     description: 'go back to the nodes; keeps your choices',
     run: goBackOneStep,

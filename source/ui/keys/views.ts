@@ -6,7 +6,7 @@ import type { KeyboardFocus } from '../core/view-state.ts';
 import { extensionsBindings } from '../extensions/extensions-page.ts';
 import { panesInTabOrder } from '../format/layout.ts';
 import { getPageViewState, openFilterField } from '../pages/commands.ts';
-import { getFilteredViewTable, getViewReadings, getViewRowAtCursor } from '../pages/view-table.ts';
+import { getFilteredViewTable, getViewDataSource, getViewRowAtCursor } from '../pages/view-table.ts';
 import { snapshotBinding } from '../tabs/etcd-snapshot.ts';
 import {
   copyViewRow,
@@ -52,7 +52,7 @@ function createOpenBinding(name: ViewName): KeyBinding {
   };
 }
 
-function createDeclaredBindings(name: ViewName): readonly KeyBinding[] {
+function createViewActionBindings(name: ViewName): readonly KeyBinding[] {
   const { actions, log, tab, filter } = getViewDefinition(name);
   const focuses: readonly KeyboardFocus[] = tab ? [name, toTabPageName(tab)] : [name];
   return [
@@ -117,7 +117,7 @@ const createCommonBindings = (name: ViewName): readonly KeyBinding[] => [
     focus: [name],
     footer: 'refresh',
     description: getViewDefinition(name).refresh,
-    run: (screen) => getViewReadings(screen, name).refresh(),
+    run: (screen) => getViewDataSource(screen, name).refresh(),
   },
 ];
 
@@ -127,7 +127,7 @@ function createViewBindings(name: ViewName): readonly KeyBinding[] {
   return [
     createOpenBinding(name),
     ...own,
-    ...createDeclaredBindings(name),
+    ...createViewActionBindings(name),
     ...createCommonBindings(name).filter(({ keys }) => !keys.some((key) => taken.includes(key))),
   ];
 }

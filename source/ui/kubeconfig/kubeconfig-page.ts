@@ -11,7 +11,7 @@ import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
-import { changeChoice, choiceLines, findChoiceBlocker } from '../pages/choice-rows.ts';
+import { choiceLines, cycleOrEditChoice, findChoiceBlocker } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
@@ -182,7 +182,7 @@ export const kubeconfigBindings: readonly KeyBinding[] = [
     unavailable: (screen) => findChoiceBlocker(getSelectedSetting(screen)),
     run(screen) {
       const setting = getSelectedSetting(screen);
-      if (setting) changeChoice(screen, 'kubeconfig', setting, (change) => updateKubeconfigView(screen, change));
+      if (setting) cycleOrEditChoice(screen, 'kubeconfig', setting, (change) => updateKubeconfigView(screen, change));
     },
   },
   {

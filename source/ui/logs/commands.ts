@@ -141,7 +141,7 @@ export function toggleRangeSelection(screen: Screen): void {
 }
 
 /** Clears the first of selection, search, filter and marks that is set. Returns false if none is set. */
-export function clearNextLogState(screen: Screen): boolean {
+export function clearNextLogSetting(screen: Screen): boolean {
   const { selectionStart, search, filter, level } = getLogView(screen);
   if (selectionStart) updateLogView(screen, { selectionStart: null });
   else if (search !== '') updateLogView(screen, { search: '' });
@@ -152,7 +152,7 @@ export function clearNextLogState(screen: Screen): boolean {
 }
 
 /** The returned function gives a line's original text, prefixed with the log's name if several logs are shown. */
-function createLineExporter(screen: Screen): (position: LogLinePosition) => string {
+function createExportLineFormatter(screen: Screen): (position: LogLinePosition) => string {
   const { sources } = screen.log();
   const prefixes = new Map(
     sources.map(({ source }) => [
@@ -168,7 +168,7 @@ function createLineExporter(screen: Screen): (position: LogLinePosition) => stri
 }
 
 function* exportLineTexts(screen: Screen, places: Iterable<LogLinePosition>): Generator<string> {
-  const exportLine = createLineExporter(screen);
+  const exportLine = createExportLineFormatter(screen);
   for (const position of places) yield exportLine(position);
 }
 
@@ -213,7 +213,7 @@ export async function copyLogLines(screen: Screen): Promise<void> {
 
 export async function copyCursorLine(screen: Screen): Promise<void> {
   const cursor = screen.reader.cursor(getLogView(screen));
-  if (cursor) screen.showNote(await screen.exporter.copy(`${createLineExporter(screen)(cursor)}\n`));
+  if (cursor) screen.showNote(await screen.exporter.copy(`${createExportLineFormatter(screen)(cursor)}\n`));
 }
 
 export function showAdjacentLine(screen: Screen, direction: 1 | -1): void {
@@ -243,7 +243,7 @@ export async function openLinesInProgram(screen: Screen, program: 'pager' | 'edi
   const { reader } = screen;
   const log = getLogView(screen);
   const cursor = reader.cursor(log);
-  const exportLine = createLineExporter(screen);
+  const exportLine = createExportLineFormatter(screen);
   let at = 0;
   async function* lines(): AsyncGenerator<string> {
     let number = 0;

@@ -7,7 +7,7 @@ import { formatLogTime, formatShortLogTime } from '../../domain/logs/times.ts';
 import { displayWidth, fitToWidth, padEnd, splitGraphemes, truncate } from '../../text/width.ts';
 import type { LogView } from '../core/log-view.ts';
 import { buildLineBody, countWrappedRows, type LineBody } from './line-rows.ts';
-import { maxSourceLabelWidth, type SourceLabel } from './source-names.ts';
+import { maxAlignedLabelWidth, type SourceLabel } from './source-names.ts';
 
 /** Widths are in terminal columns. */
 export interface LogLayout {
@@ -52,7 +52,7 @@ export function computeLogLayout(
 ): LogLayout {
   const { columns, rows } = size;
   const maxNameWidth = Math.max(0, ...[...names.values()].map(({ text }) => displayWidth(text)));
-  const sourceWidth = names.size < 2 ? 0 : Math.min(maxNameWidth, maxSourceLabelWidth, Math.floor(columns / 4));
+  const sourceWidth = names.size < 2 ? 0 : Math.min(maxNameWidth, maxAlignedLabelWidth, Math.floor(columns / 4));
   const timeWidth = view.raw ? 0 : getTimeWidth(columns);
   const prefixWidth =
     gutterWidth +

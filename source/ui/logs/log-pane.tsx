@@ -5,7 +5,7 @@ import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { getUnresponsiveAdvice } from '../../views/format.ts';
 import { PaneLines, type PaneProps, TitleRule } from '../components/lines.tsx';
-import { getTextWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
+import { getScrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
 import { isSameLinePosition, type LogView, type VisibleLogPage } from '../core/log-view.ts';
 import { useCluster, useLogReader, useLogState, useSelectedNode, useView } from '../core/stores.tsx';
 import { toLine, wrapHanging } from '../text/lines.ts';
@@ -14,8 +14,14 @@ import type { LogLayout } from './format.ts';
 import { createLineRenderer, LogRow } from './log-row.tsx';
 import { getSelectionBounds, isInSelection } from './range.ts';
 import { describeLogErrors, describeSilentNodes, explainEmptyLog, explainMissingLog, formatLogTitle } from './title.ts';
-import { isLogUntouched, isServiceBroken, noWarningsText, warningLevel, warningsOnlyText } from './warnings-view.ts';
-import { buildLogFormat, getLogWindowSize } from './window.ts';
+import {
+  formatNoWarningsNotice,
+  formatWarningsOnlyLabel,
+  isLogUntouched,
+  isServiceBrokenOnNode,
+  warningLevel,
+} from './warnings-view.ts';
+import { buildLogPaneLayout, getLogWindowSize } from './window.ts';
 
 interface VisibleLogLinesProps {
   readonly page: VisibleLogPage;
@@ -52,7 +58,7 @@ function VisibleLogLines({ page, format, view, focused }: VisibleLogLinesProps):
       return { press: at.isCursor ? 'enter' : (screen) => goToLogLine(screen, at.place) };
     },
     // The cursor's distance to the edge of the view is added, so that the first notch already scrolls.
-    wheelSteps: (direction) => getTextWheelSteps(direction) + (direction === 1 ? last - cursor : -cursor),
+    wheelSteps: (direction) => getScrollWheelSteps(direction) + (direction === 1 ? last - cursor : -cursor),
   });
   return (
     <Box ref={area} flexDirection="column" flexGrow={1} overflow="hidden">
@@ -90,7 +96,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
   const chosen = useView((state) => state.log);
   const isUntouched = useView(isLogUntouched);
   const isBroken = useCluster(({ nodes }) =>
-    log.sources.some(({ source }) => isServiceBroken(nodes.byId[source.address], source.name)),
+    log.sources.some(({ source }) => isServiceBrokenOnNode(nodes.byId[source.address], source.name)),
   );
   const isWarningsOnly = isUntouched && !isBroken && log.sources.length > 0;
   const view = useMemo(() => (isWarningsOnly ? { ...chosen, level: warningLevel } : chosen), [chosen, isWarningsOnly]);
@@ -98,12 +104,12 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
   const nodeNames = useCluster(selectNodeNameLookup);
   const silence = useCluster((state) => describeSilentNodes(log.sources, state.nodes));
   const problem = describeLogErrors(log.sources, nodeNames);
-  const format = buildLogFormat(log, view, { columns, rows }, { nodeNames, clock });
+  const format = buildLogPaneLayout(log, view, { columns, rows }, { nodeNames, clock });
   const page = reader.page(view, getLogWindowSize(format));
   const passed = reader.passed(view);
-  const filterLabel = isWarningsOnly ? warningsOnlyText() : null;
+  const filterLabel = isWarningsOnly ? formatWarningsOnlyLabel() : null;
   const placeholder = (): string =>
-    (isWarningsOnly ? noWarningsText(reader, passed?.progress ?? 1) : null) ??
+    (isWarningsOnly ? formatNoWarningsNotice(reader, passed?.progress ?? 1) : null) ??
     explainEmptyLog(log, isWarningsOnly && passed?.progress === 1 ? null : passed, reader.hidesRequests(view));
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">

@@ -27,11 +27,11 @@ interface RenderedLine {
 }
 
 /** A line written by talos-tui itself, about an interruption of the log. */
-interface RenderedMark {
+interface RenderedInterruption {
   readonly mark: string;
 }
 
-export type RenderedLogEntry = RenderedLine | RenderedMark;
+export type RenderedLogEntry = RenderedLine | RenderedInterruption;
 
 /** Renders a page's lines. An unchanged line gives the same object, so that React does not re-render it. */
 type LineRenderer = (places: readonly LogLinePosition[], format: LogLayout) => readonly RenderedLogEntry[];

@@ -5,7 +5,7 @@ import { displayWidth, truncateMiddle } from '../../text/width.ts';
 import { LineText, TitleRule } from '../components/lines.tsx';
 import { ClickableRows } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
-import type { LogChoice } from '../core/log-view.ts';
+import type { LogPickerEntry } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { getRowsAroundCursor } from '../format/layout.ts';
@@ -26,20 +26,20 @@ const maxNameWidth = 64;
 const nodeLabelWidth = 30;
 
 /** Node names are aligned in one column, which moves right to make space for long container names. */
-function getNameWidth(choices: readonly LogChoice[], columns: number): number {
+function getNameWidth(choices: readonly LogPickerEntry[], columns: number): number {
   const maxLength = choices.reduce((max, { name }) => Math.max(max, name.length), 0);
   return Math.max(defaultNameWidth, Math.min(maxLength, maxNameWidth, columns - nodeLabelWidth));
 }
 
 const checkboxTexts = { all: '[x]', some: '[~]', none: '[ ]' } as const;
 
-function getCheckboxText(one: LogChoice, chosen: ReadonlySet<string>): string {
+function getCheckboxText(one: LogPickerEntry, chosen: ReadonlySet<string>): string {
   if (one.sources.length === 0) return '   ';
   return checkboxTexts[getChoiceCheckState(one, chosen)];
 }
 
 /** Shows e.g. "all logs ryzen (14 logs)". A long name is cut in the middle, so that its node stays visible. */
-function choiceLabelLine({ name, place, sources }: LogChoice, nameWidth: number, columns: number): Line {
+function choiceLabelLine({ name, place, sources }: LogPickerEntry, nameWidth: number, columns: number): Line {
   // The count is omitted if it would only repeat the number in a label like "12 nodes".
   const count = sources.length > 1 && Number.parseInt(place, 10) !== sources.length ? ` (${sources.length} logs)` : '';
   const rest = place === '' ? '' : `  ${place}${count}`;

@@ -1,10 +1,10 @@
 import {
-  earlierBootLogSource,
-  eventLogSource,
-  kernelLogSource,
+  createEarlierBootLogSource,
+  createEventLogSource,
+  createKernelLogSource,
+  createServiceLogSource,
   type LogMoment,
   type LogSource,
-  serviceLogSource,
 } from '../../domain/logs/source.ts';
 import { getBootTime } from '../../domain/transitions.ts';
 import type { Screen } from '../core/screen.ts';
@@ -18,7 +18,7 @@ export const isEarlierBootShown = (screen: Screen): boolean =>
 /** Switches the shown nodes between the kernel log of the previous boot and that of the current one. */
 export function togglePreviousBoot(screen: Screen): void {
   const addresses = new Set(screen.log().sources.map(({ source }) => source.address));
-  const createSource = isEarlierBootShown(screen) ? kernelLogSource : earlierBootLogSource;
+  const createSource = isEarlierBootShown(screen) ? createKernelLogSource : createEarlierBootLogSource;
   updateLogView(screen, { picked: [...addresses].map((address) => createSource(address)), isFull: true });
 }
 
@@ -26,13 +26,14 @@ function getLogSourceForTime(screen: Screen, address: string, id: string, moment
   const node = screen.cluster().nodes.byId[address];
   const booted = node ? getBootTime(node) : null;
   // Only the kernel log is read from earlier boots.
-  if (moment.isBeforeBoot || (booted !== null && moment.at < booted)) return earlierBootLogSource(address, moment);
+  if (moment.isBeforeBoot || (booted !== null && moment.at < booted))
+    return createEarlierBootLogSource(address, moment);
   const source =
     id === 'kernel'
-      ? kernelLogSource(address)
+      ? createKernelLogSource(address)
       : id === 'events'
-        ? eventLogSource(address)
-        : serviceLogSource(address, id);
+        ? createEventLogSource(address)
+        : createServiceLogSource(address, id);
   return { ...source, moment };
 }
 

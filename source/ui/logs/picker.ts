@@ -1,20 +1,20 @@
 import { withoutDialPrefix } from '../../domain/failure.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import {
-  containerLogSource,
-  eventLogSource,
+  createContainerLogSource,
+  createEventLogSource,
+  createKernelLogSource,
+  createServiceLogSource,
   getLogSourceKey,
-  kernelLogSource,
   type LogSource,
   logsWithoutService,
   parseContainerId,
-  serviceLogSource,
 } from '../../domain/logs/source.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { memoize } from '../../state/selectors.ts';
-import type { ContainerListState, LogChoice, LogPickerState } from '../core/log-view.ts';
+import type { ContainerListState, LogPickerEntry, LogPickerState } from '../core/log-view.ts';
 
-const createChoice = (name: string, place: string, sources: readonly LogSource[]): LogChoice => ({
+const createChoice = (name: string, place: string, sources: readonly LogSource[]): LogPickerEntry => ({
   name,
   place,
   sources,
@@ -23,11 +23,11 @@ const createChoice = (name: string, place: string, sources: readonly LogSource[]
 
 function listServiceLogs({ address, facts }: NodeRecord): readonly LogSource[] {
   const services = getLastValue(facts.services) ?? [];
-  return services.map(({ id }) => serviceLogSource(address, id));
+  return services.map(({ id }) => createServiceLogSource(address, id));
 }
 
 /** Offers each service across several nodes, followed by the kernel logs and events of all of them. */
-function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'): readonly LogChoice[] {
+function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'): readonly LogPickerEntry[] {
   if (nodes.length < 2) return [];
   const controlPlanes = nodes.filter((node) => getNodeRole(node) === 'controlplane').length;
   const byName = Map.groupBy(nodes.flatMap(listServiceLogs), ({ name }) => name);
@@ -43,20 +43,20 @@ function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'):
     createChoice(
       'kernel',
       allLabel,
-      nodes.map(({ address }) => kernelLogSource(address)),
+      nodes.map(({ address }) => createKernelLogSource(address)),
     ),
     createChoice(
       'events',
       allLabel,
-      nodes.map(({ address }) => eventLogSource(address)),
+      nodes.map(({ address }) => createEventLogSource(address)),
     ),
   ];
 }
 
-function containerChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogChoice[] {
+function containerChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogPickerEntry[] {
   const { address } = node;
   const name = nodeName(node);
-  const placeholder = (words: string): readonly LogChoice[] => [
+  const placeholder = (words: string): readonly LogPickerEntry[] => [
     { name: 'Kubernetes containers', place: `${name}${words}`, sources: [], containersOf: address },
   ];
   switch (containers?.state) {
@@ -71,16 +71,16 @@ function containerChoices(node: NodeRecord, containers: ContainerListState | und
       return containers.found.map(({ id, isRunning }) =>
         // Only a stopped container needs its hash to distinguish it from others with the same name.
         isRunning
-          ? createChoice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [containerLogSource(address, id)])
-          : createChoice(`container ${id}`, `${name}, not running`, [containerLogSource(address, id)]),
+          ? createChoice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [createContainerLogSource(address, id)])
+          : createChoice(`container ${id}`, `${name}, not running`, [createContainerLogSource(address, id)]),
       );
   }
 }
 
-function sameNameContainerChoices(containers: LogPickerState['containers']): readonly LogChoice[] {
+function sameNameContainerChoices(containers: LogPickerState['containers']): readonly LogPickerEntry[] {
   const running = Object.entries(containers).flatMap(([address, one]) =>
     one.state === 'read'
-      ? one.found.filter(({ isRunning }) => isRunning).map(({ id }) => containerLogSource(address, id))
+      ? one.found.filter(({ isRunning }) => isRunning).map(({ id }) => createContainerLogSource(address, id))
       : [],
   );
   return [...Map.groupBy(running, ({ name }) => parseContainerId(name).container ?? name)]
@@ -88,11 +88,11 @@ function sameNameContainerChoices(containers: LogPickerState['containers']): rea
     .map(([name, sources]) => createChoice(`container ${name}`, 'all running', sources));
 }
 
-function singleNodeChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogChoice[] {
+function singleNodeChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogPickerEntry[] {
   const { address } = node;
   const name = nodeName(node);
-  const own = [...listServiceLogs(node), kernelLogSource(address), eventLogSource(address)];
-  const more = logsWithoutService.map((log) => serviceLogSource(address, log));
+  const own = [...listServiceLogs(node), createKernelLogSource(address), createEventLogSource(address)];
+  const more = logsWithoutService.map((log) => createServiceLogSource(address, log));
   return [
     createChoice('all logs', name, [...own, ...more]),
     ...[...own, ...more].map((source) => createChoice(source.name, name, [source])),
@@ -108,7 +108,7 @@ export function listLogChoices(
   selected: string | null,
   containers: LogPickerState['containers'],
   marked: readonly string[] = [],
-): readonly LogChoice[] {
+): readonly LogPickerEntry[] {
   const markedNodes = nodes.filter(({ address }) => marked.includes(address));
   const [only] = markedNodes.length === 1 ? markedNodes : [];
   const first = nodes.filter(({ address }) => address === selected);
@@ -126,21 +126,21 @@ export function listLogChoices(
   ];
 }
 
-const getSearchText = memoize(({ name, place }: LogChoice): string => `${name} · ${place}`.toLowerCase());
+const getSearchText = memoize(({ name, place }: LogPickerEntry): string => `${name} · ${place}`.toLowerCase());
 
 /** Returns the choices that contain every typed word. */
-export function filterLogChoices(choices: readonly LogChoice[], query: string): readonly LogChoice[] {
+export function filterLogChoices(choices: readonly LogPickerEntry[], query: string): readonly LogPickerEntry[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   return choices.filter((one) => words.every((word) => getSearchText(one).includes(word)));
 }
 
-export function getChoiceCheckState({ sources }: LogChoice, chosen: ReadonlySet<string>): 'all' | 'some' | 'none' {
+export function getChoiceCheckState({ sources }: LogPickerEntry, chosen: ReadonlySet<string>): 'all' | 'some' | 'none' {
   const count = sources.filter((source) => chosen.has(getLogSourceKey(source))).length;
   if (count === 0) return 'none';
   return count === sources.length ? 'all' : 'some';
 }
 
-export function toggleLogChoice(chosen: readonly LogSource[], one: LogChoice): readonly LogSource[] {
+export function toggleLogChoice(chosen: readonly LogSource[], one: LogPickerEntry): readonly LogSource[] {
   const keys = new Set(chosen.map(getLogSourceKey));
   const own = new Set(one.sources.map(getLogSourceKey));
   if (getChoiceCheckState(one, keys) === 'all') return chosen.filter((source) => !own.has(getLogSourceKey(source)));

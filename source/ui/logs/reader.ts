@@ -75,7 +75,7 @@ function resolvePausedViewport(
 }
 
 /** Gives each log sequence a numeric ID, because storing the sequence itself would keep dropped lines in memory. */
-function createOrderIdGetter(): (order: LogSequence) => number {
+function createSequenceIdGetter(): (order: LogSequence) => number {
   const numbers = new WeakMap<LogSequence, number>();
   let last = 0;
   return (order) => {
@@ -94,7 +94,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
   /** This only covers the lines scanned so far. */
   const getFilteredLines = (view: LogView): LogSequence => scanner.passed(view) ?? everything;
 
-  const getOrderId = createOrderIdGetter();
+  const getOrderId = createSequenceIdGetter();
 
   const getViewport = (order: LogSequence, pause: PausedLogPosition, size: LogWindowSize): PausedViewport | null =>
     resolvePausedViewport(order, pause, size, getOrderId(order) === pause.seen.order);

@@ -8,7 +8,7 @@ export interface SourceLabel {
 }
 
 /** Labels wider than this do not count towards the width to which all labels are aligned. */
-export const maxSourceLabelWidth = 24;
+export const maxAlignedLabelWidth = 24;
 
 /**
  * Red and yellow are reserved for severity. Bright colours come last because they are hard to read on a light

@@ -1,4 +1,9 @@
-import { getLogSourceKey, kernelLogSource, type LogSource, serviceLogSource } from '../../domain/logs/source.ts';
+import {
+  createKernelLogSource,
+  createServiceLogSource,
+  getLogSourceKey,
+  type LogSource,
+} from '../../domain/logs/source.ts';
 import type { NodeRecord, TalosService } from '../../domain/node.ts';
 import { resetForNewLogs } from '../core/log-view.ts';
 import { getServiceCursorIndex } from '../core/services.ts';
@@ -30,14 +35,14 @@ export function createLogSync(options: LogSyncOptions): () => void {
     const node = selectedNode();
     const services = shownServices();
     const service = services[getServiceCursorIndex(services, getSelectedService(view.getState(), node?.address))];
-    return node && service ? serviceLogSource(node.address, service.id) : null;
+    return node && service ? createServiceLogSource(node.address, service.id) : null;
   }
 
   /** A hidden log is followed only if the user picked it, because its lines would otherwise be lost. */
   function getRequiredLogs(): readonly LogSource[] {
     const { picked } = view.getState().log;
     const address = runNode();
-    if (address !== null) return dedupeSources([...(picked ?? []), kernelLogSource(address)]);
+    if (address !== null) return dedupeSources([...(picked ?? []), createKernelLogSource(address)]);
     if (picked) return picked;
     const source = otherLog() ?? getSelectedLog();
     return source && isLogShown() ? [source] : [];

@@ -19,13 +19,13 @@ export const isLogUntouched = ({ pane, service, log }: ViewState): boolean =>
   pane === 'table' && service === null && !log.picked && !log.pause && log.search === '' && !hasLogFilter(log);
 
 /** The log of a broken service is shown unfiltered, because its last lines, such as a panic, may have no log level. */
-export const isServiceBroken = (node: NodeRecord | undefined, id: string): boolean =>
+export const isServiceBrokenOnNode = (node: NodeRecord | undefined, id: string): boolean =>
   (node && getLastValue(node.facts.services)?.some((one) => one.id === id && isBrokenService(one))) ?? false;
 
-export const warningsOnlyText = (): string => `warnings only (${actionKeyLabel('log-pane', 'l')} shows all)`;
+export const formatWarningsOnlyLabel = (): string => `warnings only (${actionKeyLabel('log-pane', 'l')} shows all)`;
 
 /** Returns the notice for a pane whose lines are all filtered out, or null if the log is empty or still being scanned. */
-export function noWarningsText({ everything }: LogReader, progress: number): string | null {
+export function formatNoWarningsNotice({ everything }: LogReader, progress: number): string | null {
   const [first] = everything.after(null, 1);
   if (!first || progress < 1) return null;
   const since = formatClockTime(first.ring.time(first.line));

@@ -155,7 +155,7 @@ const getCachedSourceLabels = memoize((logs: readonly FollowedLog[]) =>
 );
 
 /** The size of the pane includes its title. */
-export function buildLogFormat(
+export function buildLogPaneLayout(
   { sources }: LogState,
   view: LogView,
   pane: { readonly columns: number; readonly rows: number },

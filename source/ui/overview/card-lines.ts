@@ -7,7 +7,7 @@ import { type ClusterMeters, getNodeMeters } from '../../domain/meters/meters.ts
 import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
 import { contactProblemText } from '../../views/format.ts';
-import { getServiceStatus, getServicesNotice } from '../core/services.ts';
+import { classifyServiceStatus, getServicesNotice } from '../core/services.ts';
 import { healthTones } from '../core/theme.ts';
 import { formatPercentCell, healthGlyphs, type NodeCells, unknownCellText } from '../format/cells.ts';
 import { formatBitRate } from '../format/graph.ts';
@@ -170,7 +170,7 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
 function healthyServicesLine({ node, planned, columns }: CardInput): Line {
   const label = span('services  ', 'dim');
   const services = getLastValue(node.facts.services);
-  const up = (services ?? []).filter((service) => getServiceStatus(service) === 'up');
+  const up = (services ?? []).filter((service) => classifyServiceStatus(service) === 'up');
   // The problem line above this one already says why the node is not responding, and since when.
   if (contactProblemText(node) !== null && (node.contact.state !== 'waiting' || services === null)) {
     return [label, span(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];

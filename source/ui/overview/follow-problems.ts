@@ -1,6 +1,6 @@
 import { getHealthSeverity } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { type LogSource, serviceLogSource } from '../../domain/logs/source.ts';
+import { createServiceLogSource, type LogSource } from '../../domain/logs/source.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodeVerdict } from '../../state/selectors.ts';
@@ -25,14 +25,14 @@ function findBrokenServiceLog(node: NodeRecord, { service, shownLog, log }: View
   const [first] = broken;
   if (!first || service !== null || log.picked || log.pause) return null;
   const isShown = shownLog?.address === node.address && broken.some(({ id }) => id === shownLog.name);
-  return isShown ? null : serviceLogSource(node.address, first.id);
+  return isShown ? null : createServiceLogSource(node.address, first.id);
 }
 
 /** An unreachable control plane has no log to show, but a peer's etcd log records when it went down. */
 function findPeerEtcdLog(node: NodeRecord, nodes: readonly NodeRecord[]): LogSource | null {
   const isMember = (one: NodeRecord): boolean => getNodeRole(one) === 'controlplane';
   const other = nodes.find((one) => isMember(one) && !isUnresponsive(one));
-  return isUnresponsive(node) && isMember(node) && other ? serviceLogSource(other.address, 'etcd') : null;
+  return isUnresponsive(node) && isMember(node) && other ? createServiceLogSource(other.address, 'etcd') : null;
 }
 
 /** Returns true if the user is working with the selected node or searching for a node. */

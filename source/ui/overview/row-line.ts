@@ -49,7 +49,7 @@ const alignPercentText = (text: string): string =>
   fitToWidth(text.length > percentWidth ? text.replace(' ', '') : text, percentWidth, 'right');
 
 /** A bar is drawn instead of the graph until this many of the graph's columns have a value. */
-const minSparkColumns = 3;
+const minSparklineColumns = 3;
 
 /** The number comes first, so that it sits below its heading. */
 function loadCell({ node, cells, meters }: NodeRowInput, name: 'cpu' | 'memory', width: number, tone: Tone): Line {
@@ -60,7 +60,7 @@ function loadCell({ node, cells, meters }: NodeRowInput, name: 'cpu' | 'memory',
   const { values } = buildLoadGraph(meters, node.address, name, width - percentWidth - 1, maxGraphMinutes);
   const memory = getLastValue(node.facts.memory);
   const share = name === 'cpu' ? cpu?.percent : memory && getMemoryPercent(memory);
-  if (values.filter((one) => one !== null).length < minSparkColumns && share != null && !isUnresponsive(node)) {
+  if (values.filter((one) => one !== null).length < minSparklineColumns && share != null && !isUnresponsive(node)) {
     const { filled, rest } = renderMeterBar(share, values.length);
     return [value, span(` ${filled}`, name), span(rest, 'dim')];
   }

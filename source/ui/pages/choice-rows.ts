@@ -81,7 +81,7 @@ export function findChoiceBlocker<T>(row: ChoiceRow<T> | undefined): string | nu
 }
 
 /** Selects the next or previous value, or opens the text field if the row has one. */
-export function changeChoice<T>(
+export function cycleOrEditChoice<T>(
   screen: Screen,
   page: PageName,
   { key, next, typed }: ChoiceRow<T>,

@@ -1,7 +1,7 @@
 import type { PromptHoldState } from '../core/page-states.ts';
 
 /** A prompt starts to accept keys only once no key has been pressed for this long. */
-const keyHoldDelayMs = 400;
+const typeAheadQuietMs = 400;
 
 export interface PromptPageAdapter {
   /** Returns the ticket (ID) of the visible prompt, or null if there is no prompt or another page covers it. */
@@ -18,22 +18,22 @@ export interface PromptPageAdapter {
 }
 
 /** Protects the prompts of one page from keys that were typed before the prompt appeared. */
-interface KeyHold {
+interface TypeAheadGuard {
   /** Call this after every change to the view or the prompt. */
   settle(): void;
   /** Returns true if the current key must be dropped. Each dropped key restarts the waiting time. */
   drops(): boolean;
 }
 
-export function createKeyHold(
+export function createTypeAheadGuard(
   page: PromptPageAdapter,
   later: (ms: number, callback: () => void) => () => void,
-): KeyHold {
+): TypeAheadGuard {
   let cancel = (): void => {};
 
   function hold(): void {
     cancel();
-    cancel = later(keyHoldDelayMs, () => {
+    cancel = later(typeAheadQuietMs, () => {
       page.change({ ...page.asked(), isHeld: false });
       if (page.asked().question !== null) page.openField();
     });

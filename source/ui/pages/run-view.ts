@@ -6,11 +6,11 @@ import type { Screen } from '../core/screen.ts';
 import type { ConfirmPrompt } from './confirm-field.ts';
 
 /** These choices need a typed confirmation. */
-export type ConfirmedChoice = Extract<RunUserChoice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
+export type ChoiceToConfirm = Extract<RunUserChoice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
 
 type ChoicePrompt = ConfirmPrompt & { readonly word: string };
 
-const promptsByChoice: Readonly<Record<ConfirmedChoice, (name: string, state: RunState) => ChoicePrompt>> = {
+const promptsByChoice: Readonly<Record<ChoiceToConfirm, (name: string, state: RunState) => ChoicePrompt>> = {
   skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
   abort: () => ({ word: 'abort', purpose: 'end the run' }),
   uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
@@ -22,7 +22,7 @@ const promptsByChoice: Readonly<Record<ConfirmedChoice, (name: string, state: Ru
   }),
 };
 
-export const getChoicePrompt = (choice: ConfirmedChoice, state: RunState): ChoicePrompt =>
+export const getChoicePrompt = (choice: ChoiceToConfirm, state: RunState): ChoicePrompt =>
   promptsByChoice[choice](getCurrentStep(state)?.node.name ?? choice, state);
 
 export const defaultKeysByChoice: Readonly<Record<RunUserChoice, string>> = {
@@ -41,7 +41,8 @@ export const defaultKeysByChoice: Readonly<Record<RunUserChoice, string>> = {
 };
 
 /** A choice needs a typed confirmation if it ends, skips or changes something at once. */
-export const isConfirmedChoice = (choice: string): choice is ConfirmedChoice => Object.hasOwn(promptsByChoice, choice);
+export const needsTypedConfirmation = (choice: string): choice is ChoiceToConfirm =>
+  Object.hasOwn(promptsByChoice, choice);
 
 /** Users refer to the choice by this name when they assign custom keys. */
 export const getChoiceBindingName = (choice: RunUserChoice): string => `run-${choice.replace(' ', '-')}`;

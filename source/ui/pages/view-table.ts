@@ -6,7 +6,7 @@ import type { Screen } from '../core/screen.ts';
 import { getPageViewState, getTopPage } from './commands.ts';
 
 /** Controls the data that only one view needs. The shared cluster data is refreshed whichever view is open. */
-interface ViewReadings {
+interface ViewDataSource {
   getState(): unknown;
   open?(): void;
   refresh(): void;
@@ -14,7 +14,7 @@ interface ViewReadings {
 }
 
 /** Only views that read data of their own have an entry here. */
-const readingsByView: Readonly<Partial<Record<ViewName, (screen: Screen) => ViewReadings>>> = {
+const dataSourcesByView: Readonly<Partial<Record<ViewName, (screen: Screen) => ViewDataSource>>> = {
   drift: ({ sources: { drift, conversion } }) => ({
     getState: drift.getState,
     open: conversion.open,
@@ -46,9 +46,9 @@ const readingsByView: Readonly<Partial<Record<ViewName, (screen: Screen) => View
   }),
 };
 
-export function getViewReadings(screen: Screen, name: ViewName): ViewReadings {
+export function getViewDataSource(screen: Screen, name: ViewName): ViewDataSource {
   const { refresh } = screen;
-  return readingsByView[name]?.(screen) ?? { getState: () => null, open: refresh, refresh };
+  return dataSourcesByView[name]?.(screen) ?? { getState: () => null, open: refresh, refresh };
 }
 
 export function getViewInput(screen: Screen, name: ViewName): ViewInput<unknown> {
@@ -56,7 +56,7 @@ export function getViewInput(screen: Screen, name: ViewName): ViewInput<unknown>
   const cluster = screen.cluster();
   return {
     cluster,
-    own: getViewReadings(screen, name).getState(),
+    own: getViewDataSource(screen, name).getState(),
     nodes: marked.length > 0 ? marked : cluster.nodes.ids,
     now: cluster.clock,
   };

@@ -5,12 +5,12 @@ import { findPermissionBlocker } from '../../domain/roles.ts';
 import { getTargetAddresses } from '../actions/marks.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import { changeChoice, findChoiceBlocker, submitChoiceField } from '../pages/choice-rows.ts';
+import { cycleOrEditChoice, findChoiceBlocker, submitChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState, openPage, updatePageView } from '../pages/commands.ts';
 import { findVerdictBlocker } from '../pages/plan-lines.ts';
 import { findManifestsRunBlocker, getRunProgress, isOwnRunInProgress } from '../pages/run-view.ts';
 import { goToWizardPage, isWizardOpen, openWizard } from '../pages/upgrade-view.ts';
-import { listUnfolded } from '../text/check-lines.ts';
+import { listUnfoldedChecks } from '../text/check-lines.ts';
 import { listPowerOptions, type PowerOption } from './options.ts';
 import { getPowerPageData } from './plan.ts';
 import { getPowerRows, getSelectedPowerRow, type PowerRow } from './rows.ts';
@@ -94,7 +94,7 @@ export function setPowerTask(screen: Screen, newTask: PowerTask, isDrainChosen =
 export function changePowerOption(screen: Screen, direction: 1 | -1): void {
   const option = getSelectedOption(screen);
   const set = (newTask: PowerTask): void => setPowerTask(screen, newTask, option?.key === 'drain');
-  if (option) changeChoice(screen, 'power', option, set, direction);
+  if (option) cycleOrEditChoice(screen, 'power', option, set, direction);
 }
 
 /** Applies the list of user disks that was typed. */
@@ -160,7 +160,7 @@ export async function copyPowerCommands(screen: Screen): Promise<void> {
 function findNextFindingKey(screen: Screen): string | null {
   const plan = getPowerPageData(screen)?.plan;
   if (!plan || plan.verdict === 'nothing to do') return null;
-  const checks = listUnfolded(plan.checks);
+  const checks = listUnfoldedChecks(plan.checks);
   const { cursor } = getPageViewState(screen, 'power');
   const at = checks.findIndex(({ id }) => `check ${id}` === cursor);
   const others = [...checks.slice(at + 1), ...checks.slice(0, Math.max(0, at))];
@@ -169,7 +169,7 @@ function findNextFindingKey(screen: Screen): string | null {
   return found ? `check ${found.id}` : null;
 }
 
-export function findPowerFindingBlocker(screen: Screen): string | null {
+export function findPowerNextFindingBlocker(screen: Screen): string | null {
   return findNextFindingKey(screen) === null ? 'no other blockers or warnings' : null;
 }
 

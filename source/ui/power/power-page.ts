@@ -8,7 +8,7 @@ import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
-import { foldedRowText, formatChecks } from '../text/check-lines.ts';
+import { checkSentenceLines, foldedRowText } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
@@ -110,7 +110,7 @@ export function powerRowDetailLines(
     case 'check':
       return checkDetailLines(screen, row.check, columns);
     case 'folded':
-      return formatChecks(row.checks, columns);
+      return checkSentenceLines(row.checks, columns);
     case 'afterwards':
       return wrapHanging(' ', row.sentence, columns);
   }

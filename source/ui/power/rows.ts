@@ -5,7 +5,7 @@ import type { Screen } from '../core/screen.ts';
 import { fitNodeNames, roleText } from '../format/cells.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { summarizeNodeFindings } from '../pages/plan-lines.ts';
-import { formatCheckRows, formatFoldedRow, isFolded, listUnfolded } from '../text/check-lines.ts';
+import { formatCheckRows, formatFoldedRow, isCheckFolded, listUnfoldedChecks } from '../text/check-lines.ts';
 import { type Line, span, statusGlyphs } from '../text/lines.ts';
 import { listPowerOptions, type PowerOption } from './options.ts';
 import { listFindingsForNode, type PowerPageData } from './plan.ts';
@@ -90,7 +90,7 @@ const formatCheckTitle = ({ title, findings: { length } }: PowerCheck): string =
   length > 1 ? `${title} (${length})` : title;
 
 function checkRows({ plan: { checks } }: PowerPageData, columns: number): readonly PowerRow[] {
-  const [own, folded] = [listUnfolded(checks), checks.filter(isFolded)];
+  const [own, folded] = [listUnfoldedChecks(checks), checks.filter(isCheckFolded)];
   const titled = own.map((check) => ({ ...check, title: formatCheckTitle(check) }));
   const lines = formatCheckRows(titled, columns);
   const passed: PowerRow = { key: 'passed', kind: 'folded', checks: folded, line: formatFoldedRow(folded) };

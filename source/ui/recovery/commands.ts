@@ -20,7 +20,7 @@ import {
   openPageField,
   updatePageView,
 } from '../pages/commands.ts';
-import { createKeyHold } from '../pages/key-hold.ts';
+import { createTypeAheadGuard } from '../pages/key-hold.ts';
 
 export type RecoveryDraft = NonNullable<RecoveryManagerState['draft']>;
 
@@ -52,7 +52,7 @@ export function startRecovery(screen: Screen, request: RecoveryRequest): void {
  * Returns what a task's key does, or why it is blocked. The key reopens the task's session, if any, or else uses
  * `start`.
  */
-export function planRecoveryKey(
+export function resolveRecoveryKeyAction(
   screen: Screen,
   task: RecoveryTask,
   start: () => string | (() => void),
@@ -105,11 +105,11 @@ export function openRecoveryConfirmField(screen: Screen): void {
 }
 
 /** Redraws the session after each change, and protects its prompts from keys typed before they appeared. */
-export function subscribeToRecovery(screen: Screen): ReturnType<typeof createKeyHold> {
+export function subscribeToRecovery(screen: Screen): ReturnType<typeof createTypeAheadGuard> {
   const { view, sources } = screen;
   const isHere = (): boolean => getFocus(view.getState()) === 'recovery';
   let asked = noPromptState;
-  const silence = createKeyHold(
+  const silence = createTypeAheadGuard(
     {
       question: () => (isHere() ? (getRecoverySession(screen)?.question?.ticket ?? null) : null),
       asked: () => asked,

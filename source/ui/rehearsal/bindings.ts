@@ -36,7 +36,7 @@ export function openFaultPicker(screen: Screen): void {
   screen.view.setState({ dialog: 'rehearsal' });
 }
 
-export function moveFaultPicker(screen: Screen, steps: number): void {
+export function moveFaultPickerCursor(screen: Screen, steps: number): void {
   setPickerState(screen, withFaultCursorMoved(getPickerState(screen), steps));
 }
 

@@ -47,7 +47,7 @@ export function movePageCursor(screen: Screen, steps: number): void {
   updatePageView(screen, name, { cursor: keys[clampIndex(to, keys.length - 1)] ?? null });
 }
 
-export function getTopPageStepSize(screen: Screen): number {
+export function getTopPageScrollStep(screen: Screen): number {
   const name = getTopPage(screen);
   if (name === null) return 1;
   return Math.max(

@@ -12,7 +12,7 @@ import { buildTimestampedFileName } from '../format/file-name.ts';
 import { getPageViewState, openPageField, updatePageView } from '../pages/commands.ts';
 import type { ConfirmPrompt } from '../pages/confirm-field.ts';
 import {
-  type ConfirmedChoice,
+  type ChoiceToConfirm,
   getActiveRunNode,
   getRunProgress,
   getVisibleRunLog,
@@ -113,7 +113,7 @@ export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
   screen.upgrade.run.choose(choice);
 }
 
-export function openChoiceConfirmField(screen: Screen, choice: ConfirmedChoice): void {
+export function openChoiceConfirmField(screen: Screen, choice: ChoiceToConfirm): void {
   openRunField(screen, choice);
 }
 
@@ -153,7 +153,7 @@ export function toggleRunPause(screen: Screen): void {
   else screen.upgrade.run.pause();
 }
 
-export function findRunSupportBlocker(screen: Screen): string | null {
+export function findRunBundleBlocker(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind !== 'ours') return 'this talos-tui has no run';
   return getActiveRunNode(view) ? null : 'every node has had its turn';

@@ -1,7 +1,7 @@
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
-import { getChoicePrompt, getRunProgress, isConfirmedChoice } from '../pages/run-view.ts';
+import { getChoicePrompt, getRunProgress, needsTypedConfirmation } from '../pages/run-view.ts';
 import { defineSaveField } from '../pages/save-field.ts';
 import { getNodeConfirmPrompt, openNodeConfirmIfReady, submitRunChoice, updateRunPageView } from './commands.ts';
 
@@ -18,11 +18,11 @@ const nodeConfirmField = defineConfirmField('run', {
 const choiceConfirmField = defineConfirmField('run', {
   ask(screen, { kind }) {
     const state = getRunProgress(screen.upgrade.run.getState())?.state;
-    return state && isConfirmedChoice(kind) && listAvailableChoices(state).includes(kind)
+    return state && needsTypedConfirmation(kind) && listAvailableChoices(state).includes(kind)
       ? getChoicePrompt(kind, state)
       : null;
   },
-  confirmed: (screen, { kind }) => isConfirmedChoice(kind) && submitRunChoice(screen, kind),
+  confirmed: (screen, { kind }) => needsTypedConfirmation(kind) && submitRunChoice(screen, kind),
   // After a cancelled choice, the node still needs its confirmation, so that field opens again.
   cancelled: openNodeConfirmIfReady,
 });

@@ -64,7 +64,7 @@ export function getSoleControlPlaneNotice(view: RunView, { nodes }: ClusterState
   return `${nodeName(node)} is rebooting: nothing can be read until it is back`;
 }
 
-interface UnfinishedNoticeOptions {
+interface RunNoticeGetterOptions {
   readonly run: Pick<RunSource, 'getState' | 'unfinished'>;
   /** Returns null while the id is unknown. */
   readonly clusterId: () => string | null;
@@ -77,12 +77,12 @@ interface UnfinishedNoticeOptions {
 const journalRereadIntervalMs = 5000;
 
 /** Creates a function that returns a notice about an unfinished run, or null if there is none or the user has seen it. */
-export function createUnfinishedNotice({
+export function createRunNoticeGetter({
   run,
   clusterId,
   hasKey,
   now,
-}: UnfinishedNoticeOptions): (state: ClusterState) => string | null {
+}: RunNoticeGetterOptions): (state: ClusterState) => string | null {
   let isShown = false;
   let cached: { readonly of: string; readonly at: number; readonly words: string | null } | null = null;
   return ({ clusterName }) => {

@@ -20,7 +20,7 @@ import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
 import { formatClockTime } from '../../views/format.ts';
 import type { Screen } from '../core/screen.ts';
 import { defaultKeysByChoice, getChoiceBindingName } from '../pages/run-view.ts';
-import { formatChecks, formatFoldedRow } from '../text/check-lines.ts';
+import { checkSentenceLines, formatFoldedRow } from '../text/check-lines.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import {
   blankLine,
@@ -102,7 +102,7 @@ function checkSummaryLines(checks: readonly RunCheck[], columns: number): readon
   const passed = checks.filter(({ status }) => status === 'passed');
   const others = checks.filter(({ status }) => status !== 'passed' && status !== 'skipped');
   const folded = passed.length === 0 ? [] : [[span(' '), ...formatFoldedRow(passed)]];
-  return [...formatChecks(others, columns), ...folded];
+  return [...checkSentenceLines(others, columns), ...folded];
 }
 
 function activityLines({ run, columns }: RunBodyInput): readonly Line[] {

@@ -1,13 +1,13 @@
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import type { RunView } from '../../state/run/run-view.ts';
-import { createActionAskingPage } from '../actions/action-view.ts';
+import { createActionPromptAdapter } from '../actions/action-view.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
 import { isWizardPage } from '../core/page-names.ts';
 import { initialPageViewState, type PageField, type RunPageState } from '../core/page-states.ts';
 import type { RunSource } from '../core/screen.ts';
 import { getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
-import { createKeyHold, type PromptPageAdapter } from '../pages/key-hold.ts';
-import { getRunPageName, hasRun, isConfirmedChoice } from '../pages/run-view.ts';
+import { createTypeAheadGuard, type PromptPageAdapter } from '../pages/key-hold.ts';
+import { getRunPageName, hasRun, needsTypedConfirmation } from '../pages/run-view.ts';
 
 export interface PromptGuardOptions {
   readonly view: ViewStore;
@@ -37,7 +37,7 @@ function getVisiblePromptTicket(state: ViewState, view: RunView): number | null 
 
 function isFieldStillRelevant({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
   if (view.kind !== 'ours') return false;
-  return isConfirmedChoice(kind) ? listAvailableChoices(view.run.state).includes(kind) : ticket === question;
+  return needsTypedConfirmation(kind) ? listAvailableChoices(view.run.state).includes(kind) : ticket === question;
 }
 
 /** Returns true if the wizard is open, with no text field open and no details sheet on top of its page. */
@@ -46,7 +46,7 @@ function isWizardIdle({ pages, pageViews }: ViewState): boolean {
   return open.length === 1 && open.every((page) => !pageViews[page]?.field);
 }
 
-/** Adapts the run page to the interface that `createKeyHold` needs. */
+/** Adapts the run page to the interface that `createTypeAheadGuard` needs. */
 function createRunPromptAdapter(
   view: ViewStore,
   run: Pick<RunSource, 'getState'>,
@@ -74,8 +74,8 @@ function createRunPromptAdapter(
 
 export function createPromptGuard({ view, run, actions, later, onFound, openField }: PromptGuardOptions): PromptGuard {
   const silences = [
-    createKeyHold(createRunPromptAdapter(view, run, openField.run), later),
-    createKeyHold(createActionAskingPage(view, actions, openField.action), later),
+    createTypeAheadGuard(createRunPromptAdapter(view, run, openField.run), later),
+    createTypeAheadGuard(createActionPromptAdapter(view, actions, openField.action), later),
   ];
   let hadRun = hasRun(run.getState());
 

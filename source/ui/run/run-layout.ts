@@ -14,7 +14,7 @@ import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { formatConfirmHint } from '../pages/confirm-field.ts';
-import { getRunPageName, getRunProgress, getVisibleRunLog, isConfirmedChoice } from '../pages/run-view.ts';
+import { getRunPageName, getRunProgress, getVisibleRunLog, needsTypedConfirmation } from '../pages/run-view.ts';
 import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { wizardStepsLine } from '../upgrade/target-page.ts';
 import { type NodeLinesInput, nodeProgressLines, runNodeLines, sliceAroundCurrentNode } from './node-lines.ts';
@@ -104,7 +104,7 @@ function buildBodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, 
 function buildChoiceConfirmBody(screen: Screen, columns: number): RunPageBody | null {
   const { field } = getPageViewState(screen, 'run');
   const run = getRunProgress(screen.upgrade.run.getState());
-  if (!field || !isConfirmedChoice(field.kind) || !run) return null;
+  if (!field || !needsTypedConfirmation(field.kind) || !run) return null;
   const { state, step } = run;
   const reported = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
   const { label, does } = describeRunChoice(field.kind, state, reported);
@@ -154,7 +154,7 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
   if (run.trouble !== null) return null;
   if (question === null || isHeld) return toLine(' … preparing the question', 'dim');
   // No node prompt is shown while the open field confirms a choice such as "skip", which has its own text.
-  if (field && isConfirmedChoice(field.kind)) return null;
+  if (field && needsTypedConfirmation(field.kind)) return null;
   const choices = listAvailableChoices(run.state);
   const other = (['skip', 'revert'] as const).find((one) => choices.includes(one));
   const instead = `${other ? `${other}, ` : ''}pause or abort`;

@@ -1,18 +1,18 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useMemo } from 'react';
-import { getLogSourceKey, kernelLogSource } from '../../domain/logs/source.ts';
+import { createKernelLogSource, getLogSourceKey } from '../../domain/logs/source.ts';
 import type { RunPlanNode } from '../../domain/run/types.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { LineList, LineText, TitleRule } from '../components/lines.tsx';
-import { findTextTarget, getTextWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
+import { findTextTarget, getScrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
 import { initialLogView } from '../core/log-view.ts';
 import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { useCluster, useLogReader, useLogState, useView } from '../core/stores.tsx';
 import { createLineRenderer, LogRow } from '../logs/log-row.tsx';
-import { buildLogFormat } from '../logs/window.ts';
+import { buildLogPaneLayout } from '../logs/window.ts';
 import { getActiveRunNode, getRunProgress, getVisibleRunLog, minWidthForBothLogs } from '../pages/run-view.ts';
 import { wizardStepsLine } from '../upgrade/target-page.ts';
 import { quitDialogLines } from './quit.ts';
@@ -32,7 +32,7 @@ function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node:
   const clock = useCluster((state) => state.clock);
   const nodeNames = useCluster(selectNodeNameLookup);
   const draw = useMemo(() => createLineRenderer(reader, nodeNames), [reader, nodeNames]);
-  const source = kernelLogSource(node.address);
+  const source = createKernelLogSource(node.address);
   const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));
   const ring = reader.archive.ring(source);
   const maxLines = rows - 1;
@@ -40,7 +40,7 @@ function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node:
   const positions = ring
     ? Array.from({ length: ring.next - first }, (_, index) => ({ ring, line: first + index }))
     : [];
-  const format = buildLogFormat({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
+  const format = buildLogPaneLayout({ ...log, sources: own }, initialLogView, { columns, rows }, { nodeNames, clock });
   const isSilent = own[0]?.status === 'waiting';
   return (
     <Box flexDirection="column" width={columns} height={rows} overflow="hidden">
@@ -123,7 +123,7 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
   const area = useMouseArea({
     pane: null,
     targetAt: (line, column) => (line === 0 ? findTextTarget(steps, column) : null),
-    wheelSteps: getTextWheelSteps,
+    wheelSteps: getScrollWheelSteps,
   });
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">

@@ -13,8 +13,8 @@ import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
 import { fitNodeNames } from '../format/cells.ts';
 import {
   type ChoiceRow,
-  changeChoice,
   choiceLines,
+  cycleOrEditChoice,
   findChoiceBlocker,
   submitChoiceField,
 } from '../pages/choice-rows.ts';
@@ -257,7 +257,7 @@ export const supportBindings: readonly KeyBinding[] = [
     unavailable: (screen) => findChoiceBlocker(getSelectedSetting(screen)),
     run(screen) {
       const setting = getSelectedSetting(screen);
-      if (setting) changeChoice(screen, 'support', setting, (request) => setSupportSettings(screen, request));
+      if (setting) cycleOrEditChoice(screen, 'support', setting, (request) => setSupportSettings(screen, request));
     },
   },
   {

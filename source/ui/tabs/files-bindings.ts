@@ -2,7 +2,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import {
   type FileEntry,
   type FileSortKey,
-  isCoveredByUsage,
+  isWithinUsageDepth,
   mayHoldSecrets,
   resolveTypedPath,
   splitParentPath,
@@ -36,7 +36,7 @@ function findMeasuredParent(screen: Screen, path: string): string | null {
   const { path: shown, measured } = getFilesChoices(screen);
   const last = measured ?? shown;
   const hasUsage = getLastValue(getPartReading(screen.sources.tabs.getState(), 'usage', [last]).loaded) !== null;
-  return hasUsage && last !== path && isCoveredByUsage(last, path) ? last : null;
+  return hasUsage && last !== path && isWithinUsageDepth(last, path) ? last : null;
 }
 
 /** Shows another directory, with the cursor on the first row or the given one. */

@@ -23,13 +23,13 @@ const statusSortOrder: readonly CheckStatus[] = ['blocked', 'warning', 'reading'
 const isDeferred = (check: ShownCheck): boolean => check.status === 'passed' && 'notes' in check;
 
 /** Passed and skipped checks share one row. The image pull keeps its own row, because its details show the progress. */
-export const isFolded = (check: ShownCheck): boolean =>
+export const isCheckFolded = (check: ShownCheck): boolean =>
   (check.status === 'passed' || check.status === 'skipped') && !isDeferred(check) && check.id !== 'image-pulled';
 
 /** Returns the checks that have a row of their own, blockers first. */
-export const listUnfolded = <One extends ShownCheck>(checks: readonly One[]): readonly One[] =>
+export const listUnfoldedChecks = <One extends ShownCheck>(checks: readonly One[]): readonly One[] =>
   checks
-    .filter((one) => !isFolded(one))
+    .filter((one) => !isCheckFolded(one))
     .toSorted((a, b) => statusSortOrder.indexOf(a.status) - statusSortOrder.indexOf(b.status));
 
 export function formatCheckRows(checks: readonly ShownCheck[], columns: number): readonly Line[] {
@@ -57,8 +57,13 @@ export const formatFoldedRow = (folded: readonly ShownCheck[]): Line =>
   toLine(`${statusGlyphs.passed} ${foldedRowText(folded)}`, 'passed');
 
 /** Shows each check as a wrapped sentence. Checks that belong to the shared "passed" row are dimmed. */
-export const formatChecks = (checks: readonly ShownCheck[], columns: number): readonly Line[] =>
+export const checkSentenceLines = (checks: readonly ShownCheck[], columns: number): readonly Line[] =>
   checks.flatMap((check) => {
     const { status, title, summary } = check;
-    return wrapHanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, isFolded(check) ? 'dim' : status);
+    return wrapHanging(
+      ` ${statusGlyphs[status]} `,
+      `${title}: ${summary}`,
+      columns,
+      isCheckFolded(check) ? 'dim' : status,
+    );
   });

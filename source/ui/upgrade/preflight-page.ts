@@ -10,12 +10,12 @@ import type { PageContent } from '../pages/page.ts';
 import { checkCountsText, findingLines } from '../pages/plan-lines.ts';
 import { listPowerOverrideWords } from '../power/override.ts';
 import {
+  checkSentenceLines,
   foldedRowText,
   formatCheckRows,
-  formatChecks,
   formatFoldedRow,
-  isFolded,
-  listUnfolded,
+  isCheckFolded,
+  listUnfoldedChecks,
 } from '../text/check-lines.ts';
 import { plannedStepLines } from '../text/command-lines.ts';
 import { blankLine, type Line, statusGlyphs, type Tone, toLine, wrapHanging } from '../text/lines.ts';
@@ -135,7 +135,7 @@ function findSelectedCheck<One extends AnyCheck>(screen: Screen, checks: readonl
   const check = getPageViewState(screen, 'preflight').cursor;
   const first = (expected: Check['status']) => checks.find(({ status }) => status === expected);
   if (check === foldedRowKey) return undefined;
-  return checks.find((one) => one.id === check && !isFolded(one)) ?? first('blocked') ?? first('warning');
+  return checks.find((one) => one.id === check && !isCheckFolded(one)) ?? first('blocked') ?? first('warning');
 }
 
 export const getCheckAtCursor = (screen: Screen): AnyCheck | undefined =>
@@ -151,7 +151,7 @@ export const getSelectedKubernetesCheck = (screen: Screen): PowerCheck | undefin
 
 /** Returns the next check after the cursor that blocks or warns, wrapping around at the end. */
 export function findNextProblemCheck(screen: Screen): AnyCheck | undefined {
-  const checks = listUnfolded<AnyCheck>(getWizardPlan(screen).checks);
+  const checks = listUnfoldedChecks<AnyCheck>(getWizardPlan(screen).checks);
   const current = getCheckAtCursor(screen);
   const at = current ? checks.indexOf(current) : -1;
   const others = [...checks.slice(at + 1), ...checks.slice(0, at)];
@@ -214,13 +214,13 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   const check = getCheckAtCursor(screen);
   const pulls = 'path' in plan ? pullSummaryText(plan, screen.upgrade.survey.getState()) : null;
   const all: readonly AnyCheck[] = plan.checks;
-  const [own, folded] = [listUnfolded(all), all.filter(isFolded)];
+  const [own, folded] = [listUnfoldedChecks(all), all.filter(isCheckFolded)];
   return {
     head: [toLine(` ${checkCountsText(plan)}`, 'bold'), ...(pulls === null ? [] : [toLine(` ${pulls}`)])],
     rows: [...formatCheckRows(own, columns), formatFoldedRow(folded)],
     keys: [...own.map(({ id }) => id), foldedRowKey],
     initial: check?.id ?? foldedRowKey,
     title: check?.title ?? foldedRowText(folded),
-    details: check ? checkDetailLines(screen, check, columns) : formatChecks(folded, columns),
+    details: check ? checkDetailLines(screen, check, columns) : checkSentenceLines(folded, columns),
   };
 }

@@ -1,5 +1,5 @@
 import type { ActionPlan, ActionRequest } from '../../domain/actions/types.ts';
-import { serviceLogSource } from '../../domain/logs/source.ts';
+import { createServiceLogSource } from '../../domain/logs/source.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import type { ViewAction } from '../../views/view.ts';
 import { getViewDefinition, type ViewName } from '../../views/views.ts';
@@ -7,9 +7,9 @@ import type { Screen } from '../core/screen.ts';
 import { openPage } from '../pages/commands.ts';
 import {
   getFilteredViewTable,
+  getViewDataSource,
   getViewInput,
   getViewNodeAtCursor,
-  getViewReadings,
   getViewRowAtCursor,
 } from '../pages/view-table.ts';
 import { showTabLog } from '../tabs/commands.ts';
@@ -20,7 +20,7 @@ export function openView(screen: Screen, name: ViewName): void {
   const selected = screen.selectedId() ?? '';
   const own = view.rows(getViewInput(screen, name)).find((row) => view.getNodes(row).includes(selected));
   openPage(screen, name, own === undefined ? {} : { cursor: view.getKey(own) });
-  getViewReadings(screen, name).open?.();
+  getViewDataSource(screen, name).open?.();
 }
 
 /** This describes what an action would do now. `why` is the blocker, or null if the action is available. */
@@ -61,7 +61,7 @@ export function findViewLogBlocker(screen: Screen, name: ViewName): string | nul
 export function showViewLog(screen: Screen, name: ViewName, service: string): void {
   const address = getViewNodeAtCursor(screen, name);
   if (address === null) return;
-  showTabLog(screen, serviceLogSource(address, service));
+  showTabLog(screen, createServiceLogSource(address, service));
 }
 
 export async function copyViewRow(screen: Screen, name: ViewName): Promise<void> {

@@ -7,7 +7,7 @@ import { clusterTitle, type Screen } from '../core/screen.ts';
 import { layoutListPage } from '../format/layout.ts';
 import { defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { getFilteredViewTable, getViewInput, getViewReadings, getViewRowAtCursor } from '../pages/view-table.ts';
+import { getFilteredViewTable, getViewDataSource, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
 import { cursorIndentSpan, getSectionLines, getSheetTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { keyHintLines } from '../text/key-lines.ts';
@@ -150,5 +150,5 @@ function withFiller(screen: Screen, content: PageContent, { filler }: ViewPageEx
 export const createViewPage = (name: ViewName, extras: ViewPageExtras = {}): PageDefinition => ({
   content: (screen, columns) => viewPageContent(screen, name, extras, columns),
   field: extras.field ?? defineFilterField(name),
-  onClose: (screen) => getViewReadings(screen, name).close?.(),
+  onClose: (screen) => getViewDataSource(screen, name).close?.(),
 });

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { formatShortList, pluralize } from '../../domain/count-text.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
-import { assignmentLines, configSnippetLines, type PatchAssignments } from '../../domain/drift/assignment.ts';
+import { formatAssignments, formatConfigSnippet, type PatchAssignments } from '../../domain/drift/assignment.ts';
 import { type ConfigDifference, formatConfigLocation, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
@@ -367,7 +367,7 @@ function folderToJson(folder: FolderView): object | null {
   };
 }
 
-const setFolderHint = 'set it with --folder PATH, or configDirectory in config.json';
+const folderSettingHint = 'set it with --folder PATH, or configDirectory in config.json';
 
 /** A script cannot be prompted, so the warning gives the lines to add to config.json. */
 function unconfirmedPatchWarnings(folder: string, assignments: PatchAssignments | undefined): readonly string[] {
@@ -375,9 +375,9 @@ function unconfirmedPatchWarnings(folder: string, assignments: PatchAssignments 
   const { patches } = assignments;
   const lines = [
     'the patches are assigned as follows:',
-    ...assignmentLines(patches).map((line) => `  ${line}`),
+    ...formatAssignments(patches).map((line) => `  ${line}`),
     `→ ${talosTuiLine('apply')} asks you to confirm this once; or add it to config.json:`,
-    ...configSnippetLines(folder, patches).map((line) => `  ${line}`),
+    ...formatConfigSnippet(folder, patches).map((line) => `  ${line}`),
   ];
   return [lines.join('\n')];
 }
@@ -387,9 +387,9 @@ function listFolderWarnings({ own: { folder } }: DriftInput): readonly string[] 
     case 'reading':
       return ['the folder of machine configurations was not read in time'];
     case 'none':
-      return [`no folder with machine configurations found\n→ ${setFolderHint}`];
+      return [`no folder with machine configurations found\n→ ${folderSettingHint}`];
     case 'failed':
-      return [`${folder.path}: ${folder.error.message}\n→ ${folder.error.hint ?? setFolderHint}`];
+      return [`${folder.path}: ${folder.error.message}\n→ ${folder.error.hint ?? folderSettingHint}`];
     case 'untrusted':
       return [
         `${folder.path}: its configurations are printed by a program that is not allowed yet: ${quoteForShell(folder.command)}\n→ to allow it, run ${talosTuiLine('trust', '--folder')}`,

@@ -4,7 +4,7 @@ import { type ConfigDifference, formatKeyPath, type KeyPathSegment } from '../..
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { explainDifference } from '../../domain/drift/meaning.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import type { ConfigurationText } from '../../domain/tabs/secrets.ts';
+import type { FullAndRedactedConfig } from '../../domain/tabs/secrets.ts';
 import { memoize } from '../../state/selectors.ts';
 import { createLineFinder } from '../../talosctl/parse/configuration-documents.ts';
 import type { DetailLine, SheetRow } from '../sheet.ts';
@@ -111,7 +111,7 @@ function getVisibleLines({ choices, read }: TabInput): readonly string[] {
   return choices.configuration.showsSecrets ? configuration.whole : (configuration.hidden ?? []);
 }
 
-function getSecretsNotes(configuration: ConfigurationText | null, isShown: boolean): readonly DetailLine[] {
+function getSecretsNotes(configuration: FullAndRedactedConfig | null, isShown: boolean): readonly DetailLine[] {
   if (configuration === null) return [];
   if (isShown) return [secretsShownNote];
   return [configuration.hidden === null ? unparsableConfigNote : secretsHiddenNote];

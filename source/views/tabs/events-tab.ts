@@ -1,6 +1,6 @@
 import { getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { formatEventKind, getEventSeverity, type MachineEvent } from '../../domain/tabs/events.ts';
-import { formatMoment } from '../format.ts';
+import { formatLocalTimestamp } from '../format.ts';
 import type { SheetColumn, SheetRow } from '../sheet.ts';
 import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition } from './tab.ts';
@@ -20,12 +20,12 @@ function eventRow(event: MachineEvent, now: number): SheetRow {
   return {
     key: id,
     title: `${formatEventKind(event)} ${subject}`,
-    cells: [formatMoment(at, now), formatEventKind(event), subject, glyphBySeverity[severity] + message],
+    cells: [formatLocalTimestamp(at, now), formatEventKind(event), subject, glyphBySeverity[severity] + message],
     tone: severity,
     words: kind,
     details: () => [
       { label: 'message', text: message, tone: severity },
-      { label: 'event', text: `${kind} ${id}, sent ${formatMoment(at, now)} (node clock)` },
+      { label: 'event', text: `${kind} ${id}, sent ${formatLocalTimestamp(at, now)} (node clock)` },
     ],
   };
 }

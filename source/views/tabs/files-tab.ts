@@ -214,7 +214,7 @@ function usageSheet(input: TabInput): Sheet {
   };
 }
 
-const confirmSecretFileNote = (path: string): DetailLine => ({
+const secretFileWarningNote = (path: string): DetailLine => ({
   label: null,
   text: `▲ ${path} may hold secrets. It is copied to this machine for the pager; only you can read the copy, and it is deleted afterwards. Press ↵ again to open it`,
   tone: 'warning',
@@ -229,7 +229,7 @@ function buildSheet(input: TabInput): Sheet {
   const { path, mode, asked } = input.choices.files;
   const isFile = getLastValue(input.read('list', [path]).loaded)?.isFolder === false;
   const sheet = mode === 'usage' && !isFile ? usageSheet(input) : folderSheet(input);
-  return asked === null ? sheet : { ...sheet, notes: [confirmSecretFileNote(asked), ...sheet.notes] };
+  return asked === null ? sheet : { ...sheet, notes: [secretFileWarningNote(asked), ...sheet.notes] };
 }
 
 let sheetCache: { readonly of: readonly unknown[]; readonly sheet: Sheet } | null = null;

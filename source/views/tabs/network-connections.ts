@@ -6,8 +6,8 @@ import {
   countSocketStates,
   findServerPort,
   getListeningPorts,
-  groupByPeer,
   groupByPort,
+  groupByRemoteAddress,
   isConnecting,
   isListening,
   type PeerGroup,
@@ -248,7 +248,7 @@ function sectionRows(input: TabInput): readonly SheetRow[] {
   if (kind === 'each') return connectionRows(sortConnections(connections), resolveName);
   return kind === 'port'
     ? groupByPort(connections).map((group) => portGroupRow(group, resolveName))
-    : groupByPeer(connections).map((group) => peerGroupRow(group, resolveName));
+    : groupByRemoteAddress(connections).map((group) => peerGroupRow(group, resolveName));
 }
 
 /** A machine may have thousands of connections, so they can be grouped by port or by machine. */

@@ -4,13 +4,13 @@ import { getLastValue, type Loaded } from '../../domain/loaded.ts';
 import { buildLoadGraph, getDisplayedCpu, type LoadGraph } from '../../domain/meters/meters.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import {
-  describeTimeCheck,
-  isClockOff,
+  type ClockOffset,
+  describeClockOffset,
+  isClockSkewed,
   type LoadAverage,
   type MemoryModule,
   type Processor,
   type SystemInformation,
-  type TimeCheck,
   type TimeStatus,
 } from '../../domain/tabs/overview.ts';
 import { selectMeters } from '../../state/meters/select-meters.ts';
@@ -64,7 +64,7 @@ function usageRow({ label, now, graph = { values: [], minutes: 0 }, tone }: Reso
   };
 }
 
-function getUnreadUsage(label: string, node: NodeRecord, name: 'cpu' | 'memory'): ResourceUsage {
+function describeMissingUsage(label: string, node: NodeRecord, name: 'cpu' | 'memory'): ResourceUsage {
   const { text, tone } = explainMissingValue(node.facts[name], node);
   return { label, now: text, ...(tone === undefined ? {} : { tone }) };
 }
@@ -72,7 +72,7 @@ function getUnreadUsage(label: string, node: NodeRecord, name: 'cpu' | 'memory')
 function getMemoryUsage(input: TabInput): ResourceUsage {
   const { node } = input;
   const { memory } = node.shown;
-  if (!memory || memory.totalBytes === 0) return getUnreadUsage('memory', node, 'memory');
+  if (!memory || memory.totalBytes === 0) return describeMissingUsage('memory', node, 'memory');
   const share = percentText((100 * memory.usedBytes) / memory.totalBytes);
   const now = `${share}, ${formatGibibytes(memory.usedBytes)} of ${formatGibibytes(memory.totalBytes)}`;
   return { label: 'memory', now, graph: getLastHourGraph(input, 'memory') };
@@ -81,7 +81,7 @@ function getMemoryUsage(input: TabInput): ResourceUsage {
 function getCpuUsage(input: TabInput): ResourceUsage {
   const { node } = input;
   const figure = node.shown.cpuPercent !== null || node.contact.state === 'answering' ? getDisplayedCpu(node) : null;
-  if (figure === null) return getUnreadUsage('CPU', node, 'cpu');
+  if (figure === null) return describeMissingUsage('CPU', node, 'cpu');
   const now = `${percentText(figure.percent)}${figure.isRough ? ' since boot' : ''}`;
   return { label: 'CPU', now, graph: getLastHourGraph(input, 'cpu') };
 }
@@ -177,13 +177,13 @@ function describeTimeSync({ synced, syncDisabled }: TimeStatus): TonedText {
   return synced ? { text: '✔ synchronised' } : { text: '▲ not synchronised', tone: 'warning' };
 }
 
-function describeClockCheck(check: TimeCheck): TonedText {
-  const text = describeTimeCheck(check);
-  return isClockOff(check) ? { text: `▲ ${text}`, tone: 'warning' } : { text };
+function describeClockCheck(check: ClockOffset): TonedText {
+  const text = describeClockOffset(check);
+  return isClockSkewed(check) ? { text: `▲ ${text}`, tone: 'warning' } : { text };
 }
 
 /** Returns null for a failed check if time sync is disabled, because no time server may be reachable then. */
-function getClockCheck({ read }: Pick<TabInput, 'read'>): Loaded<TimeCheck> | null {
+function getClockCheck({ read }: Pick<TabInput, 'read'>): Loaded<ClockOffset> | null {
   const { loaded } = read('timeCheck');
   const isSyncOff = getLastValue(read('timeStatus').loaded)?.syncDisabled === true;
   return isSyncOff && loaded.status === 'failed' ? null : loaded;

@@ -21,7 +21,7 @@ import {
   contactProblemText,
   explainMissingValue,
   formatClockTime,
-  formatMoment,
+  formatLocalTimestamp,
   getUnresponsiveAdvice,
   labelValueColumns,
   labelValueRow,
@@ -128,7 +128,7 @@ function describeEtcdMember({ facts }: NodeRecord, id: string): TonedText {
 function uptimeText(marker: string | null, clock: number): string {
   const bootedAt = parseBootTime(marker);
   const up = formatUptime(bootedAt, clock);
-  return up === null ? unknownText : `${up}, since ${formatMoment(bootedAt, clock)}`;
+  return up === null ? unknownText : `${up}, since ${formatLocalTimestamp(bootedAt, clock)}`;
 }
 
 function roleText(node: NodeRecord): string {

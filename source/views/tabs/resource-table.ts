@@ -1,9 +1,9 @@
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import {
-  isSafeArgument,
-  isSecretKey,
-  isSecretText,
+  containsSecret,
+  isSafeGetArgument,
+  isSecretFieldName,
   isSensitiveTypeName,
   type ResourceTable,
   type ResourceType,
@@ -14,7 +14,7 @@ import { getPartRequestKey } from './part-requests.ts';
 import type { TabInput } from './tab.ts';
 
 /** Returns the definition of the resource type being shown, or null if only the type's name is known. */
-export function findShownResourceType({ read, choices }: TabInput): ResourceType | null {
+export function findShownTypeDefinition({ read, choices }: TabInput): ResourceType | null {
   const types = getLastValue(read('resourceTypes').loaded) ?? [];
   const { type } = choices.resources;
   if (type === null) return null;
@@ -29,7 +29,7 @@ export function findShownResourceType({ read, choices }: TabInput): ResourceType
 export function isShownTypeSensitive(input: TabInput, reported: string | null = null): boolean {
   const { type } = input.choices.resources;
   return (
-    findShownResourceType(input)?.isSensitive === true ||
+    findShownTypeDefinition(input)?.isSensitive === true ||
     [type, reported].some((name) => name !== null && isSensitiveTypeName(name))
   );
 }
@@ -76,7 +76,7 @@ export const toResourceRowKey = (id: string): string => `id:${id}`;
 
 /** A change's row key includes the resource's row key if possible, so that the row can open the changed resource. */
 export const toChangeRowKey = (number: number, id: string): string =>
-  isSafeArgument(id) ? `change:${number}:${toResourceRowKey(id)}` : `change:${number}`;
+  isSafeGetArgument(id) ? `change:${number}:${toResourceRowKey(id)}` : `change:${number}`;
 
 /** Returns the resource ID in a row's key, or null if the key has none. */
 export const parseResourceRowKey = (key: string): string | null => /^(?:change:\d+:)?id:(.*)$/s.exec(key)?.[1] ?? null;
@@ -85,7 +85,7 @@ export const parseResourceRowKey = (key: string): string | null => /^(?:change:\
 export function toUniqueRowKeys(ids: readonly string[]): readonly string[] {
   const seen = new Set<string>();
   return ids.map((id, at) => {
-    const isOwn = isSafeArgument(id) && !seen.has(id);
+    const isOwn = isSafeGetArgument(id) && !seen.has(id);
     seen.add(id);
     return isOwn ? toResourceRowKey(id) : `row:${at}`;
   });
@@ -97,9 +97,9 @@ export function maskTableSecrets(
   { columns, rows }: ResourceTable,
 ): ResourceTable & { readonly hasSecrets: boolean } {
   const isAllSecret = isShownTypeSensitive(input);
-  const isSecret = columns.map((title, at) => at >= commonColumnCount && (isAllSecret || isSecretKey(title)));
+  const isSecret = columns.map((title, at) => at >= commonColumnCount && (isAllSecret || isSecretFieldName(title)));
   const hidden = rows.map((cells) =>
-    cells.map((cell, at) => ((isSecret[at] && cell !== '') || isSecretText(cell) ? hiddenSecretText : cell)),
+    cells.map((cell, at) => ((isSecret[at] && cell !== '') || containsSecret(cell) ? hiddenSecretText : cell)),
   );
   const hasSecrets = hidden.some((cells) => cells.includes(hiddenSecretText));
   return { columns, rows: input.choices.resources.showsSecrets ? rows : hidden, hasSecrets };

@@ -5,18 +5,18 @@ import {
   type FieldChange,
   isSecretField,
   listNewChanges,
-  type PrintColumn,
   type ResourceChange,
   type ResourceField,
+  type ResourceTypeColumn,
   type ResourceWatch,
   type WatchedResource,
 } from '../../domain/tabs/resources.ts';
 import { hiddenSecretText } from '../../domain/tabs/secrets.ts';
-import { formatMoment } from '../format.ts';
+import { formatLocalTimestamp } from '../format.ts';
 import type { DetailLine, Sheet, SheetColumn, SheetRow, SheetSection, SheetTone } from '../sheet.ts';
 import { getPartRequestKey } from './part-requests.ts';
 import {
-  findShownResourceType,
+  findShownTypeDefinition,
   isShownTypeSensitive,
   secretsMaskedNote,
   secretsVisibleNote,
@@ -59,17 +59,17 @@ function changeRow(change: ResourceChange, show: FieldFormatter, now: number): S
   const { number, event, id, version, at, changes } = change;
   return {
     key: toChangeRowKey(number, id),
-    cells: [formatMoment(at, now), eventLabels[event], id, changeSummaryText(change, show)],
+    cells: [formatLocalTimestamp(at, now), eventLabels[event], id, changeSummaryText(change, show)],
     tone: toneByEvent[event],
     details: () => [
-      { label: event, text: `${id}, version ${version}, ${formatMoment(at, now)} (node clock)` },
+      { label: event, text: `${id}, version ${version}, ${formatLocalTimestamp(at, now)} (node clock)` },
       ...changes.map((one): DetailLine => ({ label: null, text: fieldChangeText(one, show) })),
     ],
   };
 }
 
 /** Returns a resource's cell in one of the type-specific columns that talosctl prints. */
-function printColumnCell({ fields }: WatchedResource, { path }: PrintColumn, show: FieldFormatter): string {
+function cellForPrintColumn({ fields }: WatchedResource, { path }: ResourceTypeColumn, show: FieldFormatter): string {
   if (path === null) return '–';
   const field = fields.find((one) => one.path === path);
   return field === undefined ? '' : show(field);
@@ -83,7 +83,7 @@ const specPreviewText = ({ fields }: WatchedResource, show: FieldFormatter): str
     .join(', ');
 
 interface ResourceRowOptions {
-  readonly own: readonly PrintColumn[];
+  readonly own: readonly ResourceTypeColumn[];
   readonly show: FieldFormatter;
   readonly changes: readonly ResourceChange[];
 }
@@ -103,7 +103,7 @@ function resourceRows({ resources }: ResourceWatch, { own, show, changes }: Reso
         change === undefined ? '' : eventLabels[change.event],
         ...(own.length === 0
           ? [specPreviewText(resource, show)]
-          : own.map((column) => printColumnCell(resource, column, show))),
+          : own.map((column) => cellForPrintColumn(resource, column, show))),
       ],
       ...(change === undefined ? {} : { tone: toneByEvent[change.event] }),
       details: () => [
@@ -117,7 +117,7 @@ function resourceRows({ resources }: ResourceWatch, { own, show, changes }: Reso
   });
 }
 
-function resourceColumns(own: readonly PrintColumn[]): readonly SheetColumn[] {
+function resourceColumns(own: readonly ResourceTypeColumn[]): readonly SheetColumn[] {
   return [
     { title: 'ID' },
     { title: 'VERSION', align: 'right', dropOrder: 99 },
@@ -151,7 +151,7 @@ export function resourceWatchSheet(input: TabInput, type: string): Sheet {
   const [id, version] = ['ID', 'VERSION'].map((title) => table?.columns.indexOf(title) ?? -1);
   const known = table && new Set(table.rows.map((cells) => `${cells[id ?? -1]} ${cells[version ?? -1]}`));
   const changes = listNewChanges(watch, known);
-  const own = findShownResourceType(input)?.columns ?? [];
+  const own = findShownTypeDefinition(input)?.columns ?? [];
   const hasSecrets = [...watch.resources.values()].some(({ fields }) => fields.some(isHidden));
   const from = [getPartRequestKey('resourceWatch', type)];
   const section = (

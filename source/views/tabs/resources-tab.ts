@@ -4,10 +4,10 @@ import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { compareNames } from '../../domain/order.ts';
 import {
-  isSafeArgument,
+  containsSecret,
+  isSafeGetArgument,
+  isSecretFieldName,
   isSecretFlag,
-  isSecretKey,
-  isSecretText,
   isSensitiveTypeName,
   type ResourceType,
   type ResourceYaml,
@@ -96,7 +96,7 @@ type HidePredicate = (keys: readonly string[], value: unknown) => boolean;
 
 /** Hides values that are secret by name or appearance, in resources of any type. */
 export const shouldHideSecret: HidePredicate = (keys, value) =>
-  keys.some(isSecretKey) || (typeof value === 'string' && isSecretText(value));
+  keys.some(isSecretFieldName) || (typeof value === 'string' && containsSecret(value));
 
 /** Hides every value of the spec except booleans. */
 export const shouldHideSpecValue: HidePredicate = ([first], value) => first === 'spec' && typeof value !== 'boolean';
@@ -239,7 +239,7 @@ function resourceYamlSheet(input: TabInput, type: string, id: string): Sheet {
 
 /** A name that talosctl could mistake for a flag is never requested. */
 const hasInvalidName = ({ type, id }: TabChoices['resources']): boolean =>
-  [type, id].some((word) => word !== null && !isSafeArgument(word));
+  [type, id].some((word) => word !== null && !isSafeGetArgument(word));
 
 const invalidNameSheet: Sheet = {
   summary: 'resources',

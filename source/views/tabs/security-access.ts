@@ -8,7 +8,7 @@ import {
   type SessionPermissions,
   talosRoles,
 } from '../../domain/roles.ts';
-import { expiredTalosconfigRemedy, formatConfigNewCommand } from '../../domain/talosconfig.ts';
+import { formatConfigNewCommand, formatExpiredCertRemedy } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { TonedText } from '../format.ts';
@@ -98,7 +98,7 @@ function clientCertificateItem(cluster: ClusterState, now: number): SecurityItem
       meaningDetail('Talos does not renew it; once it expires, no node responds'),
       remedyDetail(
         isExpired
-          ? expiredTalosconfigRemedy()
+          ? formatExpiredCertRemedy()
           : `renew it while it is valid, as os:admin: ${formatConfigNewCommand('os:admin', getControlPlaneAddress(cluster))}`,
       ),
     ],

@@ -5,7 +5,7 @@ import type { NodeRecord } from '../../domain/node.ts';
 import {
   fillOmittedSecurityFields,
   insecureKernelArgEffects,
-  type KernelProtection,
+  type KernelSecurityArgs,
   minTalosVersionByField,
   type SecurityState,
   type VolumeEncryption,
@@ -174,14 +174,14 @@ function securityStateItems(security: VersionedSecurityState): readonly Security
   ];
 }
 
-function describeKernelArguments({ weakening, lockdown }: KernelProtection): TonedText {
+function describeKernelArguments({ weakening, lockdown }: KernelSecurityArgs): TonedText {
   const locked = lockdown === null ? '' : `, lockdown=${lockdown}`;
   return weakening.length === 0
     ? goodStatusText(`none that weaken security${locked}`)
     : warningStatusText(`${weakening.join(' ')}${locked}`);
 }
 
-function kernelArgumentsItem(loaded: Loaded<KernelProtection>, node: NodeRecord, source: string): SecurityItem {
+function kernelArgumentsItem(loaded: Loaded<KernelSecurityArgs>, node: NodeRecord, source: string): SecurityItem {
   const protection = getLastValue(loaded);
   return {
     what: 'kernel arguments',

@@ -9,7 +9,7 @@ import {
   contactProblemText,
   explainMissingValue,
   formatClockTime,
-  formatMoment,
+  formatLocalTimestamp,
   getUnresponsiveAdvice,
 } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetTone } from '../sheet.ts';
@@ -56,7 +56,7 @@ function serviceEventDetails({ read, choices, now }: TabInput, { id, message }: 
     ...(error ? [{ label: 'events', text: `could not be read: ${error.message}`, tone: 'warning' as const }] : []),
     ...(events === null && !error ? [{ label: 'events', text: '… loading' }] : []),
     ...(events ?? []).map(({ state, message, at }) => ({
-      label: at === null ? '' : formatMoment(at, now),
+      label: at === null ? '' : formatLocalTimestamp(at, now),
       text: `${state}: ${message}`,
     })),
   ];
@@ -78,7 +78,7 @@ function serviceRow(service: TalosService, input: TabInput): SheetRow {
   };
 }
 
-function readProblemNotes(node: NodeRecord): readonly DetailLine[] {
+function servicesFailureNotes(node: NodeRecord): readonly DetailLine[] {
   const { services } = node.facts;
   const contact = contactProblemText(node);
   const error = getLoadError(services);
@@ -173,7 +173,7 @@ export const servicesTab: TabDefinition = {
               : explainMissingValue(node.facts.services, node).text,
         },
       ],
-      notes: readProblemNotes(node),
+      notes: servicesFailureNotes(node),
     };
   },
 };

@@ -8,7 +8,7 @@ import { createLogArchive, type LogArchive } from '../../../source/domain/logs/a
 import { compileLogFilter, parseLogFilter } from '../../../source/domain/logs/filter.ts';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
 import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
-import { containerLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createContainerLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { limitRegexBacktracking } from '../../../source/text/linear-regex.ts';
 import { type Figure, figure, percentile } from '../report.ts';
 
@@ -61,7 +61,7 @@ export async function logSearch(): Promise<readonly Figure[]> {
 
 function load(archive: LogArchive, path: string): readonly Figure[] {
   const rings = ['etcd', 'kubelet', 'cri', 'apiserver'].map((name, index) =>
-    archive.open(index < 3 ? serviceLogSource('10.0.0.1', name) : containerLogSource('10.0.0.1', name)),
+    archive.open(index < 3 ? createServiceLogSource('10.0.0.1', name) : createContainerLogSource('10.0.0.1', name)),
   );
   const file = openSync(path, 'w');
   let spentMs = 0;

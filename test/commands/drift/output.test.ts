@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { reportJsonOutput, reportTextOutput } from '../../../source/commands/views/run.ts';
+import { buildReportJson, buildReportText } from '../../../source/commands/views/run.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import type { DriftState, FolderView, NodeComparison } from '../../../source/domain/drift/drift-state.ts';
 import type { PendingConfigKind } from '../../../source/domain/drift/node-drift.ts';
@@ -42,8 +42,8 @@ const withFolder = (input: ViewInput<DriftState>, other: FolderView): ViewInput<
   own: { ...input.own, folder: other },
 });
 
-const driftText = (input: ViewInput<DriftState>) => reportTextOutput(driftView, input);
-const driftJson = (input: ViewInput<DriftState>) => reportJsonOutput(driftView, input);
+const driftText = (input: ViewInput<DriftState>) => buildReportText(driftView, input);
+const driftJson = (input: ViewInput<DriftState>) => buildReportJson(driftView, input);
 const driftWarnings = (other: FolderView) => driftView.warnings?.(withFolder(inputOf(), other));
 
 describe('the text', () => {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { describeLogFailures, listFailedReadings } from '../../../source/commands/logs/failures.ts';
 import type { LogReadResult } from '../../../source/commands/logs/read-log.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 
 const missing = { kind: 'other', hint: null, connection: false, answered: true } as const;
 const reading = (address: string, name: string, message: string | null): LogReadResult => ({
-  source: serviceLogSource(address, name),
+  source: createServiceLogSource(address, name),
   failure: message === null ? null : { ...missing, message },
 });
 const absent = 'log "etcd" was not registered';
@@ -34,7 +34,7 @@ describe('what failed', () => {
 describe('what is told of it', () => {
   it('is the reason of each node, and each remedy once', async () => {
     const failure = { ...missing, message: 'expired certificate', hint: 'make a new one' };
-    const expired = ['a', 'b'].map((address) => ({ source: serviceLogSource(address, 'apid'), failure }));
+    const expired = ['a', 'b'].map((address) => ({ source: createServiceLogSource(address, 'apid'), failure }));
     expect(await notes(expired)).toEqual([
       'node a apid: expired certificate',
       'node b apid: expired certificate',

@@ -4,7 +4,7 @@ import { createLogArchive, type LogArchive } from '../../../source/domain/logs/a
 import { requestLevelCode, type StoredLineLevel } from '../../../source/domain/logs/chunk.ts';
 import { compileLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
-import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { seededRandom } from '../../../source/simulator/seeded-random.ts';
 
 const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
@@ -29,7 +29,7 @@ function taken(merger: LogMerger, rings: readonly LogRing[], max = 1000): readon
 
 function open(...names: readonly string[]) {
   const archive = createLogArchive(1_000_000);
-  return { archive, rings: names.map((name) => archive.open(serviceLogSource('192.0.2.1', name))) };
+  return { archive, rings: names.map((name) => archive.open(createServiceLogSource('192.0.2.1', name))) };
 }
 
 describe('lines of several logs', () => {
@@ -138,7 +138,7 @@ describe('lines of several logs', () => {
 
   it('of the kernel, which tells everything, are the last ones', () => {
     const archive = createLogArchive(1_000_000);
-    const rings = ['192.0.2.1', '192.0.2.2'].map((address) => archive.open(kernelLogSource(address)));
+    const rings = ['192.0.2.1', '192.0.2.2'].map((address) => archive.open(createKernelLogSource(address)));
     const [a, b] = rings as [LogRing, LogRing];
     for (const at of [1, 2, 3]) put(archive, a, `a${at}`, at);
     put(archive, b, 'b1', 1);
@@ -163,7 +163,7 @@ describe('lines of several logs', () => {
 
   it('that were dropped before they were given are told with their count', () => {
     const archive = createLogArchive(40_000);
-    const ring = archive.open(serviceLogSource('192.0.2.1', 'a'));
+    const ring = archive.open(createServiceLogSource('192.0.2.1', 'a'));
     const merger = createLogMerger(all);
     put(archive, ring, 'first', 0);
     expect(taken(merger, [ring])).toEqual(['first']);
@@ -177,7 +177,7 @@ describe('lines of several logs', () => {
 
   it('that were dropped in the midst of a look are not given as empty ones', () => {
     const archive = createLogArchive(40_000);
-    const ring = archive.open(serviceLogSource('192.0.2.1', 'a'));
+    const ring = archive.open(createServiceLogSource('192.0.2.1', 'a'));
     const merger = createLogMerger(all);
     for (let at = 1; at <= 100; at++) put(archive, ring, `line ${at}`, at);
     expect(taken(merger, [ring], 10)).toHaveLength(10);
@@ -190,7 +190,7 @@ describe('lines of several logs', () => {
 
   it('of a time before any that are kept are not missed where only later ones were asked for', () => {
     const archive = createLogArchive(40_000);
-    const ring = archive.open(kernelLogSource('192.0.2.1'));
+    const ring = archive.open(createKernelLogSource('192.0.2.1'));
     for (let at = 1; at <= 2000; at++) put(archive, ring, `line ${at} ${'x'.repeat(50)}`, at);
     expect(taken(createLogMerger({ ...all, since: 1999 }), [ring])).toHaveLength(2);
     expect(taken(createLogMerger({ ...all, tail: 2 }), [ring])).toHaveLength(2);

@@ -4,7 +4,7 @@ import { createLogMerger } from '../../../source/commands/logs/merger.ts';
 import { createLogOutput, createLogPrinter } from '../../../source/commands/logs/printer.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 
 type Taken = (error?: NodeJS.ErrnoException) => void;
 
@@ -25,7 +25,7 @@ function openPipe() {
 
 function openPrinter() {
   const archive = createLogArchive(40_000);
-  const ring = archive.open(serviceLogSource('192.0.2.1', 'etcd'));
+  const ring = archive.open(createServiceLogSource('192.0.2.1', 'etcd'));
   const test = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
   const merger = createLogMerger({ test, since: null, until: null, tail: null });
   const pipe = openPipe();

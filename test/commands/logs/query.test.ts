@@ -3,7 +3,7 @@ import { readArguments } from '../../../source/commands/arguments.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { type LogsQuery, parseLogsQuery, shouldHideApiRequests } from '../../../source/commands/logs/query.ts';
 import { matchesSearch } from '../../../source/domain/logs/filter.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { AppError } from '../../../source/text/errors.ts';
 
 const now = Date.UTC(2026, 10, 23, 4, 48, 21);
@@ -102,9 +102,9 @@ describe('what is to be printed', () => {
 });
 
 it('requests to the API of machined are hidden in a terminal, unless somebody looks for them', () => {
-  const [machined, kubelet] = ['machined', 'kubelet'].map((name) => serviceLogSource('192.0.2.1', name)) as [
-    ReturnType<typeof serviceLogSource>,
-    ReturnType<typeof serviceLogSource>,
+  const [machined, kubelet] = ['machined', 'kubelet'].map((name) => createServiceLogSource('192.0.2.1', name)) as [
+    ReturnType<typeof createServiceLogSource>,
+    ReturnType<typeof createServiceLogSource>,
   ];
   const plain = wanted('-s', 'machined');
   expect(shouldHideApiRequests('columns', plain, [kubelet, machined])).toBe(true);

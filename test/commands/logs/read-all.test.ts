@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { readAllLogs } from '../../../source/commands/logs/read-all.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
-import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
 import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -26,7 +26,10 @@ const linesOf = (asked: readonly string[]): string =>
 
 afterEach(() => vi.useRealTimers());
 
-async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) => serviceLogSource(node, 'etcd'))) {
+async function read(
+  say: (call: StreamCall) => Said,
+  sources = nodes.map((node) => createServiceLogSource(node, 'etcd')),
+) {
   const calls: StreamCall[] = [];
   const runner: TalosctlRunner = {
     run: () => Promise.reject(new Error('nothing but logs is read')),
@@ -53,7 +56,7 @@ async function read(say: (call: StreamCall) => Said, sources = nodes.map((node) 
     calls,
     readings,
     failures: readings.flatMap(({ source, failure }) => (failure ? [`${source.address}: ${failure.message}`] : [])),
-    shown: (node: string) => shownOf(archive, serviceLogSource(node, 'etcd')),
+    shown: (node: string) => shownOf(archive, createServiceLogSource(node, 'etcd')),
     asked: calls.map((call) => call.nodes.length),
   };
 }
@@ -66,9 +69,9 @@ describe('the same log of many nodes', () => {
     expect(many.asked).toEqual([15, 15]);
     expect(many.failures).toEqual([]);
     for (const node of nodes) expect(many.shown(node)).toEqual(bothOf(node));
-    const few = nodes.slice(0, 8).map((node) => serviceLogSource(node, 'etcd'));
+    const few = nodes.slice(0, 8).map((node) => createServiceLogSource(node, 'etcd'));
     expect((await read((call) => ({ stdout: linesOf(call.nodes) }), few)).asked).toEqual(Array(8).fill(1));
-    expect((await read(() => ({}), nodes.map(kernelLogSource))).asked).toEqual(Array(30).fill(1));
+    expect((await read(() => ({}), nodes.map(createKernelLogSource))).asked).toEqual(Array(30).fill(1));
   });
 
   it('lacks those that are down, and no others', async () => {
@@ -92,7 +95,7 @@ describe('the same log of many nodes', () => {
     );
     const { stdout = '', stderr = '' } = recorded ?? {};
     const three = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
-    const sources = [...three, ...nodes.slice(0, 6)].map((node) => serviceLogSource(node, 'etcd'));
+    const sources = [...three, ...nodes.slice(0, 6)].map((node) => createServiceLogSource(node, 'etcd'));
     const { failures, shown } = await read(
       ({ nodes: asked }) => ({
         stdout: stdout + linesOf(asked.filter((node) => !three.includes(node))),
@@ -145,7 +148,7 @@ describe('the same log of many nodes', () => {
   });
 
   it('comes through the next endpoint, also where the one that is down is one of the nodes', async () => {
-    const sources = ['192.0.2.201', ...nodes.slice(0, 9)].map((node) => serviceLogSource(node, 'etcd'));
+    const sources = ['192.0.2.201', ...nodes.slice(0, 9)].map((node) => createServiceLogSource(node, 'etcd'));
     const { failures, asked, shown } = await read(
       (call) =>
         call.endpoint === '192.0.2.201'

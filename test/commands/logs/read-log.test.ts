@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LogsClusterConnection } from '../../../source/commands/logs/cluster.ts';
 import { readLog } from '../../../source/commands/logs/read-log.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
-import { kernelLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
 import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -10,7 +10,7 @@ import type { StreamCall, TalosctlRunner } from '../../../source/talosctl/runner
 import { ended, shownOf } from '../../helpers/log-lab.ts';
 
 const [first, second] = ['192.0.2.1', '192.0.2.2'];
-const etcd = serviceLogSource('192.0.2.9', 'etcd');
+const etcd = createServiceLogSource('192.0.2.9', 'etcd');
 
 /** What one call prints, and how it ends. */
 interface Said {
@@ -52,7 +52,9 @@ describe('a log that is read once', () => {
     expect(whole.shown).toEqual(['a', 'b']);
     expect(whole.calls).toEqual([`logs etcd -e ${first} -n 192.0.2.9`]);
     expect((await read(() => ({}), etcd, 5)).calls).toEqual([`logs etcd --tail 5 -e ${first} -n 192.0.2.9`]);
-    expect((await read(() => ({}), kernelLogSource('192.0.2.9'), 5)).calls).toEqual([`dmesg -e ${first} -n 192.0.2.9`]);
+    expect((await read(() => ({}), createKernelLogSource('192.0.2.9'), 5)).calls).toEqual([
+      `dmesg -e ${first} -n 192.0.2.9`,
+    ]);
   });
 
   it('comes through the next endpoint where one fails, without a repeated line', async () => {

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { createBacklogGate, type FollowedLogRing } from '../../../source/commands/logs/follow.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 
 function openRings() {
   const archive = createLogArchive(1_000_000);
-  const ringOf = (name: string): LogRing => archive.open(serviceLogSource('192.0.2.1', name));
+  const ringOf = (name: string): LogRing => archive.open(createServiceLogSource('192.0.2.1', name));
   const add = (ring: LogRing): void => archive.append(ring, Buffer.from('x'), 0, 1, null, 0, 1);
   return { a: ringOf('a'), b: ringOf('b'), add };
 }

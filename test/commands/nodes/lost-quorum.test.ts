@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nodesJsonOutput, nodesTableOutput } from '../../../source/commands/nodes/run.ts';
+import { buildNodesJsonOutput, buildNodesTableOutput } from '../../../source/commands/nodes/run.ts';
 import type { Loaded } from '../../../source/domain/loaded.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
@@ -18,12 +18,12 @@ it('a lost quorum is told by the table and in JSON, though etcd lists no members
   const error = { kind: 'other', message: 'etcdserver: no leader', hint: null } as const;
   const etcdMembers: Loaded<never> = { status: 'failed', at: readAt, error };
   const state = clusterOf(nodes, { etcdMembers });
-  expect(readSnapshot(nodesJsonOutput(state, readAt).text).cluster).toMatchObject({
+  expect(readSnapshot(buildNodesJsonOutput(state, readAt).text).cluster).toMatchObject({
     health: 'unhealthy',
     reasons: expect.arrayContaining(['etcd has no quorum']),
     etcd: { members: 3, healthy: 0, quorum: 2, tolerates: 0, leader: null },
   });
-  const { text, exitCode } = nodesTableOutput(state, readAt);
+  const { text, exitCode } = buildNodesTableOutput(state, readAt);
   expect(exitCode).toBe(1);
   expect(text).toContain('etcd: no quorum');
   expect(text).toContain('\netcd has no quorum\n');

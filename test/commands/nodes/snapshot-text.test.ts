@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nodesJsonOutput, nodesTableOutput } from '../../../source/commands/nodes/run.ts';
+import { buildNodesJsonOutput, buildNodesTableOutput } from '../../../source/commands/nodes/run.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import { createNodeRecord } from '../../../source/domain/node.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -18,7 +18,7 @@ const degraded = clusterOf([
 
 describe('one snapshot', () => {
   it('is a table that depends on no width, with every reason below', () => {
-    expect(nodesTableOutput(degraded, readAt)).toMatchInlineSnapshot(`
+    expect(buildNodesTableOutput(degraded, readAt)).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
         "text": "homelab · 3 nodes · Talos v1.13.1 · Kubernetes v1.34.1 · via 192.168.1.101 · etcd 3/3, can lose 1 · ▲ 1 degraded
@@ -39,13 +39,13 @@ describe('one snapshot', () => {
     ['degraded', degraded, 1],
     ['without an answer', silent, 2],
   ])('that is %s', (_, state, exitCode) => {
-    expect(nodesTableOutput(state, readAt).exitCode).toBe(exitCode);
-    expect(nodesJsonOutput(state, readAt).exitCode).toBe(exitCode);
-    expect(() => readSnapshot(nodesJsonOutput(state, readAt).text)).not.toThrow();
+    expect(buildNodesTableOutput(state, readAt).exitCode).toBe(exitCode);
+    expect(buildNodesJsonOutput(state, readAt).exitCode).toBe(exitCode);
+    expect(() => readSnapshot(buildNodesJsonOutput(state, readAt).text)).not.toThrow();
   });
 
   it('has null for what nobody said, and nothing made up', () => {
-    const { cluster, nodes, errors } = readSnapshot(nodesJsonOutput(silent, readAt).text);
+    const { cluster, nodes, errors } = readSnapshot(buildNodesJsonOutput(silent, readAt).text);
     expect(cluster).toMatchObject({
       name: null,
       health: 'unhealthy',
@@ -70,7 +70,7 @@ describe('one snapshot', () => {
   });
 
   it('tells how old what it knows of a node is, and what may not be read', () => {
-    const { nodes, errors } = readSnapshot(nodesJsonOutput(degraded, readAt + 1500).text);
+    const { nodes, errors } = readSnapshot(buildNodesJsonOutput(degraded, readAt + 1500).text);
     expect(nodes[2]?.ageMs).toBe(1500);
     expect(errors).toEqual([{ kind: 'permission', message: 'not authorized', hint: null, node: '192.168.1.103' }]);
   });

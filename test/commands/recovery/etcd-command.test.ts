@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { parseEtcdRequest, type ReportRequest } from '../../../source/commands/views/command.ts';
-import { reportJsonOutput, reportTextOutput } from '../../../source/commands/views/run.ts';
+import { buildReportJson, buildReportText } from '../../../source/commands/views/run.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { etcdView } from '../../../source/views/etcd.ts';
 import { memberId, readAt } from '../../helpers/nodes.ts';
 import { etcdStates } from '../../ui/etcd/etcd-states.ts';
 
 const inputOf = (cluster: ClusterState) => ({ cluster, own: null, nodes: cluster.nodes.ids, now: readAt });
-const etcdText = (state: ClusterState, part?: string) => reportTextOutput(etcdView, inputOf(state), part);
-const etcdJson = (state: ClusterState) => reportJsonOutput(etcdView, inputOf(state));
+const etcdText = (state: ClusterState, part?: string) => buildReportText(etcdView, inputOf(state), part);
+const etcdJson = (state: ClusterState) => buildReportJson(etcdView, inputOf(state));
 
 describe('the words of the command line', () => {
   it.each([

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
-import { logCommandHint } from '../../../source/commands/actions/action.ts';
+import { formatLogCommandHint } from '../../../source/commands/actions/action.ts';
 import { restoreWithPlainOutput } from '../../../source/commands/recovery/guided-restore.ts';
 import { runRestoreDryRun } from '../../../source/commands/recovery/restore.ts';
 import type { MessageLine } from '../../../source/domain/lines.ts';
@@ -189,7 +189,7 @@ export async function openRestoreLab(
       };
       const snapshot = await openSnapshot(engine, setup, { typed, ageIdentity: null }, ending.signal);
       if ('problem' in snapshot) throw new Error(snapshot.problem);
-      const actions = openActions(engine, setup, () => null, logCommandHint);
+      const actions = openActions(engine, setup, () => null, formatLogCommandHint);
       const job = { engine, setup, prompter, actions, warnings: [], left: 'it stays', conclude: () => {} };
       void restoreWithPlainOutput(job, snapshot, ending.signal).then((code) => {
         session.exitCode = code;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChanges } from '../../../source/commands/run/progress-lines.ts';
-import { fullRunStatusLines, runHeartbeatLines } from '../../../source/commands/run/status-lines.ts';
+import { fullRunStatusLines, heartbeatLinesForRun } from '../../../source/commands/run/status-lines.ts';
 import { toPlainLine } from '../../../source/commands/shared/dialogue.ts';
 import type { ProgressStep } from '../../../source/domain/run/progress.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
@@ -189,7 +189,7 @@ describe('where a run stands', () => {
     const lines = fullRunStatusLines(view, { at, blocked: [] }).map(toPlainLine);
     expect(lines.slice(0, 3)).toEqual(['m1mac is being upgraded', 'intel: waiting', 'pi: waiting']);
     expect(lines).toContain('m1mac: drain since 14 s');
-    expect(runHeartbeatLines(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
+    expect(heartbeatLinesForRun(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
   });
 
   it('names who keeps a drain waiting, once that is long', () => {
@@ -202,7 +202,7 @@ describe('where a run stands', () => {
     ];
     const view = ours(state, { step: { ...progress, told: { ...progress.told, evictions } } });
     const blocked = [{ node: 'm1mac', pod: 'default/web', budget: 'default/web' }];
-    const lines = runHeartbeatLines(view, { at, blocked });
+    const lines = heartbeatLinesForRun(view, { at, blocked });
     expect(lines.join('\n')).toContain(
       'drain: default/web has been waiting for 1 min: disruption budget default/web allows no eviction',
     );
@@ -213,7 +213,7 @@ describe('where a run stands', () => {
   it('gives no sign of life while it waits for the user', () => {
     const run = drive();
     run.toQuestion();
-    expect(runHeartbeatLines(ours(run.state()), { at, blocked: [] })).toEqual([]);
+    expect(heartbeatLinesForRun(ours(run.state()), { at, blocked: [] })).toEqual([]);
   });
 });
 
@@ -232,7 +232,7 @@ it('has harmless words for whatever happens, also with hostile names', () => {
       const lines = [
         ...describeRunChanges(before, now, at),
         ...fullRunStatusLines(now, { at, blocked: [] }),
-        ...runHeartbeatLines(now, { at, blocked: [] }),
+        ...heartbeatLinesForRun(now, { at, blocked: [] }),
       ].map(toPlainLine);
       for (const line of lines) {
         expect(line).toMatch(/^[\x20-\x7e]+$/);

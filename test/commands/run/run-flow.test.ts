@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { runExitNoticeLines } from '../../../source/commands/run/plain-session.ts';
+import { exitNoticeLinesForRun } from '../../../source/commands/run/plain-session.ts';
 import { followRun } from '../../../source/commands/run/run-flow.ts';
 import { applyPlan } from '../../domain/run/apply-lab.ts';
 import { drive, exit, foundAt, rolledBack, upgraded } from '../../domain/run/run-lab.ts';
@@ -177,12 +177,12 @@ describe('leaving', () => {
     const run = atQuestion();
     const { type } = follow(run);
     const back = 'talos-tui upgrade --plain resumes the run, and asks again before every node';
-    expect(runExitNoticeLines(run.getState(), run.leftRunning())).toEqual([
+    expect(exitNoticeLinesForRun(run.getState(), run.leftRunning())).toEqual([
       'left: nothing is in progress; no node goes down on its own',
       back,
     ]);
     await type('m1mac');
-    expect(runExitNoticeLines(run.getState(), run.leftRunning())).toEqual([
+    expect(exitNoticeLinesForRun(run.getState(), run.leftRunning())).toEqual([
       'left: talosctl upgrade of m1mac may be running and continues on its own',
       back,
     ]);
@@ -190,18 +190,18 @@ describe('leaving', () => {
 
   it('names the command that resumes a run of configurations', () => {
     const state = { ...drive().state(), plan: applyPlan() };
-    expect(runExitNoticeLines(ours(state), []).at(-1)).toBe(
+    expect(exitNoticeLinesForRun(ours(state), []).at(-1)).toBe(
       'talos-tui apply resumes the run, and asks again before every node',
     );
   });
 
   it('says that nothing was started, or whose run goes on', () => {
-    expect(runExitNoticeLines({ kind: 'none' }, [])).toEqual(['left: nothing was started']);
-    expect(runExitNoticeLines({ kind: 'theirs', words: 'x', run: null }, [])).toEqual([
+    expect(exitNoticeLinesForRun({ kind: 'none' }, [])).toEqual(['left: nothing was started']);
+    expect(exitNoticeLinesForRun({ kind: 'theirs', words: 'x', run: null }, [])).toEqual([
       'left: the run continues in the other talos-tui',
     ]);
     const lab = drive();
     lab.choose('abort');
-    expect(runExitNoticeLines(ours(lab.state()), [])).toEqual([]);
+    expect(exitNoticeLinesForRun(ours(lab.state()), [])).toEqual([]);
   });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import {
   formatHealthCheck,
+  formatHealthJson,
   type HealthOutcome,
   healthExitCode,
-  healthJson,
   healthSummary,
 } from '../../../source/commands/health/output.ts';
 import { findNodesByName } from '../../../source/commands/shared/read-cluster.ts';
-import { reportJsonOutput, reportTextOutput } from '../../../source/commands/views/run.ts';
+import { buildReportJson, buildReportText } from '../../../source/commands/views/run.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { selectTalosChecks } from '../../../source/state/health/select-checks.ts';
@@ -25,8 +25,8 @@ describe('services', () => {
     const cluster = clusterOf(all);
     return { cluster, own: null, nodes: cluster.nodes.ids, now: readAt };
   };
-  const servicesText = (all: readonly NodeRecord[]) => reportTextOutput(servicesReport, inputOf(all));
-  const servicesJson = (all: readonly NodeRecord[]) => reportJsonOutput(servicesReport, inputOf(all));
+  const servicesText = (all: readonly NodeRecord[]) => buildReportText(servicesReport, inputOf(all));
+  const servicesJson = (all: readonly NodeRecord[]) => buildReportJson(servicesReport, inputOf(all));
 
   const nodes = [homelabNode('ryzen', failedKubelet), makeNode('10.0.0.1', { hostname: '节点一号' }), silent];
 
@@ -132,7 +132,7 @@ describe('health', () => {
     ['warning', { ...outcome, talos: well.map((check) => ({ ...check, state: 'warning' as const })) }, 0],
     ['failed', { ...outcome, talos: well.map((check) => ({ ...check, state: 'reading' as const })) }, 1],
   ])('that has %s ends so', (verdict, reported, exitCode) => {
-    expect(JSON.parse(healthJson(reported))).toMatchObject({ schema: 1, cluster: { name: 'homelab' }, verdict });
+    expect(JSON.parse(formatHealthJson(reported))).toMatchObject({ schema: 1, cluster: { name: 'homelab' }, verdict });
     expect(healthExitCode(reported)).toBe(exitCode);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TabRequest } from '../../../source/commands/tabs/command.ts';
-import { type NodeTabReadings, tabJsonOutput, tabTextOutput } from '../../../source/commands/tabs/output.ts';
+import { buildTabJsonOutput, buildTabTextOutput, type NodeTabReadings } from '../../../source/commands/tabs/output.ts';
 import type { Mount } from '../../../source/domain/file-systems.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
@@ -40,7 +40,7 @@ const silent = of(homelabNode('m1mac'), { [getPartRequestKey('mounts')]: away, [
 
 describe('a tab without the screen', () => {
   it('is a table a section, with what could not be read below, each reason once', () => {
-    expect(tabTextOutput([whole, inPart, silent], command, cluster, readAt)).toMatchInlineSnapshot(`
+    expect(buildTabTextOutput([whole, inPart, silent], command, cluster, readAt)).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
         "text": "Disks
@@ -65,7 +65,7 @@ describe('a tab without the screen', () => {
   });
 
   it('is one object as JSON', () => {
-    const { text, exitCode } = tabJsonOutput([whole, inPart, silent], command, cluster, readAt);
+    const { text, exitCode } = buildTabJsonOutput([whole, inPart, silent], command, cluster, readAt);
     expect(exitCode).toBe(1);
     expect(JSON.parse(text)).toMatchObject({
       schema: 1,
@@ -96,7 +96,7 @@ describe('a tab without the screen', () => {
       ['nothing known', { [without]: late, [withPrograms]: late }, null],
     ])('is told in most detail, whichever answer came last: %s', (_, readings, connections) => {
       const asked: TabRequest = { ...command, tab: 'network' };
-      const { text } = tabJsonOutput([of(homelabNode('ryzen'), readings)], asked, cluster, readAt);
+      const { text } = buildTabJsonOutput([of(homelabNode('ryzen'), readings)], asked, cluster, readAt);
       expect(JSON.parse(text).nodes[0].told).toEqual({ connections });
     });
   });
@@ -106,8 +106,8 @@ describe('a tab without the screen', () => {
     [[whole, inPart], 1],
     [[silent], 2],
   ])('%# ends with what could be read', (nodes, exitCode) => {
-    expect(tabTextOutput(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
-    expect(tabJsonOutput(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
+    expect(buildTabTextOutput(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
+    expect(buildTabJsonOutput(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
   });
 
   it('says why there is nothing, where the Talos of the node does not know what was asked for', () => {
@@ -120,10 +120,10 @@ describe('a tab without the screen', () => {
     const asked = of(homelabNode('ryzen'), {
       [getPartRequestKey('resourceTable', 'nosuch')]: notTold('unimplemented', reason),
     });
-    const { text, exitCode } = tabTextOutput([asked], get, cluster, readAt);
+    const { text, exitCode } = buildTabTextOutput([asked], get, cluster, readAt);
     expect(text).toBe(`ryzen: could not be read: ${reason}\n`);
     expect(exitCode).toBe(2);
-    expect(JSON.parse(tabJsonOutput([asked], get, cluster, readAt).text).nodes[0].errors).toMatchObject([
+    expect(JSON.parse(buildTabJsonOutput([asked], get, cluster, readAt).text).nodes[0].errors).toMatchObject([
       { part: 'resourceTable nosuch', kind: 'unimplemented', message: reason },
     ]);
   });
@@ -133,7 +133,7 @@ describe('a tab without the screen', () => {
     const dead = of(homelabNode('m1mac', {}, { contact: failingContact(3) }), {
       [getPartRequestKey('mounts')]: away,
     });
-    const { text, exitCode } = tabTextOutput([intel, dead], { ...command, tab: 'diagnostics' }, cluster, readAt);
+    const { text, exitCode } = buildTabTextOutput([intel, dead], { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^m1mac {2}✖ not responding: /m);
     expect(text).not.toContain('no problems found');
     expect(exitCode).toBe(1);
@@ -148,7 +148,7 @@ describe('a tab without the screen', () => {
         [getPartRequestKey('links')]: notTold('timeout', 'late'),
       }),
     ];
-    const { text } = tabTextOutput(nodes, { ...command, tab: 'diagnostics' }, cluster, readAt);
+    const { text } = buildTabTextOutput(nodes, { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^intel {2}no problems found in the available data; /m);
     expect(text).toMatch(/^ryzen {2}no problems found in the available data; /m);
   });
@@ -157,21 +157,21 @@ describe('a tab without the screen', () => {
     const config: TabRequest = { ...command, tab: 'configuration' };
     const unreadable = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: [b'], hidden: null }) };
     const nodes = [of(homelabNode('ryzen'), unreadable)];
-    expect(tabTextOutput(nodes, config, cluster, readAt).text).toMatch(/^hidden, because its secrets /);
-    expect(tabJsonOutput(nodes, config, cluster, readAt).text).toContain('"machineConfiguration": null');
+    expect(buildTabTextOutput(nodes, config, cluster, readAt).text).toMatch(/^hidden, because its secrets /);
+    expect(buildTabJsonOutput(nodes, config, cluster, readAt).text).toContain('"machineConfiguration": null');
   });
 
   it('configurations of several nodes are a YAML document each', () => {
     const config: TabRequest = { ...command, tab: 'configuration' };
     const shown = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: 1'], hidden: ['a: 1'] }) };
     const nodes = (['ryzen', 'intel'] as const).map((name) => of(homelabNode(name), shown));
-    expect(tabTextOutput(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
+    expect(buildTabTextOutput(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
   });
 
   it('nodes with the same reason are told together', () => {
     const denied = { [getPartRequestKey('mounts')]: notTold('permission', 'not authorized') };
     const textOf = (count: number) =>
-      tabTextOutput(
+      buildTabTextOutput(
         Array.from({ length: count }, (_, at) => of(makeNode(`10.0.0.${at}`, { hostname: `n${at}` }), denied)),
         command,
         cluster,
@@ -186,7 +186,7 @@ describe('a tab without the screen', () => {
       [getPartRequestKey('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
       [getPartRequestKey('pods')]: reported([]),
     };
-    const { text, exitCode } = tabTextOutput(
+    const { text, exitCode } = buildTabTextOutput(
       [of(homelabNode('ryzen'), readings)],
       { ...command, tab: 'images' },
       cluster,

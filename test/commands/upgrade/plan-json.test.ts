@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { upgradePlanJsonOutput } from '../../../source/commands/upgrade/plan-json.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlanJson } from '../../../source/commands/upgrade/plan-json.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { formatPlannedCommand } from '../../../source/program/command-lines.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 import { type InputOptions, makeInput } from '../../helpers/plans.ts';
@@ -14,7 +14,11 @@ const heading = {
 
 function objectFor(options: InputOptions = {}, isAnswered = true) {
   const input = makeInput(options);
-  const { text, exitCode } = upgradePlanJsonOutput({ plan: makePlan(input), isAnswered }, heading, input.releases);
+  const { text, exitCode } = buildUpgradePlanJson(
+    { plan: buildUpgradePlan(input), isAnswered },
+    heading,
+    input.releases,
+  );
   return { object: JSON.parse(text), exitCode };
 }
 

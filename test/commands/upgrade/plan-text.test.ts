@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { upgradePlanTextOutput } from '../../../source/commands/upgrade/plan-text.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlanText } from '../../../source/commands/upgrade/plan-text.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { type InputOptions, makeInput } from '../../helpers/plans.ts';
 
 const heading = {
@@ -10,8 +10,8 @@ const heading = {
 };
 
 function textFor(options: InputOptions = {}, isAnswered = true, isPractice = false) {
-  const plan = makePlan(makeInput(options));
-  return upgradePlanTextOutput({ plan, isAnswered }, { ...heading, isPractice });
+  const plan = buildUpgradePlan(makeInput(options));
+  return buildUpgradePlanText({ plan, isAnswered }, { ...heading, isPractice });
 }
 
 const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? '';
@@ -63,9 +63,9 @@ describe('the plan as text', () => {
   });
 
   it('lets nothing through that could talk to the terminal or make up a line', () => {
-    const plan = makePlan(makeInput());
+    const plan = buildUpgradePlan(makeInput());
     const nodes = plan.nodes.map((node) => ({ ...node, place: 'x\n# 1 of 1: evil\u001b[2J\u202e' }));
-    const { text } = upgradePlanTextOutput({ plan: { ...plan, nodes }, isAnswered: true }, heading);
+    const { text } = buildUpgradePlanText({ plan: { ...plan, nodes }, isAnswered: true }, heading);
     expect(text).not.toMatch(/[\u001b\u202e]|^# 1 of 1: evil/m);
   });
 });

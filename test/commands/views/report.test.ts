@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { reportTextOutput } from '../../../source/commands/views/run.ts';
+import { buildReportText } from '../../../source/commands/views/run.ts';
 import type { DetailLine } from '../../../source/views/sheet.ts';
 import type { CommandReport } from '../../../source/views/view.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -33,7 +33,7 @@ const report: CommandReport = {
 
 it('a list has each row with its details, and below it what follows from it', () => {
   const cluster = clusterOf(homelabNodes);
-  const { text, exitCode } = reportTextOutput(report, { cluster, own: null, nodes: [], now: readAt });
+  const { text, exitCode } = buildReportText(report, { cluster, own: null, nodes: [], now: readAt });
   expect(exitCode).toBe(1);
   expect(text).toMatchInlineSnapshot(`
     "2 findings

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { reportTextOutput } from '../../../source/commands/views/run.ts';
+import { buildReportText } from '../../../source/commands/views/run.ts';
 import { setCommandFormatters } from '../../../source/domain/command-line.ts';
 import { checkPodStartFailures } from '../../../source/domain/doctor/kubernetes.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';
@@ -18,7 +18,7 @@ beforeAll(() =>
 function linesFor(wanted: Case): readonly string[] {
   const { cluster, own } = doctorInput(wanted);
   const input = { cluster, own, nodes: [], now: readAt };
-  return reportTextOutput(doctorReport, input).text.split('\n');
+  return buildReportText(doctorReport, input).text.split('\n');
 }
 
 it('a command is on one line however long, and reaches this cluster', () => {

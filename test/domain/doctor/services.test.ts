@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { DiagnosedNode, NodeDetails, ServiceHistory } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { checkMachineStage } from '../../../source/domain/doctor/machine.ts';
-import { listHistoriesToRead } from '../../../source/domain/doctor/service-loop.ts';
+import { listServicesToInspect } from '../../../source/domain/doctor/service-loop.ts';
 import { checkServices } from '../../../source/domain/doctor/services.ts';
 import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord, TalosService } from '../../../source/domain/node.ts';
@@ -94,7 +94,7 @@ describe('a restart loop', () => {
     const old = { changedAt: ago(7200) };
     const services = [service(), service({ id: 'apid', ...old }), service({ id: 'etcd', health: 'Fail', ...old })];
     const nodes = Array.from({ length: 40 }, () => homelabNode('ryzen', { services }));
-    expect(listHistoriesToRead(nodes, readAt).map((one) => [one.id, one.addresses.length])).toEqual([
+    expect(listServicesToInspect(nodes, readAt).map((one) => [one.id, one.addresses.length])).toEqual([
       ['etcd', 30],
       [id, 30],
     ]);

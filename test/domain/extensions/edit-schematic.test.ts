@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import {
   editSchematic,
+  formatRedactedSchematic,
   isUnquotedKernelArg,
   listKernelArgs,
-  redactedSchematicLines,
 } from '../../../source/domain/extensions/edit-schematic.ts';
 import { addArgument, addExtension, removed } from '../../helpers/extensions.ts';
 
@@ -70,8 +70,8 @@ it('shows and reports no secret, and still removes an argument that has one', ()
   const { edits } = editSchematic(empty, [
     addArgument('siderolink.api=https://omni.example?jointoken=abcdefgh12345678'),
   ]);
-  expect(JSON.stringify([hidden, edits, redactedSchematicLines(board)])).not.toMatch(/abcdefgh|very private/);
-  expect(redactedSchematicLines(board)).toContain('        - net.ifnames=0');
+  expect(JSON.stringify([hidden, edits, formatRedactedSchematic(board)])).not.toMatch(/abcdefgh|very private/);
+  expect(formatRedactedSchematic(board)).toContain('        - net.ifnames=0');
   expect(listKernelArgs(editSchematic(board, [removed(addArgument(hidden))]).text)).toEqual(['net.ifnames=0']);
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { talosHealthChecks } from '../../../source/domain/health/talos-checks.ts';
+import { checkTalosHealth } from '../../../source/domain/health/talos-checks.ts';
 import type { HealthCheck } from '../../../source/domain/health/types.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
@@ -11,7 +11,7 @@ import { states } from '../../helpers/states.ts';
 const day = 86_400_000;
 
 function buildPowerChecks(state: ClusterState): readonly HealthCheck[] {
-  return talosHealthChecks({
+  return checkTalosHealth({
     now: state.clock,
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),

@@ -3,7 +3,7 @@ import { createLogArchive, type LogArchive } from '../../../source/domain/logs/a
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
 import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
 import type { LogMark, LogRing } from '../../../source/domain/logs/ring.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 
 /** When the lines of these tests arrive, ms since the epoch. */
 export const arrivedAt = Date.UTC(2026, 10, 23, 12);
@@ -88,7 +88,7 @@ export function createLab(limit: number): Lab {
   const given = new Map<LogRing, ModelLine[]>();
 
   function linesOf(number: number): readonly [LogRing, ModelLine[]] {
-    const ring = archive.open(serviceLogSource(`10.0.0.${number}`, 'etcd'));
+    const ring = archive.open(createServiceLogSource(`10.0.0.${number}`, 'etcd'));
     const lines = given.get(ring) ?? [];
     given.set(ring, lines);
     return [ring, lines];

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { createFullSequence, type LogLinePosition } from '../../../source/domain/logs/order.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { appendText, createLab, memoryBytes, steps } from './archive-lab.ts';
 
 const plain = ({ ring, line }: LogLinePosition): LogLinePosition => ({ ring, line });
@@ -39,7 +39,7 @@ describe('order of all lines', () => {
         const order = createFullSequence(archive);
         for (const step of all) apply(step);
         apply({ act: 'flood', source: number, lines: 1000 });
-        const ring = archive.open(serviceLogSource(`10.0.0.${number}`, 'etcd'));
+        const ring = archive.open(createServiceLogSource(`10.0.0.${number}`, 'etcd'));
         const places = kept().map(plain);
         const first = places.findIndex((place) => place.ring === ring);
         const dropped = { ring, line: ring.first - 1 };
@@ -54,7 +54,7 @@ describe('order of all lines', () => {
   it('goes on from a place whose log was closed', () => {
     const archive = createLogArchive(1e6);
     const order = createFullSequence(archive);
-    const [gone, left] = ['gone', 'left'].map((name) => archive.open(serviceLogSource('10.0.0.1', name)));
+    const [gone, left] = ['gone', 'left'].map((name) => archive.open(createServiceLogSource('10.0.0.1', name)));
     if (gone === undefined || left === undefined) throw new Error('no rings');
     appendText(archive, gone, 'x', 150);
     for (const at of [100, 200]) appendText(archive, left, 'x', at);
@@ -78,7 +78,7 @@ describe('order of all lines', () => {
     const archive = createLogArchive(1e8);
     let asked = 0;
     const rings = Array.from({ length: 200 }, (_, number) => {
-      const ring = archive.open(serviceLogSource(`10.0.${number}.1`, 'etcd'));
+      const ring = archive.open(createServiceLogSource(`10.0.${number}.1`, 'etcd'));
       for (let line = 0; line < 200; line++) appendText(archive, ring, 'x', line * 1000 + number);
       return ring;
     });

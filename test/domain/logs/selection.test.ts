@@ -4,7 +4,7 @@ import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
 import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
 import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { appendText, createLab, type ModelLine, memoryBytes, someMark, steps } from './archive-lab.ts';
 import { filters, naivelyPasses, noFilter, patternOf } from './naive.ts';
 
@@ -50,7 +50,7 @@ describe('selection', () => {
     fc.assert(
       fc.property(fc.array(turn, { minLength: 1, maxLength: 5 }), (turns) => {
         const archive = createLogArchive(1e8);
-        const ring = archive.open(serviceLogSource('10.0.0.1', 'etcd'));
+        const ring = archive.open(createServiceLogSource('10.0.0.1', 'etcd'));
         const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('/[05]$/')));
         const look = (budget: number): boolean => selection.advance(budget, stepClock());
         for (const { lines, budget } of turns) {
@@ -72,14 +72,14 @@ describe('selection', () => {
       withMarks: true,
     });
     const numbers = Array.from({ length: 12 }, (_, number) => number);
-    const rings = numbers.map((number) => archive.open(serviceLogSource(`10.0.0.${number}`, 'etcd')));
+    const rings = numbers.map((number) => archive.open(createServiceLogSource(`10.0.0.${number}`, 'etcd')));
     for (const ring of rings) {
       for (const number of numbers) appendText(archive, ring, `line ${number}`, null);
       archive.mark(ring, someMark);
       selection.advance(100, stepClock());
     }
     for (const number of numbers) {
-      appendText(archive, archive.open(serviceLogSource(`10.0.1.${number}`, 'etcd')), 'line 0', null);
+      appendText(archive, archive.open(createServiceLogSource(`10.0.1.${number}`, 'etcd')), 'line 0', null);
       while (selection.advance(100, stepClock()));
     }
     expect(rings.some(({ first }) => first > 0 && first < 12)).toBe(true);
@@ -119,7 +119,7 @@ describe('selection', () => {
 
   it('looks at the newest lines of all logs first', () => {
     const archive = createLogArchive(1e8);
-    const [old, young] = ['old', 'young'].map((name) => archive.open(serviceLogSource('10.0.0.1', name)));
+    const [old, young] = ['old', 'young'].map((name) => archive.open(createServiceLogSource('10.0.0.1', name)));
     if (old === undefined || young === undefined) throw new Error('no rings');
     for (let line = 0; line < 20_000; line++) {
       appendText(archive, young, `hit ${'x'.repeat(50)}`, 1_000_000 + line);
@@ -139,7 +139,7 @@ describe('selection', () => {
 
   it('counts as arrived what came since it was made and passes, each once', () => {
     const archive = createLogArchive(40_000);
-    const ring = archive.open(serviceLogSource('10.0.0.1', 'etcd'));
+    const ring = archive.open(createServiceLogSource('10.0.0.1', 'etcd'));
     for (let line = 0; line < 10; line++) appendText(archive, ring, 'hit before', null);
     const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('hit')));
     for (let line = 0; line < 5000; line++) {
@@ -152,7 +152,7 @@ describe('selection', () => {
 
   it('keeps to its budget by the clock it is given', () => {
     const archive = createLogArchive(1e8);
-    const ring = archive.open(serviceLogSource('10.0.0.1', 'etcd'));
+    const ring = archive.open(createServiceLogSource('10.0.0.1', 'etcd'));
     for (let line = 0; line < 20_000; line++) appendText(archive, ring, 'x'.repeat(100), null);
     const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('y')));
     let looks = 0;
@@ -170,7 +170,7 @@ describe('selection', () => {
 
   it('takes long lines and those of other alphabets', () => {
     const archive = createLogArchive(1e7);
-    const ring = archive.open(serviceLogSource('10.0.0.1', 'etcd'));
+    const ring = archive.open(createServiceLogSource('10.0.0.1', 'etcd'));
     const texts = ['é'.repeat(30_000), '日本 needle', `${'x'.repeat(60_000)} needle`, 'NEEDLE', '\ufeffneedle'];
     for (const text of texts) appendText(archive, ring, text, null);
     const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('needle')));

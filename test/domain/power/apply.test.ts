@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ConfigChangeStatus } from '../../../source/domain/apply/change.ts';
-import { configurationFindings, describeApplySteps } from '../../../source/domain/power/apply.ts';
+import { checkConfigChanges, describeApplySteps } from '../../../source/domain/power/apply.ts';
 import type { ApplyTask } from '../../../source/domain/power/types.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import { makeNode } from '../../helpers/nodes.ts';
@@ -17,7 +17,7 @@ const inputWith = (changes: Readonly<Record<string, ConfigChangeStatus>>) =>
 it('a plan names what only a node has and keeps, once for all nodes that share it', () => {
   const stays = ['machine.nodeLabels.gpu'];
   const left = { kind: 'left out', reason: 'configuration already up to date', stays } as const;
-  const findings = configurationFindings(inputWith({ [ryzen]: left, [intel]: left }), [ryzen, intel], []);
+  const findings = checkConfigChanges(inputWith({ [ryzen]: left, [intel]: left }), [ryzen, intel], []);
   expect(findings.at(-1)).toMatchObject({
     status: 'warning',
     reason: 'ryzen, intel: not in the folder, and stays: machine.nodeLabels.gpu',

@@ -3,7 +3,7 @@ import { type Loaded, loadingState } from '../../../source/domain/loaded.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import type { Finding, MachineConfigSummary } from '../../../source/domain/preflight/survey.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, readSurvey } from '../../helpers/plans.ts';
 
@@ -37,7 +37,7 @@ describe.each([
   const configuration = ok({ ...plain, pending });
 
   it('is named before an upgrade', () => {
-    expect(said(makePlan(inputWith(configuration)))).toMatch(words);
+    expect(said(buildUpgradePlan(inputWith(configuration)))).toMatch(words);
   });
 
   it.each<PowerTask>([

@@ -4,7 +4,7 @@ import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts'
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import type { ApiServerStatus } from '../../../source/domain/preflight/survey.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { denied, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, makeInput, workers } from '../../helpers/plans.ts';
 import { reboot, reset, rollback, shutdown } from '../run/power-lab.ts';
@@ -62,8 +62,8 @@ it('a control plane that is reset earlier does not count', () => {
 
 it('an upgrade takes the last serving server last, and only with an override', () => {
   const input = cluster('down', 'serving', 'down');
-  const plan = makePlan(input);
+  const plan = buildUpgradePlan(input);
   expect([plan.verdict, plan.nodes.map(({ address }) => address)]).toEqual(['blocked', [first, third, second, worker]]);
   const overrides = [{ check: 'api-servers', address: second, key: 'last-api-server' }] as const;
-  expect(makePlan({ ...input, choices: { ...input.choices, overrides } }).verdict).toBe('ready');
+  expect(buildUpgradePlan({ ...input, choices: { ...input.choices, overrides } }).verdict).toBe('ready');
 });

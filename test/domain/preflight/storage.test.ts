@@ -9,7 +9,7 @@ import { buildPowerRunPlan } from '../../../source/domain/run/plan-run.ts';
 import { recheckStep } from '../../../source/domain/run/recheck.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type { DataDamage, NodeHazard, StorageState } from '../../../source/domain/storage/types.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { ok } from '../../helpers/nodes.ts';
 import { controlPlanes, type InputOptions, makeInput, workers } from '../../helpers/plans.ts';
 import { reboot, resetVar, rollback, shutdown } from '../run/power-lab.ts';
@@ -83,15 +83,15 @@ const power = (input: PlanInput, task: PowerTask, addresses = [one], overrides: 
 describe('budgets', () => {
   it('block nothing if the operator lifts them', () => {
     const input = inputOf({}, { blocked: names.map((name) => held('storage/manager', name)) });
-    expect(makePlan(input).verdict).toBe('ready');
-    expect(found(makePlan(input), 'drain')).toEqual([]);
+    expect(buildUpgradePlan(input).verdict).toBe('ready');
+    expect(found(buildUpgradePlan(input), 'drain')).toEqual([]);
     expect(found(power(input, drained), 'kubernetes')).toEqual([]);
     expect(planDrain(input, one).warnings).toEqual([]);
   });
 
   it('block once if a hazard explains them, and say what to wait for while data heals', () => {
     const blocked = [held('db/single'), held('storage/osd'), held('default/web')];
-    const plan = makePlan(inputOf({ hazards: [hazard('db', { budget: 'db/single' })] }, { blocked }));
+    const plan = buildUpgradePlan(inputOf({ hazards: [hazard('db', { budget: 'db/single' })] }, { blocked }));
     expect(open(plan)).toEqual([`${one} longhorn/last/db`]);
     expect(open(plan, 'drain')).toEqual([`${one} budget/storage/osd`, `${one} budget/default/web`]);
     expect(found(plan, 'drain')[0]?.remedy).toBe('wait until Longhorn has recovered');
@@ -101,7 +101,7 @@ describe('budgets', () => {
 describe('the storage check', () => {
   it('is left out without a storage system', () => {
     const input = makeInput({ nodes });
-    const ids = [...makePlan(input).checks, ...power(input, drained).checks].map(({ id }) => id);
+    const ids = [...buildUpgradePlan(input).checks, ...power(input, drained).checks].map(({ id }) => id);
     expect(ids).not.toContain('storage');
   });
 
@@ -124,12 +124,12 @@ describe('the storage check', () => {
     const input = inputOf({ damages: [damage('photos'), damage('clock', 'notice')] });
     expect(open(power(input, drained, [one, two]))).toEqual([`${one} longhorn/degraded/photos`]);
     expect(reasons(power(input, drained))).toContain('clock: degraded');
-    const unread = makePlan(inputOf({}, { storage: [{ id: 'ceph', title: 'Ceph', problem: 'forbidden' }] }));
+    const unread = buildUpgradePlan(inputOf({}, { storage: [{ id: 'ceph', title: 'Ceph', problem: 'forbidden' }] }));
     expect(open(unread)).toEqual([`${unread.nodes[0]?.address} ceph/unknown`]);
   });
 
   it('does not blame the first node for a problem of the cluster', () => {
-    const { checks } = makePlan(inputOf({ damages: [damage('photos')] }));
+    const { checks } = buildUpgradePlan(inputOf({ damages: [damage('photos')] }));
     const findings = checks.find(({ id }) => id === 'storage')?.findings;
     expect(findings).toMatchObject([{ canOverride: true, concerns: [] }]);
   });
@@ -152,7 +152,7 @@ describe('the storage check', () => {
         ...input,
         survey: { ...input.survey, cluster: { ...input.survey.cluster, kubernetes } },
       };
-      for (const plan of [power(unread, task), makePlan(unread)]) {
+      for (const plan of [power(unread, task), buildUpgradePlan(unread)]) {
         expect(found(plan)).toMatchObject([
           { status: 'warning', reason: 'the state of the storage is unknown: no forwarding' },
         ]);
@@ -168,7 +168,7 @@ describe('the storage check', () => {
     const all = nodes.map(({ address }) => address);
     expect(open(power(inputOf(state), shutdown, all))).toEqual([]);
     expect(open(power(inputOf(state), drained, all))).toHaveLength(2);
-    const single = makePlan(inputOf(state, {}, { nodes: controlPlanes(1) }));
+    const single = buildUpgradePlan(inputOf(state, {}, { nodes: controlPlanes(1) }));
     expect(found(single).map(({ status }) => status)).toEqual(['warning', 'warning']);
     expect(planDrain(inputOf(state), all[0] ?? '')).toMatchObject({
       blocked: [],
@@ -246,7 +246,7 @@ it('warns once of pods that may take longer to stop than the drain waits', () =>
     { node: 'w-2', pod: 'db/main-2', seconds: 1800 },
   ];
   const input = inputOf({}, { slow });
-  expect(reasons(makePlan(input), 'drain')).toEqual([
+  expect(reasons(buildUpgradePlan(input), 'drain')).toEqual([
     'db/main-1, db/main-2 may take up to 30 min to stop, but the drain times out after 5 min',
   ]);
   // The run drains the node before Talos does, unless no node remains.

@@ -3,9 +3,9 @@ import { nodeName } from '../../../source/domain/node.ts';
 import { hasEtcdImage, isEtcdEmptyInLog } from '../../../source/domain/recovery/control-plane-state.ts';
 import { nextRestoreStep, updateRestoreProgress } from '../../../source/domain/recovery/next-restore.ts';
 import {
+  formatRestorePreview,
   getRestoreStepLabel,
   previewRestore,
-  restorePreviewLines,
 } from '../../../source/domain/recovery/restore-preview.ts';
 import { createRestoreProgress, type RestoreObservation } from '../../../source/domain/recovery/restore-state.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
@@ -29,7 +29,7 @@ function dryRun(planes: readonly Plane[], rest: Partial<RestoreObservation> = {}
     measured,
   };
   const preview = previewRestore(sight, memory);
-  const lines = restorePreviewLines(sight, preview, {
+  const lines = formatRestorePreview(sight, preview, {
     file: 'db',
     isCopy: sight.snapshot.isCopy,
     before: [],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { restoreOutcomeLines } from '../../../source/domain/recovery/restore-end.ts';
+import { describeRestoreOutcome } from '../../../source/domain/recovery/restore-end.ts';
 import type { RestoreObservation, RestoreOutcome } from '../../../source/domain/recovery/restore-state.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
@@ -16,7 +16,7 @@ it.each<[RestoreOutcome, string, string]>([
   [{ kind: 'finished', planes }, 'press P', 'talos-tui replace intel'],
 ])('names a key on the screen, and a command in a shell: %#', (end, key, command) => {
   const [screen, shell] = (['screen', 'shell'] as const).map((place) =>
-    JSON.stringify(restoreOutcomeLines(sight, end, place)),
+    JSON.stringify(describeRestoreOutcome(sight, end, place)),
   );
   expect(screen).toContain(key);
   expect(screen).not.toMatch(/talos-tui|run this/);
@@ -30,6 +30,6 @@ it.each<RestoreOutcome>([
   { kind: 'finished', planes: [] },
 ])('speaks of other control planes only if there are some: $kind', (end) => {
   const others = /is dead|one of them|The others|all control planes/;
-  expect(JSON.stringify(restoreOutcomeLines(sight, end))).toMatch(others);
-  expect(JSON.stringify(restoreOutcomeLines({ ...sight, nodes: planes }, end))).not.toMatch(others);
+  expect(JSON.stringify(describeRestoreOutcome(sight, end))).toMatch(others);
+  expect(JSON.stringify(describeRestoreOutcome({ ...sight, nodes: planes }, end))).not.toMatch(others);
 });

@@ -1,7 +1,7 @@
 import type { ApplyMethod } from '../../../source/domain/apply/change.ts';
 import type {
   ConfigReplacement,
-  NodeBeforeStep,
+  NodeStateBeforeStep,
   RunNodeObservation,
   RunPlan,
 } from '../../../source/domain/run/types.ts';
@@ -14,7 +14,10 @@ export const apply = { kind: 'apply', source: 'folder', trial: 120, kubernetes: 
 export const applyPlan = (patch: Partial<RunPlan> = {}): RunPlan => powerPlan(apply, patch);
 
 export const replacement = (method: ApplyMethod): ConfigReplacement => ({ method, from: 'old', to: 'new' });
-export const beforeApply = (method: ApplyMethod): NodeBeforeStep => ({ ...before, configuration: replacement(method) });
+export const beforeApply = (method: ApplyMethod): NodeStateBeforeStep => ({
+  ...before,
+  configuration: replacement(method),
+});
 
 /** A node that is well, with these configurations. */
 export const has = (active: string | null, disk: string | null): RunNodeObservation => ({

@@ -5,7 +5,7 @@ import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
-  NodeBeforeStep,
+  NodeStateBeforeStep,
   RunAction,
   RunEvent,
   RunNodeObservation,
@@ -22,7 +22,7 @@ const asBefore = has('old', 'old');
 const configured = has('new', 'new');
 
 /** A worker alone. */
-function open(method: ApplyMethod, patch: Partial<NodeBeforeStep> = {}): Recorder {
+function open(method: ApplyMethod, patch: Partial<NodeStateBeforeStep> = {}): Recorder {
   const run = record(applyPlan({ nodes: applyPlan().nodes.filter(({ role }) => role === 'worker') }));
   run.check({ before: { ...beforeApply(method), ...patch } });
   return run;

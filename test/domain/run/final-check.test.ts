@@ -7,7 +7,7 @@ import {
   nextFinalCheckRound,
 } from '../../../source/domain/run/final-check.ts';
 import { getActiveOverrides } from '../../../source/domain/run/overrides.ts';
-import { flagObsoleteOverrides } from '../../../source/domain/run/recheck.ts';
+import { getOverrideObsoleteFlags } from '../../../source/domain/run/recheck.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import { findBlockersAfterDrain } from '../../../source/domain/run/storage-wait.ts';
 import { hasRunSucceeded, isRunComplete } from '../../../source/domain/run/transitions.ts';
@@ -100,7 +100,7 @@ describe('an override', () => {
         reason: '',
       }));
       const cluster = { ...input.survey.cluster, apiServers: ok(servers) };
-      return flagObsoleteOverrides(state, { ...input, survey: { ...input.survey, cluster } });
+      return getOverrideObsoleteFlags(state, { ...input, survey: { ...input.survey, cluster } });
     };
     expect([isOverWith('down', 'serving', 'down'), isOverWith('serving', 'serving', 'down')]).toEqual([
       [false],

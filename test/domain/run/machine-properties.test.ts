@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
-  NodeBeforeStep,
+  NodeStateBeforeStep,
   RunEvent,
   RunNodeObservation,
   RunPlan,
@@ -116,7 +116,7 @@ function holdNodes({ previous, event, now, seen }: Move): void {
 }
 
 /** It is another boot, and the cordon is the one of before. */
-function hasChanged(was: NodeBeforeStep, now: RunNodeObservation): boolean {
+function hasChanged(was: NodeStateBeforeStep, now: RunNodeObservation): boolean {
   const isOtherBoot =
     now.bootId === null ? now.bootMarker !== was.bootMarker || now.version !== was.version : now.bootId !== was.bootId;
   return isOtherBoot && (was.cordoned === null || now.cordoned === was.cordoned);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildUpgradeRunPlan } from '../../../source/domain/run/plan-run.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { denied, homelabNode, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, type InputOptions, makeInput, workers } from '../../helpers/plans.ts';
 import { options, planFrom, version } from './recheck-lab.ts';
@@ -44,7 +44,7 @@ describe('runPlanOf', () => {
     ['ready, of a cluster that has not told who it is', { cluster: { clusterId: denied } }],
   ] satisfies readonly (readonly [string, InputOptions])[])('is none of a plan that is %s', (_, cluster) => {
     const input = makeInput(cluster);
-    expect(buildUpgradeRunPlan(makePlan(input), input, options)).toBeNull();
+    expect(buildUpgradeRunPlan(buildUpgradePlan(input), input, options)).toBeNull();
   });
 
   it('expects no extension of an image that drops them, and says what was overridden', () => {

@@ -3,7 +3,7 @@ import { buildUpgradeArgs } from '../../../source/domain/preflight/planned-comma
 import {
   type CommandTraits,
   getCommandTraits,
-  inferInstalled,
+  inferInstallStatus,
   isInterruptedInDrain,
 } from '../../../source/domain/run/progress.ts';
 import type { InstallStatus, RunAction, TalosctlExit } from '../../../source/domain/run/types.ts';
@@ -47,7 +47,7 @@ function installedBy(
   const following = createUpgradeProgressParser(command, 0);
   following.push('stderr', output, 1);
   following.end(2);
-  return inferInstalled(following.progress(), action, end);
+  return inferInstallStatus(following.progress(), action, end);
 }
 
 /** Every recorded upgrade, with what it left on the disk. */

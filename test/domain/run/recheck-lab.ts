@@ -3,14 +3,14 @@ import { recheckStep } from '../../../source/domain/run/recheck.ts';
 import type { RecheckResult } from '../../../source/domain/run/recheck-power.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
-  NodeBeforeStep,
+  NodeStateBeforeStep,
   RunAction,
   RunNodeState,
   RunPlan,
   RunPlanNode,
   RunState,
 } from '../../../source/domain/run/types.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { controlPlanes, type InputOptions, makeInput } from '../../helpers/plans.ts';
 
 export const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64', platform: 'metal' });
@@ -20,8 +20,8 @@ export const options = { soak: 0, gateCommand: null, gateRetries: 20 };
 /** The run of the plan that follows from a cluster. */
 export function planFrom(cluster: InputOptions = {}): RunPlan {
   const input = makeInput(cluster);
-  const plan = buildUpgradeRunPlan(makePlan(input), input, options);
-  if (!plan) throw new Error(`no run: ${makePlan(input).verdict}`);
+  const plan = buildUpgradeRunPlan(buildUpgradePlan(input), input, options);
+  if (!plan) throw new Error(`no run: ${buildUpgradePlan(input).verdict}`);
   return plan;
 }
 
@@ -31,7 +31,7 @@ export function nodeNamed(plan: RunPlan, name: string): RunPlanNode {
   return node;
 }
 
-export const beforeTry: NodeBeforeStep = {
+export const beforeTry: NodeStateBeforeStep = {
   version: 'v1.13.1',
   bootId: 'boot-1',
   bootMarker: 'marker-1',

@@ -4,7 +4,7 @@ import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
   InstallStatus,
-  NodeBeforeStep,
+  NodeStateBeforeStep,
   PendingConfirmation,
   RunEffect,
   RunEvent,
@@ -70,7 +70,7 @@ export function runPlan(patch: Partial<RunPlan> = {}): RunPlan {
   };
 }
 
-export const before: NodeBeforeStep = {
+export const before: NodeStateBeforeStep = {
   version: oldVersion,
   bootId: 'boot-1',
   bootMarker: 'marker-1',
@@ -80,7 +80,7 @@ export const before: NodeBeforeStep = {
 };
 
 /** What a check finds of this node, that nothing blocks. */
-export function foundAt(address: string, now: Partial<NodeBeforeStep> = {}): PendingConfirmation {
+export function foundAt(address: string, now: Partial<NodeStateBeforeStep> = {}): PendingConfirmation {
   const command = { program: 'talosctl', command: ['upgrade'], endpoint: '10.0.0.9', node: address };
   return { before: { ...before, ...now }, command, does: [], meanwhile: [], warnings: [] };
 }
@@ -131,7 +131,7 @@ export interface Drive {
   readonly effects: () => readonly RunEffect[];
   readonly send: (event: RunEvent) => RunTransition;
   /** From preparing, between or checking to the question. */
-  readonly toQuestion: (now?: Partial<NodeBeforeStep>) => void;
+  readonly toQuestion: (now?: Partial<NodeStateBeforeStep>) => void;
   readonly confirm: (typed?: string) => void;
   readonly end: (end: TalosctlExit, installed: InstallStatus) => void;
   readonly see: (observation: RunNodeObservation) => void;

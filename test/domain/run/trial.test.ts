@@ -3,7 +3,7 @@ import {
   describeTrialCountdown,
   findConfigChangeBlocker,
   getTrialDeadline,
-  isTrialChanged,
+  isTrialEndedExternally,
 } from '../../../source/domain/run/trial.ts';
 import type { ConfigReplacement, RunAction } from '../../../source/domain/run/types.ts';
 import { replayJournal } from '../../../source/state/run/run-progress.ts';
@@ -85,7 +85,7 @@ it.each([
   ['it has reverted', 'old', 'old', true],
   ['it cannot be read', null, null, null],
 ])('a trial has changed: %s', (_, active, disk, expected) => {
-  expect(isTrialChanged(replacement, { active, disk })).toBe(expected);
+  expect(isTrialEndedExternally(replacement, { active, disk })).toBe(expected);
 });
 
 describe('right before a configuration is applied or kept', () => {

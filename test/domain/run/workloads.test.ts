@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { listHealthProblems } from '../../../source/domain/run/health.ts';
 import {
   assessWorkloads,
+  buildWorkloadBaseline,
   findWorkloadRegressions,
   initialWorkloadTimer,
-  recordWorkloadBaseline,
   type Workload,
   type WorkloadReading,
 } from '../../../source/domain/run/workloads.ts';
@@ -38,7 +38,7 @@ const reading = (workloads: readonly Workload[], more: Partial<WorkloadReading> 
 
 /** The state of the node at each observation, given with its time in seconds. */
 function statesOf(before: readonly Workload[], ...seen: readonly (readonly [number, WorkloadReading])[]) {
-  const noted = recordWorkloadBaseline(reading(before));
+  const noted = buildWorkloadBaseline(reading(before));
   const node = { stage: 'running', kubernetesReady: true };
   let timer = initialWorkloadTimer;
   return seen.map(([seconds, now]) => {
@@ -95,7 +95,7 @@ describe('after a reboot, a node', () => {
 describe('it does not count', () => {
   it('what was broken before', () => {
     expect(statesOf([crashing(3)], [0, reading([crashing(30)])])).toEqual(['steady']);
-    const workloads = recordWorkloadBaseline(reading([{ ...tunnel, problem: 'failed' }]));
+    const workloads = buildWorkloadBaseline(reading([{ ...tunnel, problem: 'failed' }]));
     const now = { ...upgraded, ready: false, unmet: ['services'], servicesDown: ['ext-tailscale'] };
     const ailments = (seen: typeof now) => listHealthProblems({ cordoned: false, workloads }, { isMember: true }, seen);
     expect(ailments(now)).toEqual([]);
@@ -104,7 +104,7 @@ describe('it does not count', () => {
   });
 
   it('what was removed on purpose', () => {
-    const noted = recordWorkloadBaseline(reading([agent, tunnel, proxy]));
+    const noted = buildWorkloadBaseline(reading([agent, tunnel, proxy]));
     const count = (now: WorkloadReading, isReconfigured = false) =>
       findWorkloadRegressions(noted, now, isReconfigured).length;
     expect(count(reading([]))).toBe(3);
@@ -115,7 +115,7 @@ describe('it does not count', () => {
 });
 
 it('a repair has to bring back what the failed try has broken', () => {
-  const noted = recordWorkloadBaseline(reading([crashing(6)]), recordWorkloadBaseline(reading([agent])));
+  const noted = buildWorkloadBaseline(reading([crashing(6)]), buildWorkloadBaseline(reading([agent])));
   expect(noted.ready).toEqual([{ kind: agent.kind, id: agent.id, restarts: 6 }]);
   expect(findWorkloadRegressions(noted, reading([crashing(7)]), false)).toMatchObject([{ isFinal: false }]);
 });

@@ -4,8 +4,8 @@ import {
   countSocketStates,
   findServerPort,
   getListeningPorts,
-  groupByPeer,
   groupByPort,
+  groupByRemoteAddress,
   sortConnections,
 } from '../../../source/domain/tabs/connections.ts';
 
@@ -73,7 +73,7 @@ describe('groups', () => {
   });
 
   it('are by machine: the one with most connections first', () => {
-    const groups = groupByPeer(all).map(({ address, connections, ports }) => [
+    const groups = groupByRemoteAddress(all).map(({ address, connections, ports }) => [
       address,
       connections.length,
       ports.map(({ way }) => way),
@@ -90,6 +90,6 @@ describe('groups', () => {
     );
     const [group] = groupByPort([api, ...many]);
     expect(group?.connections).toHaveLength(3000);
-    expect(groupByPeer([api, ...many])).toHaveLength(3000);
+    expect(groupByRemoteAddress([api, ...many])).toHaveLength(3000);
   });
 });

@@ -4,7 +4,7 @@ import {
   extractFolderUsage,
   type FileEntry,
   findMountForPath,
-  isCoveredByUsage,
+  isWithinUsageDepth,
   joinFolderPath,
   mayHoldSecrets,
   resolveTypedPath,
@@ -75,11 +75,11 @@ describe('the usage of a folder', () => {
   });
 
   it('reaches as deep as it was asked for', () => {
-    expect(isCoveredByUsage('/var', '/var')).toBe(true);
-    expect(isCoveredByUsage('/var', '/var/a/b/c')).toBe(true);
-    expect(isCoveredByUsage('/var', '/var/a/b/c/d')).toBe(false);
-    expect(isCoveredByUsage('/', '/var/a/b')).toBe(true);
-    expect(isCoveredByUsage('/var', '/variable')).toBe(false);
+    expect(isWithinUsageDepth('/var', '/var')).toBe(true);
+    expect(isWithinUsageDepth('/var', '/var/a/b/c')).toBe(true);
+    expect(isWithinUsageDepth('/var', '/var/a/b/c/d')).toBe(false);
+    expect(isWithinUsageDepth('/', '/var/a/b')).toBe(true);
+    expect(isWithinUsageDepth('/var', '/variable')).toBe(false);
   });
 });
 

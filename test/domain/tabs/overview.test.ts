@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isClockOff } from '../../../source/domain/tabs/overview.ts';
+import { isClockSkewed } from '../../../source/domain/tabs/overview.ts';
 
 it.each([
   [0, false],
@@ -8,5 +8,5 @@ it.each([
   [1001, true],
   [-86_400_000, true],
 ])('a clock that is %i ms ahead is off: %s', (aheadMs, isOff) => {
-  expect(isClockOff({ server: 'time.cloudflare.com', aheadMs })).toBe(isOff);
+  expect(isClockSkewed({ server: 'time.cloudflare.com', aheadMs })).toBe(isOff);
 });

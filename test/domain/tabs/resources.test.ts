@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import {
   applyWatchEvents,
+  containsSecret,
   diffResourceFields,
   emptyResourceWatch,
-  isSafeArgument,
-  isSecretKey,
-  isSecretText,
+  isSafeGetArgument,
+  isSecretFieldName,
   isSensitiveTypeName,
   listNewChanges,
   type WatchEvent,
@@ -14,12 +14,12 @@ import {
 describe('a word of a command', () => {
   it.each(['members.cluster.talos.dev', 'eth0/192.168.1.101/24', '0', 'kube-system/kube-proxy', 'größe'])(
     'is %j',
-    (word) => expect(isSafeArgument(word)).toBe(true),
+    (word) => expect(isSafeGetArgument(word)).toBe(true),
   );
 
   it.each(['', '-n', '--nodes=10.0.0.1', 'two words', 'a\u0000b', 'a\u001b[2Jb', 'a\nb', '\u202ea', 'x'.repeat(254)])(
     'is not %j',
-    (word) => expect(isSafeArgument(word)).toBe(false),
+    (word) => expect(isSafeGetArgument(word)).toBe(false),
   );
 });
 
@@ -48,21 +48,21 @@ describe('what is secret', () => {
 
   it('by the name of a field, in any spelling', () => {
     const secret = ['token', 'joinToken', 'privateKey', 'presharedKey', 'secretboxEncryptionSecret', 'PASSWORD', 'key'];
-    expect(secret.filter((key) => !isSecretKey(key))).toEqual([]);
+    expect(secret.filter((key) => !isSecretFieldName(key))).toEqual([]);
     // `apikey` is one: whatever ends so is rather hidden than shown.
     const open = ['publicKey', 'hostname', 'secureBoot', 'ukiSigningKeyFingerprint', 'addresses'];
-    expect(open.filter(isSecretKey)).toEqual([]);
+    expect(open.filter(isSecretFieldName)).toEqual([]);
   });
 
   it('by what it is: PEM other than a certificate, as it is or in base64', () => {
     const pem = (what: string) => `-----BEGIN ${what}-----\nAAAA\n-----END ${what}-----`;
     const keys = ['PRIVATE KEY', 'EC PRIVATE KEY', 'ED25519 PRIVATE KEY', 'RSA PRIVATE KEY', 'OPENSSH PRIVATE KEY'];
     for (const what of keys) {
-      expect(isSecretText(pem(what))).toBe(true);
-      expect(isSecretText(btoa(pem(what)))).toBe(true);
+      expect(containsSecret(pem(what))).toBe(true);
+      expect(containsSecret(btoa(pem(what)))).toBe(true);
     }
-    expect(isSecretText(pem('CERTIFICATE'))).toBe(false);
-    expect(isSecretText(btoa(pem('CERTIFICATE')))).toBe(false);
+    expect(containsSecret(pem('CERTIFICATE'))).toBe(false);
+    expect(containsSecret(btoa(pem('CERTIFICATE')))).toBe(false);
   });
 });
 

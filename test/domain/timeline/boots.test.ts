@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findBootLogAt, splitBoots } from '../../../source/domain/timeline/boot-log.ts';
+import { findBootLogAt, splitKernelLogByBoot } from '../../../source/domain/timeline/boot-log.ts';
 import { parseBoots } from '../../../source/domain/timeline/boots.ts';
 import { bootStart, kernelLine, talosLine } from '../../helpers/kept-log.ts';
 
@@ -137,7 +137,7 @@ it('finds the memory kills of Talos and of the kernel, one for each pod', () => 
 });
 
 it('finds the boot that a moment means', () => {
-  const boots = splitBoots(bootStart(start) + bootStart(end) + bootStart(next));
+  const boots = splitKernelLogByBoot(bootStart(start) + bootStart(end) + bootStart(next));
   const startOf = (at: number, isBeforeBoot: boolean) => findBootLogAt(boots, { at, isBeforeBoot })?.startedAt;
   expect(findBootLogAt(boots, undefined)?.startedAt).toBe(end);
   expect([startOf(end + 5000, true), startOf(next - 5000, true)]).toEqual([start, end]);

@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
 import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
-import { buildBaselineNotes, trackPeriods, type WatchState } from '../../../source/domain/timeline/observe.ts';
+import {
+  buildBaselineNotes,
+  type ProblemTrackingState,
+  trackProblemPeriods,
+} from '../../../source/domain/timeline/observe.ts';
 import { selectLiveProblems } from '../../../source/state/findings.ts';
 import { selectEtcd, selectNodes } from '../../../source/state/selectors.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -12,7 +16,7 @@ import { homelabNode, readAt } from '../../helpers/nodes.ts';
 function entriesAfter(minutes: number, ...readiness: boolean[]): readonly string[] {
   const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(minutes) };
   const notes: TimelineNote[] = [];
-  let watching: WatchState | null = null;
+  let watching: ProblemTrackingState | null = null;
   for (const [index, ready] of readiness.entries()) {
     const ryzen = homelabNode('ryzen', {
       machineStatus,
@@ -27,7 +31,7 @@ function entriesAfter(minutes: number, ...readiness: boolean[]): readonly string
       problem: null,
       causes,
     };
-    const next = trackPeriods(watching, { ...moment, at: readAt + index * 30_000 });
+    const next = trackProblemPeriods(watching, { ...moment, at: readAt + index * 30_000 });
     watching = next.watching;
     notes.push(...next.ended);
   }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { builtInReleases } from '../../../source/domain/releases.ts';
 import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
 import {
-  buildManifestsUpdate,
+  buildManifestsCommand,
   isKubernetesDowngrade,
   listUnmetUpgradeConditions,
   planImageChanges,
@@ -155,7 +155,7 @@ describe('the version to upgrade to', () => {
 describe('the command for the manifests', () => {
   it('names the images that are no default, and is missing for a digest', () => {
     const proxy = (image: string) => [main({}, { proxy: { image } })];
-    expect(buildManifestsUpdate(proxy('mirror.lan/kube-proxy:v1.36.1'), 'v1.36.3')).toEqual({
+    expect(buildManifestsCommand(proxy('mirror.lan/kube-proxy:v1.36.1'), 'v1.36.3')).toEqual({
       command: [
         ...['upgrade-k8s', '--from', '1.36.3', '--to', '1.36.3', '--upgrade-kubelet=false'],
         '--pre-pull-images=false',
@@ -163,6 +163,6 @@ describe('the command for the manifests', () => {
       ],
     });
     const digest = `registry.k8s.io/kube-proxy:v1.36.1@sha256:${'a'.repeat(64)}`;
-    expect(buildManifestsUpdate(proxy(digest), 'v1.36.3')).toHaveProperty('problem');
+    expect(buildManifestsCommand(proxy(digest), 'v1.36.3')).toHaveProperty('problem');
   });
 });

@@ -4,9 +4,9 @@ import { isControlPlane } from '../../../source/domain/node-facts.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import type { PlanInput } from '../../../source/domain/preflight/plan.ts';
 import type { MachineConfigSummary } from '../../../source/domain/preflight/survey.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { kubernetesParts } from '../../../source/domain/upgrade-k8s/pods.ts';
-import { findDefaultVersionChanges } from '../../../source/domain/upgrade-k8s/talos-default.ts';
+import { findKubeDefaultChanges } from '../../../source/domain/upgrade-k8s/talos-default.ts';
 import { denied, ok } from '../../helpers/nodes.ts';
 import { checkOf, controlPlanes, makeInput, readSurvey, workers } from '../../helpers/plans.ts';
 
@@ -31,11 +31,11 @@ function cluster(planes: number, planeTag: string | null, workerTag: string | nu
 }
 
 const kinds = (input: PlanInput, to: string, ...addresses: readonly string[]) =>
-  findDefaultVersionChanges(
+  findKubeDefaultChanges(
     input,
     addresses.map((address) => ({ address, to })),
   ).map(({ kind }) => kind);
-const rangeCheck = (input: PlanInput) => checkOf(makePlan(input), 'kubernetes-range');
+const rangeCheck = (input: PlanInput) => checkOf(buildUpgradePlan(input), 'kubernetes-range');
 const withConfiguration = (configuration: Loaded<MachineConfigSummary>) =>
   makeInput({ nodes: controlPlanes(3, facts), choices, survey: { configuration } });
 

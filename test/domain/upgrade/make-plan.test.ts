@@ -4,7 +4,7 @@ import { loadingState } from '../../../source/domain/loaded.ts';
 import { createNodeRecord } from '../../../source/domain/node.ts';
 import { checkIds, type UpgradePlan } from '../../../source/domain/preflight/plan.ts';
 import { createEmptySurvey } from '../../../source/domain/preflight/survey.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact, homelabNode, makeNode, ok } from '../../helpers/nodes.ts';
 import {
   checkOf,
@@ -16,7 +16,7 @@ import {
   workers,
 } from '../../helpers/plans.ts';
 
-const planOf = (options: InputOptions = {}): UpgradePlan => makePlan(makeInput(options));
+const planOf = (options: InputOptions = {}): UpgradePlan => buildUpgradePlan(makeInput(options));
 
 const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64', platform: 'metal' });
 
@@ -119,13 +119,13 @@ describe('what is still being read', () => {
   it('is reading while nothing has been read', () => {
     const survey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
     const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((address) => createNodeRecord(address, ['talosconfig']));
-    const plan = makePlan({ ...makeInput({ nodes }), survey });
+    const plan = buildUpgradePlan({ ...makeInput({ nodes }), survey });
     expect(plan.verdict).toBe('reading');
     expect(plan.steps).toEqual([]);
   });
 
   it('is reading while the survey has only begun', () => {
-    const plan = makePlan({ ...makeInput(), survey: createEmptySurvey([{ path: 'talosctl', minor: null }]) });
+    const plan = buildUpgradePlan({ ...makeInput(), survey: createEmptySurvey([{ path: 'talosctl', minor: null }]) });
     expect(plan.verdict).toBe('reading');
     expect(checkOf(plan, 'talosctl')).toMatchObject({
       status: 'reading',
@@ -136,7 +136,7 @@ describe('what is still being read', () => {
   it('is blocked by what is known already', () => {
     const survey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
     const nodes = [homelabNode('ryzen'), homelabNode('intel')];
-    expect(makePlan({ ...makeInput({ nodes }), survey }).verdict).toBe('blocked');
+    expect(buildUpgradePlan({ ...makeInput({ nodes }), survey }).verdict).toBe('blocked');
   });
 });
 

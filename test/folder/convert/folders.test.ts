@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Conversion } from '../../../source/domain/convert/conversion.ts';
-import { convertFolder } from '../../../source/folder/convert/convert-folder.ts';
+import { planFolderConversion } from '../../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder, type SourceFolderOptions } from '../../../source/folder/convert/read-folder.ts';
 import type { ConvertedNode, SourceFolder } from '../../../source/folder/convert/source-folder.ts';
 import { findOldTalosctlPins } from '../../../source/folder/convert/talosctl-pins.ts';
@@ -53,7 +53,7 @@ async function convertedFolder(
 ): Promise<Conversion> {
   const ask = async () => ({ problem: 'not asked' });
   const source = await readSourceFolder(folder, { nodes, ask, tools: { talosctl, run, signal }, ...options });
-  return convertFolder(source, only, {
+  return planFolderConversion(source, only, {
     ...{ run, signal, publicKeyOf, isQuick: false },
     talosctlFor: () => talosctl,
   });

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
 import { hasConversionProblems } from '../../../source/domain/convert/conversion.ts';
-import { conversionLines, conversionWarningLines } from '../../../source/domain/convert/lines.ts';
-import { convertFolder } from '../../../source/folder/convert/convert-folder.ts';
+import { conversionPreviewLines, conversionWarningLines } from '../../../source/domain/convert/lines.ts';
+import { planFolderConversion } from '../../../source/folder/convert/convert-folder.ts';
 import { readSourceFolder } from '../../../source/folder/convert/read-folder.ts';
 import type { ProgramRunner } from '../../../source/talosctl/child-process.ts';
 import { publicKeyOf, recorded } from '../../helpers/configurations.ts';
@@ -31,11 +31,11 @@ async function convertedWith(refusal: (text: string) => string | null, only: rea
     tools: { talosctl, run, signal },
   });
   const tools = { run, signal, publicKeyOf, isQuick: false, talosctlFor: () => talosctl };
-  const shown = { ...(await convertFolder(source, only, tools)), folder: '/talos', others: [], unread: [] };
+  const shown = { ...(await planFolderConversion(source, only, tools)), folder: '/talos', others: [], unread: [] };
   const { files } = shown;
   return {
     shown,
-    text: conversionLines(shown)
+    text: conversionPreviewLines(shown)
       .map(({ text }) => text)
       .join('\n'),
     moves: [...new Set(files.flatMap(({ moves }) => moves.map(({ subsystem }) => subsystem)))],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { getDocumentValue } from '../../../source/domain/drift/configuration-facts.ts';
 import { withPatchLayers } from '../../../source/domain/drift/merge-patches.ts';
-import type { FolderNodeEntry } from '../../../source/folder/forms/form.ts';
+import type { ToolFolderNode } from '../../../source/folder/forms/form.ts';
 import { parseToolFolder } from '../../../source/folder/forms/registry.ts';
 
 const base = (condition: string): string => `version: v1alpha1
@@ -16,7 +16,7 @@ cluster:
 const typed = (role: string): string => `machine:\n  type: ${role}\n`;
 const read = (files: Readonly<Record<string, string>>) => parseToolFolder(new Map(Object.entries(files)));
 
-function schedules({ layers }: FolderNodeEntry): unknown {
+function schedules({ layers }: ToolFolderNode): unknown {
   const documents = withPatchLayers(
     [],
     layers.map((layer) => layer.documents),

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { formatSchematicYaml } from '../../../source/domain/deploy/extensions.ts';
 import type { SchematicProposal } from '../../../source/domain/extensions/proposal.ts';
 import type { NodeExtensions } from '../../../source/domain/node.ts';
-import { openExtensionsSource, resolveTypedEdit } from '../../../source/program/extensions/extensions.ts';
+import { openExtensionsSource, resolveSchematicEditInput } from '../../../source/program/extensions/extensions.ts';
 import { createDownloader } from '../../../source/program/releases/download.ts';
 import { addExtension } from '../../helpers/extensions.ts';
 import { makeNode } from '../../helpers/nodes.ts';
@@ -125,7 +125,7 @@ describe('the list of the factory', () => {
 
 it('finds a typed name, or suggests one', () => {
   const typed = (name: string, known: readonly string[] | null = ['siderolabs/i915', 'siderolabs/iscsi-tools']) =>
-    resolveTypedEdit({ kind: 'extension', name, isAdded: true }, known);
+    resolveSchematicEditInput({ kind: 'extension', name, isAdded: true }, known);
   expect([typed('iscsi-tools'), typed('i915-ucode'), typed('zfs', null)]).toEqual(
     ['iscsi-tools', 'i915', 'zfs'].map(addExtension),
   );

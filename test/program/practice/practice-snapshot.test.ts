@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { openPracticeWorld } from '../../../source/program/practice/practice.ts';
+import { openPracticeClusters } from '../../../source/program/practice/practice.ts';
 import { readSnapshotCluster } from '../../../source/program/practice/practice-snapshot.ts';
 import { createAgedScenario, createMirroredScenario } from '../../../source/simulator/practice.ts';
 import { AppError } from '../../../source/text/errors.ts';
@@ -109,7 +109,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
   });
 
   it('opens as any other practice cluster, with a state folder of its own in it', async () => {
-    const world = await openPracticeWorld({ snapshot: put(snapshot()) }, ['cordoned:tw']);
+    const world = await openPracticeClusters({ snapshot: put(snapshot()) }, ['cordoned:tw']);
     onTestFinished(world.remove);
     const { practice, stateFolder } = world.of(world.first);
     expect(practice.activeFaults()).toEqual([{ name: 'cordoned', node: '10.20.0.2' }]);

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseContextNames } from '../../../source/config/talosconfig.ts';
 import { readKubernetesReport } from '../../../source/kubernetes/read-kubernetes.ts';
-import { openPracticeWorld } from '../../../source/program/practice/practice.ts';
+import { openPracticeClusters } from '../../../source/program/practice/practice.ts';
 import { failureOf } from '../../kubernetes/lab.ts';
 
 describe('a practice cluster', () => {
   it('has a Kubernetes API as long as it is there', async () => {
-    const { first, of, remove } = await openPracticeWorld('homelab', ['cordoned:intel']);
+    const { first, of, remove } = await openPracticeClusters('homelab', ['cordoned:intel']);
     onTestFinished(remove);
     const { practice, openApi } = of(first);
     await Promise.all([openApi(), openApi()]);
@@ -27,7 +27,7 @@ describe('a practice cluster', () => {
   });
 
   it('has neighbours in the same talosconfig, which are made when they are wanted', async () => {
-    const world = await openPracticeWorld('homelab', []);
+    const world = await openPracticeClusters('homelab', []);
     onTestFinished(world.remove);
     const { practice } = world.of('shop');
     const text = readFileSync(practice.talosconfigPath, 'utf8');

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
-import { createRunOpener, loadClusterIdIntoSurvey } from '../../../source/program/run/unfinished-run.ts';
+import { createUnfinishedRunOpener, loadClusterIdIntoSurvey } from '../../../source/program/run/unfinished-run.ts';
 import { createSurveyStore, updateSurvey } from '../../../source/state/preflight/survey-store.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -51,7 +51,9 @@ it('opens an unfinished run as soon as a node tells the cluster ID, though none 
     beforeStop: () => {},
   };
   const open = vi.fn();
-  const openRun = createRunOpener(engine as unknown as Parameters<typeof createRunOpener>[0], { open });
+  const openRun = createUnfinishedRunOpener(engine as unknown as Parameters<typeof createUnfinishedRunOpener>[0], {
+    open,
+  });
   openRun();
   openRun();
   await vi.advanceTimersByTimeAsync(10_000);

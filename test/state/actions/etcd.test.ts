@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { deathUnconfirmedMessage, stillReadyMessage } from '../../../source/domain/actions/dead-machine.ts';
+import { mayStillBeRunningMessage, stillReadyMessage } from '../../../source/domain/actions/dead-machine.ts';
 import { updateStore } from '../../../source/state/store.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { intel, m1mac, ryzen } from '../../domain/actions/lab.ts';
@@ -172,7 +172,7 @@ describe('remove a member', () => {
     lab.listNodes.mockRejectedValue(new AppError('timeout', 'timed out'));
     lab.actions.begin(request);
     expect((await lab.until('confirming')).plan.steps[0]?.warnings[0]).toBe(
-      deathUnconfirmedMessage('m1mac', 'timed out'),
+      mayStillBeRunningMessage('m1mac', 'timed out'),
     );
   });
 

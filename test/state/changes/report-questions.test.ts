@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type { RunPhase, RunState } from '../../../source/domain/run/types.ts';
-import { reportUnansweredQuestions } from '../../../source/state/changes/report-questions.ts';
+import { remindOfUnansweredQuestions } from '../../../source/state/changes/report-questions.ts';
 import { fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: 1_000_000 }));
@@ -11,7 +11,7 @@ function openLab() {
   const { store } = fakeRun();
   const reported: string[] = [];
   let typedAt = 0;
-  reportUnansweredQuestions({
+  remindOfUnansweredQuestions({
     run: store,
     awayMs: () => Date.now() - typedAt,
     timeoutMs: 10_000,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import { reportTextOutput } from '../../../source/commands/views/run.ts';
+import { buildReportText } from '../../../source/commands/views/run.ts';
 import { getConfigurationFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import { type DriftState, getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
@@ -30,7 +30,7 @@ it('a role that may not read configurations is said once, and no node is asked',
   await compareNodesWithFolder(forAll, options, store, new AbortController().signal);
   const { ids } = cluster.getState().nodes;
   const input = { cluster: cluster.getState(), own: store.getState(), nodes: ids, now: readAt };
-  const { text, exitCode } = reportTextOutput(driftView, input);
+  const { text, exitCode } = buildReportText(driftView, input);
   expect(text.replace(/\s+/g, ' ').match(/only os:admin may read machine configurations/g)).toHaveLength(1);
   expect(exitCode).toBe(2);
 });
@@ -108,7 +108,7 @@ it('settings in new documents are compared with those of a node that has them in
     ['old form', 2],
     ['difference', 1],
   ]);
-  expect(reportTextOutput(driftView, input)).toMatchObject({
+  expect(buildReportText(driftView, input)).toMatchObject({
     text: expect.stringContaining('node-0, node-1: old form of SysctlConfig'),
     exitCode: 1,
   });

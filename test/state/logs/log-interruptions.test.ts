@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { eventLogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createEventLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { explainLogStreamEnd, parseNodeLogError } from '../../../source/state/logs/log-interruptions.ts';
 import { ended } from '../../helpers/log-lab.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
-const kubelet = serviceLogSource('192.168.1.101', 'kubelet');
+const kubelet = createServiceLogSource('192.168.1.101', 'kubelet');
 const versions = ['v1.13.3', 'v1.9.5', 'v1.6.4'];
 
 describe('what an end means', () => {
@@ -45,7 +45,7 @@ describe('what an end means', () => {
 
   it('of events that may not be heard is said so', () => {
     const stderr = 'rpc error: code = PermissionDenied desc = not authorized\n';
-    expect(explainLogStreamEnd(ended(stderr), eventLogSource('a'))?.error).toContain(
+    expect(explainLogStreamEnd(ended(stderr), createEventLogSource('a'))?.error).toContain(
       'is not allowed to receive events',
     );
   });
@@ -63,7 +63,7 @@ describe('what an end means', () => {
 });
 
 describe('what a child says of one of its nodes', () => {
-  const sources = [101, 102, 103].map((last) => serviceLogSource(`192.168.1.${last}`, 'kubelet'));
+  const sources = [101, 102, 103].map((last) => createServiceLogSource(`192.168.1.${last}`, 'kubelet'));
 
   it.each(versions)('names it in the dial text only, as recorded with %s', (version) => {
     const recording = readRecordings(version, 'node-down').find(({ argv }) => argv.join(' ').includes('-f --tail 1'));

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
-  containerLogSource,
-  eventLogSource,
-  kernelLogSource,
-  serviceLogSource,
+  createContainerLogSource,
+  createEventLogSource,
+  createKernelLogSource,
+  createServiceLogSource,
 } from '../../../source/domain/logs/source.ts';
 import type { LogTailerOptions } from '../../../source/state/logs/log-tail.ts';
 import { ended, marksOf, openSpokenTail, shownOf } from '../../helpers/log-lab.ts';
@@ -13,8 +13,8 @@ afterEach(() => vi.useRealTimers());
 const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 
 const ryzen = '192.168.1.101';
-const kubelet = serviceLogSource(ryzen, 'kubelet');
-const etcd = serviceLogSource(ryzen, 'etcd');
+const kubelet = createServiceLogSource(ryzen, 'kubelet');
+const etcd = createServiceLogSource(ryzen, 'etcd');
 
 const numbered = (from: number, to: number) =>
   Array.from({ length: to - from }, (_, index) => `2026-11-23T05:00:00.${String(from + index).padStart(6, '0')}Z line`);
@@ -47,9 +47,9 @@ describe('the log tail', () => {
   });
 
   it.each([
-    [kernelLogSource(ryzen), ['dmesg', '-f']],
-    [eventLogSource(ryzen), ['events', '--tail', '500']],
-    [containerLogSource(ryzen, 'a/b:c:1'), ['logs', '-k', 'a/b:c:1', '-f', '--tail', '500']],
+    [createKernelLogSource(ryzen), ['dmesg', '-f']],
+    [createEventLogSource(ryzen), ['events', '--tail', '500']],
+    [createContainerLogSource(ryzen, 'a/b:c:1'), ['logs', '-k', 'a/b:c:1', '-f', '--tail', '500']],
   ])('asks for %o', async (source, command) => {
     const { tail, child } = openSpokenTail();
     tail.show([source]);
@@ -60,7 +60,7 @@ describe('the log tail', () => {
   it('starts one process for a cursor that passes a hundred services', async () => {
     const { tail, children } = openSpokenTail();
     for (let index = 0; index < 100; index++) {
-      tail.show([serviceLogSource(ryzen, `service-${index}`)]);
+      tail.show([createServiceLogSource(ryzen, `service-${index}`)]);
       await pass(30);
     }
     expect(children).toHaveLength(0);
@@ -333,7 +333,7 @@ describe('a follower that ends', () => {
     expect(shownOf(archive, kubelet).slice(10)).toEqual(['<reboot>', ...numbered(100, 105)]);
   });
 
-  it.each([kubelet, kernelLogSource(ryzen)])(
+  it.each([kubelet, createKernelLogSource(ryzen)])(
     'shows a busy log that has begun again within seconds: %o',
     async (source) => {
       const isKernel = source.kind === 'kernel';
@@ -410,7 +410,7 @@ describe('a follower that ends', () => {
   it('leaves no child and no timer behind, however quickly others are shown', async () => {
     const lab = openSpokenTail();
     for (let time = 0; time < 1000; time++) {
-      lab.tail.show(time % 3 === 0 ? [] : [serviceLogSource(ryzen, `service-${time % 40}`), etcd]);
+      lab.tail.show(time % 3 === 0 ? [] : [createServiceLogSource(ryzen, `service-${time % 40}`), etcd]);
       await pass(time % 10 === 0 ? 300 : 1);
     }
     lab.tail.stop();
@@ -445,7 +445,7 @@ describe('a follower that ends', () => {
 
 describe('many logs', () => {
   const nodes = Array.from({ length: 20 }, (_, index) => `10.0.0.${index + 1}`);
-  const etcds = nodes.map((node) => serviceLogSource(node, 'etcd'));
+  const etcds = nodes.map((node) => createServiceLogSource(node, 'etcd'));
   const noRoute = (node: string) =>
     `ERROR: rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp ${node}:50000: connect: no route to host"\n`;
 
@@ -546,7 +546,7 @@ describe('many logs', () => {
 
   it('that are too many are refused, with the reason', async () => {
     const { tail, status, children } = openSpokenTail();
-    tail.show(Array.from({ length: 17 }, (_, index) => containerLogSource(ryzen, `pod:container:${index}`)));
+    tail.show(Array.from({ length: 17 }, (_, index) => createContainerLogSource(ryzen, `pod:container:${index}`)));
     await pass(400);
     expect(children).toHaveLength(16);
     expect(status().at(-1)).toMatchObject({

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
-  containerLogSource,
+  createContainerLogSource,
+  createKernelLogSource,
+  createServiceLogSource,
   getLogSourceKey,
-  kernelLogSource,
   type LogSource,
-  serviceLogSource,
 } from '../../../source/domain/logs/source.ts';
 import { planLogProcesses } from '../../../source/state/logs/commands.ts';
 
@@ -17,7 +17,7 @@ const plan = (sources: readonly LogSource[], alone: readonly LogSource[] = []) =
 const sizes = (sources: readonly LogSource[], alone?: readonly LogSource[]) =>
   plan(sources, alone).children.map(({ length }) => length);
 
-const service = (name: string) => (address: string) => serviceLogSource(address, name);
+const service = (name: string) => (address: string) => createServiceLogSource(address, name);
 
 describe('who follows what', () => {
   it('is a child for each log while there are few', () => {
@@ -28,7 +28,7 @@ describe('who follows what', () => {
   it('is one child for the same log of many nodes, where there are many; the others stay alone', () => {
     expect(sizes([...on(20, service('kubelet')), ...on(3, service('etcd'))])).toEqual([20, 1, 1, 1]);
     expect(sizes([...on(20, service('kubelet')), ...on(16, service('etcd'))])).toEqual([20, 16]);
-    expect(sizes([...on(500, kernelLogSource), ...on(500, service('kubelet'))])).toEqual([500, 500]);
+    expect(sizes([...on(500, createKernelLogSource), ...on(500, service('kubelet'))])).toEqual([500, 500]);
   });
 
   it('never mixes commands, and keeps every source once', () => {
@@ -40,21 +40,25 @@ describe('who follows what', () => {
   });
 
   it('gives a container a child of its own, and one that stalls others', () => {
-    const sources = [...on(20, service('kubelet')), containerLogSource(node(1), 'a'), containerLogSource(node(2), 'a')];
+    const sources = [
+      ...on(20, service('kubelet')),
+      createContainerLogSource(node(1), 'a'),
+      createContainerLogSource(node(2), 'a'),
+    ];
     expect(sizes(sources)).toEqual([20, 1, 1]);
     const [, second] = sources;
     expect(sizes(sources, second ? [second] : [])).toEqual([19, 1, 1, 1]);
   });
 
   it('refuses what does not fit, and says so', () => {
-    const { children, refused } = plan(on(20, (address) => containerLogSource(address, 'a')));
+    const { children, refused } = plan(on(20, (address) => createContainerLogSource(address, 'a')));
     expect(children).toHaveLength(16);
     expect(refused.map(({ source }) => source.address)).toEqual([16, 17, 18, 19].map(node));
     expect(refused[0]?.error).toBe('too many logs at once: 20 selected, at most 16 possible');
   });
 
   it('refuses a name that talosctl would take for a flag', () => {
-    const [refused] = plan([serviceLogSource(node(1), '--talosconfig=x')]).refused;
+    const [refused] = plan([createServiceLogSource(node(1), '--talosconfig=x')]).refused;
     expect(refused?.error).toBe('talosctl cannot read a log with this name');
   });
 });

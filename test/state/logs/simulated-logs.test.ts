@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
-  containerLogSource,
-  eventLogSource,
-  kernelLogSource,
+  createContainerLogSource,
+  createEventLogSource,
+  createKernelLogSource,
+  createServiceLogSource,
   type LogSource,
-  serviceLogSource,
 } from '../../../source/domain/logs/source.ts';
 import type { Scenario } from '../../../source/simulator/scenario.ts';
 import { seededRandom } from '../../../source/simulator/seeded-random.ts';
@@ -86,8 +86,8 @@ describe('logs that break off again and again', () => {
         return chance % 3 === 0 ? chance % (seed % 2 ? 4000 : 90_000) : null;
       });
       lab.runner.fault({ name: 'log-cut', node: null });
-      const kubelet = serviceLogSource(intel, 'kubelet');
-      const etcd = serviceLogSource(ryzen, 'etcd');
+      const kubelet = createServiceLogSource(intel, 'kubelet');
+      const etcd = createServiceLogSource(ryzen, 'etcd');
       // Repeated lines without a time, hostile ones too.
       if (seed % 3 === 0) lab.runner.fault({ name: 'garbage', node: 'ryzen' });
       lab.tail.show([kubelet, etcd]);
@@ -119,9 +119,9 @@ describe('logs that break off again and again', () => {
       return answer;
     })();
     const sources = [
-      containerLogSource(ryzen, /└─ (default\/\S+)/.exec(stdout)?.[1] ?? ''),
-      kernelLogSource(ryzen),
-      serviceLogSource(m1mac, 'kubelet'),
+      createContainerLogSource(ryzen, /└─ (default\/\S+)/.exec(stdout)?.[1] ?? ''),
+      createKernelLogSource(ryzen),
+      createServiceLogSource(m1mac, 'kubelet'),
     ];
     lab.runner.fault({ name: 'log-cut', node: null });
     lab.tail.show(sources);
@@ -146,7 +146,7 @@ describe('events that break off again and again', () => {
       return call.command[0] === 'events' && isBad ? seededRandom('events', cuts++) % 40_000 : null;
     });
     const whole = openLab();
-    const source = eventLogSource(intel);
+    const source = createEventLogSource(intel);
     for (const { tail } of [cut, whole]) tail.show([source]);
     for (let time = 0; time < 40; time++) {
       for (const { runner } of [cut, whole]) runner.fault({ name: 'service-failed', node: 'intel' });
@@ -166,7 +166,11 @@ describe('events that break off again and again', () => {
 describe('a node that boots', () => {
   it('is named in its logs, and events and kernel messages go on', async () => {
     const lab = openLab();
-    const sources = [serviceLogSource(m1mac, 'machined'), kernelLogSource(m1mac), eventLogSource(m1mac)];
+    const sources = [
+      createServiceLogSource(m1mac, 'machined'),
+      createKernelLogSource(m1mac),
+      createEventLogSource(m1mac),
+    ];
     lab.tail.show(sources);
     await pass(60 * second);
     lab.runner.fault({ name: 'rebooting', node: 'm1mac' });
@@ -186,7 +190,7 @@ describe('a node that boots', () => {
 });
 
 describe('a line of 64 KiB', () => {
-  const kubelet = serviceLogSource(intel, 'kubelet');
+  const kubelet = createServiceLogSource(intel, 'kubelet');
   const housekeeping = (lines: readonly string[]) => lines.filter((line) => line.includes('housekeeping'));
 
   it('stalls talosctl, which is mended within 10 s and marked', async () => {
@@ -207,9 +211,9 @@ describe('a line of 64 KiB', () => {
 
   it('stalls no other node for long, where several share a child', async () => {
     const lab = openLab(undefined, {});
-    const kubelets = [ryzen, intel, m1mac].map((node) => serviceLogSource(node, 'kubelet'));
+    const kubelets = [ryzen, intel, m1mac].map((node) => createServiceLogSource(node, 'kubelet'));
     const others = [ryzen, intel, m1mac].flatMap((node) =>
-      ['apid', 'containerd', 'cri', 'etcd', 'machined'].map((name) => serviceLogSource(node, name)),
+      ['apid', 'containerd', 'cri', 'etcd', 'machined'].map((name) => createServiceLogSource(node, name)),
     );
     const sources = [...kubelets, ...others];
     lab.tail.show(sources);
@@ -228,7 +232,7 @@ describe('a line of 64 KiB', () => {
   it('costs little while logs are idle: no more than a start a second, and less after ten minutes', async () => {
     const lab = openLab(undefined, { life: false });
     lab.tail.show(
-      [ryzen, intel, m1mac].flatMap((node) => ['udevd', 'syslogd'].map((name) => serviceLogSource(node, name))),
+      [ryzen, intel, m1mac].flatMap((node) => ['udevd', 'syslogd'].map((name) => createServiceLogSource(node, name))),
     );
     await pass(60 * second);
     const starts = () => lab.runner.calls.length;
@@ -247,7 +251,7 @@ describe('services of several nodes', () => {
   it('come whole while a node goes and comes back', async () => {
     const lab = openLab();
     const sources = [ryzen, intel, m1mac].flatMap((node) =>
-      ['kubelet', 'etcd', 'apid', 'containerd', 'cri', 'machined'].map((name) => serviceLogSource(node, name)),
+      ['kubelet', 'etcd', 'apid', 'containerd', 'cri', 'machined'].map((name) => createServiceLogSource(node, name)),
     );
     lab.tail.show(sources);
     await pass(60 * second);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import type { FailoverChannel } from '../../../source/state/channel.ts';
 import type { LogTailerOptions } from '../../../source/state/logs/log-tail.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
@@ -11,7 +11,7 @@ const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 const second = 1000;
 
 const node = '192.168.1.101';
-const kubelet = serviceLogSource(node, 'kubelet');
+const kubelet = createServiceLogSource(node, 'kubelet');
 const giant = 'a line of 64 KiB';
 
 /**

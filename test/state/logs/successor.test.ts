@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { containerLogSource } from '../../../source/domain/logs/source.ts';
+import { createContainerLogSource } from '../../../source/domain/logs/source.ts';
 import { findSuccessorContainer } from '../../../source/domain/logs/successor.ts';
 import { openSpokenTail, shownOf } from '../../helpers/log-lab.ts';
 
@@ -35,7 +35,7 @@ describe('a followed container', () => {
   afterEach(() => vi.useRealTimers());
 
   it('is reported when it stops, and its successor is followed from its first line', async () => {
-    const [source, next] = [containerLogSource('192.168.1.101', old), 'shop/web-5d78c9869d-bx7kq:app:222'];
+    const [source, next] = [createContainerLogSource('192.168.1.101', old), 'shop/web-5d78c9869d-bx7kq:app:222'];
     let listed = [running(old)];
     const lab = openSpokenTail({ listContainers: async () => listed, tailLines: 2 });
     lab.tail.show([source]);

@@ -7,7 +7,7 @@ import {
 } from '../../../source/domain/meters/meters.ts';
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { createFleetScenario } from '../../../source/simulator/clusters.ts';
-import { startAttention } from '../../../source/state/attention.ts';
+import { startAttentionTracker } from '../../../source/state/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../../source/state/meters/meter-recorder.ts';
@@ -34,7 +34,7 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
   const recorder = startMeterRecorder(lab.store, storage, standardPoll.resources);
   const parts = { store: lab.store, client: createTalosClient(lab.runner), channel: lab.feed };
   const reader = new GaugeReader({ ...parts, isWatched });
-  const attention = startAttention(() => sampler.wake());
+  const attention = startAttentionTracker(() => sampler.wake());
   const sampler = startLoadSampler({ ...parts, isWatched: attention.isWatched });
   stop = () => {
     attention.stop();

@@ -5,7 +5,7 @@ import {
   createKubernetesNodePoller,
   type KubernetesNodePoller,
 } from '../../../source/state/preflight/kubernetes-nodes.ts';
-import { selectNodes, selectUncertainReason } from '../../../source/state/selectors.ts';
+import { selectNodes, selectUncertainListReason } from '../../../source/state/selectors.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { type Addresses, createAddresses } from '../../helpers/addresses.ts';
 import { type FeedLab, startLab } from '../../helpers/feed-lab.ts';
@@ -65,7 +65,7 @@ it('adds the workers that discovery does not list, and reads the list seldom', a
   start(() => machines);
   await pass(30);
   expect(answering()).toEqual(scenario.nodes.map(({ address }) => address));
-  expect(selectUncertainReason(lab.state())).toBeNull();
+  expect(selectUncertainListReason(lab.state())).toBeNull();
   const first = asked;
   expect(first).toBeLessThanOrEqual(2);
   await pass(540);
@@ -82,19 +82,19 @@ it('tries again where the API did not answer, and says meanwhile that nodes may 
   });
   await pass(30);
   expect(answering()).toEqual(scenario.endpoints);
-  expect(selectUncertainReason(lab.state())).toMatch(/lists no workers/);
+  expect(selectUncertainListReason(lab.state())).toMatch(/lists no workers/);
   isThere = true;
   lab.feed.refresh();
   await pass(30);
   expect(answering()).toHaveLength(5);
-  expect(selectUncertainReason(lab.state())).toBeNull();
+  expect(selectUncertainListReason(lab.state())).toBeNull();
 });
 
 it('does not ask with a role that may not get a kubeconfig', async () => {
   start(() => machines, ['os:reader']);
   await pass(700);
   expect(asked).toBe(0);
-  expect(selectUncertainReason(lab.state())).toMatch(/lists no workers/);
+  expect(selectUncertainListReason(lab.state())).toMatch(/lists no workers/);
 });
 
 it('finds a worker that comes back with another address, by the list of Kubernetes', async () => {

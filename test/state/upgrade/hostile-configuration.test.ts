@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { PlanInput, PlannedCommand } from '../../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { formatPlannedCommand, getPlannedCommandWords } from '../../../source/program/command-lines.ts';
 import { parseMachineConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
-import { isImageName } from '../../../source/talosctl/survey-client.ts';
+import { isSafeImageName } from '../../../source/talosctl/survey-client.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { makeInput } from '../../helpers/plans.ts';
 
@@ -25,7 +25,7 @@ function inputWith(image: string, nodes: PlanInput['nodes'], version = 'v1.13.9'
 }
 
 const commandsOf = (input: PlanInput): readonly PlannedCommand[] =>
-  makePlan(input).steps.flatMap(({ commands }) => commands);
+  buildUpgradePlan(input).steps.flatMap(({ commands }) => commands);
 
 /** Talos 1.6 keeps the factory that is configured; without a schematic the configured image itself is kept. */
 const clusters: Readonly<Record<string, PlanInput['nodes']>> = {
@@ -72,7 +72,7 @@ describe('an image that the machine configuration of a node names', () => {
     const words = getPlannedCommandWords(command, identity);
     for (const word of words) expect(word).not.toMatch(/[\s\p{Cc}\p{Cf}'"$;]/u);
     const image = words.find((word) => word.includes('installer'));
-    expect(isImageName(image ?? 'none')).toBe(true);
+    expect(isSafeImageName(image ?? 'none')).toBe(true);
     // The same words as without it: only the image may be another.
     if (before) expect(words).toHaveLength(getPlannedCommandWords(before, identity).length);
     const read = execFileSync('sh', ['-c', `printf '%s\\0' ${formatPlannedCommand(command, identity)}`]);

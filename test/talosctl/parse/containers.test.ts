@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { parseContainers } from '../../../source/talosctl/parsers.ts';
+import { parseContainerLogSources } from '../../../source/talosctl/parsers.ts';
 import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
 const header = 'NODE            NAMESPACE   ID                IMAGE   PID    STATUS\n';
-const read = (stdout: string) => parseContainers(stdout, [ryzen], () => true, 0);
+const read = (stdout: string) => parseContainerLogSources(stdout, [ryzen], () => true, 0);
 const row = (id: string, status = 'CONTAINER_RUNNING') =>
   `192.168.1.101   k8s.io      ${id.padEnd(15)}   image   3085   ${status}\n`;
 

@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
 import { applyConversionPlan } from '../../../source/domain/convert/result.ts';
-import { findRewriteBlocker, rewriteToNewForm } from '../../../source/talosctl/parse/converted-text.ts';
+import { findRewriteBlocker, moveFieldsToDocuments } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const generated = JSON.parse(
@@ -26,7 +26,7 @@ it.each(Object.entries(staying).flatMap(([version, stays]) => roles.map((role) =
     expect(findRewriteBlocker(text)).toBeNull();
     expect(plan.moves.length).toBeGreaterThan(9);
     expect(plan.stays.map(({ subsystem }) => subsystem)).toEqual(stays);
-    const after = rewriteToNewForm(text, plan);
+    const after = moveFieldsToDocuments(text, plan);
     expect(documentsOf(after)).toEqual(applyConversionPlan(documents, plan));
     expect(text.match(/# .*\S/g)?.filter((comment) => !after.includes(comment))).toEqual([]);
   },

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type MachineToConvert, planConversion } from '../../../source/domain/convert/plan.ts';
 import { conflictingPathsByKind } from '../../../source/domain/convert/rules.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
-import { rewriteToNewForm } from '../../../source/talosctl/parse/converted-text.ts';
+import { moveFieldsToDocuments } from '../../../source/talosctl/parse/converted-text.ts';
 
 const ryzen: MachineToConvert = {
   name: 'ryzen',
@@ -24,7 +24,7 @@ function converted(text: string, more: Partial<MachineToConvert> = {}, only: rea
   const [, plan] = planConversion([base, { file: 'a.yaml', documents: read.documents }], [{ ...ryzen, ...more }], only);
   if (!plan) return '';
   const stays = plan.stays.map(({ subsystem, reason }) => `${subsystem}: ${reason}`);
-  return [...stays, rewriteToNewForm(text, plan).replaceAll('apiVersion: v1alpha1\n', '')].join('\n').trimEnd();
+  return [...stays, moveFieldsToDocuments(text, plan).replaceAll('apiVersion: v1alpha1\n', '')].join('\n').trimEnd();
 }
 
 const pem = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';

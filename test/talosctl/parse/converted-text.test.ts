@@ -6,7 +6,7 @@ import type { ConvertedRole } from '../../../source/domain/convert/subsystem.ts'
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../../source/domain/drift/difference.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
-import { findRewriteBlocker, rewriteToNewForm } from '../../../source/talosctl/parse/converted-text.ts';
+import { findRewriteBlocker, moveFieldsToDocuments } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
 function converted(text: string, role: ConvertedRole = 'worker', only: readonly string[] | null = null): string {
@@ -14,7 +14,7 @@ function converted(text: string, role: ConvertedRole = 'worker', only: readonly 
   if (!('documents' in read)) throw new Error(read.reason);
   const machine = { name: 'ryzen', role, version: 'v1.14.2', files: ['a.yaml'] };
   const [plan] = planConversion([{ file: 'a.yaml', documents: read.documents }], [machine], only);
-  return plan ? rewriteToNewForm(text, plan) : '';
+  return plan ? moveFieldsToDocuments(text, plan) : '';
 }
 
 const whole = `# ryzen, under the stairs

@@ -8,7 +8,7 @@ const lists = {
   'image list': [parsers.parseImages, 'NODE   IMAGE   DIGEST   SIZE   CREATED'],
   'image list, for a plan': [parsers.parseImageNames, 'NODE   IMAGE   DIGEST   SIZE   LABELS   CREATED'],
   containers: [parsers.parseContainerRows, 'NODE   NAMESPACE   ID   IMAGE   PID   STATUS'],
-  'containers, for their logs': [parsers.parseContainers, 'NODE   NAMESPACE   ID   IMAGE   PID   STATUS'],
+  'containers, for their logs': [parsers.parseContainerLogSources, 'NODE   NAMESPACE   ID   IMAGE   PID   STATUS'],
   stats: [parsers.parseContainerStats, 'NODE   NAMESPACE   ID   MEMORY(MB)   CPU'],
   netstat: [parsers.parseConnections, 'NODE   Proto   Recv-Q   Send-Q   Local Address   Foreign Address   State'],
   get: [resourceParts.resourceTable.reader(['members']).parse, 'NODE   NAMESPACE   TYPE   ID   VERSION'],

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import {
   type CommandTraits,
   getCommandTraits,
-  inferInstalled,
+  inferInstallStatus,
   type ProgressState,
   type ReportedProgress,
 } from '../../../source/domain/run/progress.ts';
@@ -369,7 +369,7 @@ describe('what the node reports', () => {
     const failed = `"${node}": sequence: upgrade action: NOOP error: [code: ${error} message: FATAL]\n`;
     const progress = reported(legacy, ...down.slice(0, 3), ended, failed);
     expect(stepOf(progress, 'install')?.state).toBe('failed');
-    expect(inferInstalled(progress, 'upgrade', { kind: 'code', code: 0 })).toBe('no');
+    expect(inferInstallStatus(progress, 'upgrade', { kind: 'code', code: 0 })).toBe('no');
     expect(progress.problems).toMatchObject([
       {
         kind: 'install',

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ActionRequest } from '../../../source/domain/actions/types.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import type { TalosService } from '../../../source/domain/node.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
@@ -554,7 +554,7 @@ describe('what is told of a step', () => {
     expect(focus(app)).toBe('logs');
     expect(app.logs.at(-1)).toBe('192.168.1.102 kubelet');
     expect(actions.asked).toEqual([]);
-    app.showLines(serviceLogSource(intel, 'kubelet'), ['E1123 05:00:00.000000 1 kubelet.go:1] "no"']);
+    app.showLines(createServiceLogSource(intel, 'kubelet'), ['E1123 05:00:00.000000 1 kubelet.go:1] "no"']);
     await app.press(`${escapeKey}`);
     expect(focus(app)).toBe('action');
   });

@@ -3,7 +3,7 @@ import { Profiler, type ReactElement } from 'react';
 import { afterEach, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { createLogStore } from '../../../source/state/logs/log-tail.ts';
 import { StoresProvider } from '../../../source/ui/core/stores.tsx';
 import { createViewStore } from '../../../source/ui/core/view-state.ts';
@@ -52,7 +52,7 @@ it('lines of a log draw the log again, and neither the table nor the services', 
     { columns: 80, rows: 24 },
   );
   drawn.length = 0;
-  const source = serviceLogSource('192.168.1.101', 'kubelet');
+  const source = createServiceLogSource('192.168.1.101', 'kubelet');
   appendLines(archive, source, ['W1123 04:00:00.000000    2089 kubelet.go:1] a new line']);
   log.setState({ version: archive.version, sources: [{ source, status: 'following', error: null }] });
   await frame.waitFor('a new line');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
-import { type LogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource, type LogSource } from '../../../source/domain/logs/source.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import type { LogView } from '../../../source/ui/core/log-view.ts';
 import { computeLogLayout } from '../../../source/ui/logs/format.ts';
@@ -70,7 +70,7 @@ describe('lines as they are drawn', () => {
   });
 
   it('have names that keep their ends, each in its columns', () => {
-    const long = ['a', 'b'].map((end) => serviceLogSource(`${'节点'.repeat(20)}-${end}`, 'etcd'));
+    const long = ['a', 'b'].map((end) => createServiceLogSource(`${'节点'.repeat(20)}-${end}`, 'etcd'));
     const { add, draw, format, place } = setUp();
     for (const source of long) add(numbered(1, 1), source);
     const drawn = draw(

@@ -1,6 +1,6 @@
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
-import { type LogSource, serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource, type LogSource } from '../../../source/domain/logs/source.ts';
 import {
   initialLogView,
   type LineHeightGetter,
@@ -11,8 +11,8 @@ import { createLogReader } from '../../../source/ui/logs/reader.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
 import { readAt } from '../../helpers/nodes.ts';
 
-export const kubelet = serviceLogSource('192.168.1.101', 'kubelet');
-export const etcd = serviceLogSource('192.168.1.101', 'etcd');
+export const kubelet = createServiceLogSource('192.168.1.101', 'kubelet');
+export const etcd = createServiceLogSource('192.168.1.101', 'etcd');
 
 export const textAt = ({ ring, line }: LogLinePosition): string => ring.text(line);
 export const texts = (places: Iterable<LogLinePosition>): readonly string[] => [...places].map(textAt);

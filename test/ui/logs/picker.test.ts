@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../source/domain/loaded.ts';
-import { containerLogSource, getLogSourceKey, serviceLogSource } from '../../../source/domain/logs/source.ts';
+import {
+  createContainerLogSource,
+  createServiceLogSource,
+  getLogSourceKey,
+} from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import type { LogChoice, LogPickerState } from '../../../source/ui/core/log-view.ts';
+import type { LogPickerEntry, LogPickerState } from '../../../source/ui/core/log-view.ts';
 import {
   filterLogChoices,
   getChoiceCheckState,
@@ -12,13 +16,13 @@ import {
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
 
-const labelOf = ({ name, place }: LogChoice): string => [name, place].filter(Boolean).join(' · ');
-const labels = (choices: readonly LogChoice[]): readonly string[] => choices.map(labelOf);
+const labelOf = ({ name, place }: LogPickerEntry): string => [name, place].filter(Boolean).join(' · ');
+const labels = (choices: readonly LogPickerEntry[]): readonly string[] => choices.map(labelOf);
 const choices = (
   nodes: readonly NodeRecord[],
   { selected = null, containers = {} }: { selected?: string | null; containers?: LogPickerState['containers'] } = {},
 ) => listLogChoices(nodes, selected, containers);
-const named = (all: readonly LogChoice[], label: string): LogChoice => {
+const named = (all: readonly LogPickerEntry[], label: string): LogPickerEntry => {
   const found = all.find((one) => labelOf(one) === label);
   if (!found) throw new Error(`no ${label} in ${labels(all).join(', ')}`);
   return found;
@@ -89,7 +93,7 @@ describe('the logs that can be chosen', () => {
     const all = choices([homelabNode('ryzen')], { containers: { '192.168.1.101': containers } });
     expect(labels(all).slice(-expected.length)).toEqual(expected);
     if (containers.state === 'read' && containers.found.length > 0) {
-      expect(all.at(-1)?.sources).toEqual([containerLogSource('192.168.1.101', 'kube-system/a:b:2')]);
+      expect(all.at(-1)?.sources).toEqual([createContainerLogSource('192.168.1.101', 'kube-system/a:b:2')]);
     }
   });
 
@@ -118,7 +122,7 @@ describe('choosing', () => {
 
   it('takes all of a choice in, or out', () => {
     const chosen = toggleLogChoice([], one);
-    expect(chosen).toEqual([serviceLogSource('192.168.1.102', 'etcd')]);
+    expect(chosen).toEqual([createServiceLogSource('192.168.1.102', 'etcd')]);
     const more = toggleLogChoice(chosen, everywhere);
     expect(more.map(({ address }) => address)).toEqual(['192.168.1.102', '192.168.1.101', '192.168.1.103']);
     expect(toggleLogChoice(more, one)).toHaveLength(2);
@@ -126,7 +130,7 @@ describe('choosing', () => {
   });
 
   it('tells whether all of a choice is in, some, or none', () => {
-    const keys = new Set([getLogSourceKey(serviceLogSource('192.168.1.102', 'etcd'))]);
+    const keys = new Set([getLogSourceKey(createServiceLogSource('192.168.1.102', 'etcd'))]);
     expect(getChoiceCheckState(everywhere, keys)).toBe('some');
     expect(getChoiceCheckState(one, keys)).toBe('all');
     expect(getChoiceCheckState(named(all, 'etcd · ryzen'), keys)).toBe('none');

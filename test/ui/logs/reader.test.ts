@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import type { LogView, LogWindowSize, PausedLogPosition } from '../../../source/ui/core/log-view.ts';
 import { checkRows, kubelet, numbered, numberOf, type ReaderLab, readerLab } from './lab.ts';
 
@@ -234,7 +234,7 @@ describe('a search that takes long', () => {
 });
 
 describe('requests that machined has served', () => {
-  const machined = serviceLogSource('192.168.1.101', 'machined');
+  const machined = createServiceLogSource('192.168.1.101', 'machined');
   const lines = [
     '2026/12/21 03:43:57 machined 2026/12/21 03:43:57 OK [/cosi.resource.State/List] 26.7ms stream Success (a=b)',
     '2026/12/21 03:43:58 log.go:98: OK [/machine.MachineService/EtcdStatus] 3.390ms unary Success (:authority=a;runtime=b)',
@@ -258,6 +258,6 @@ describe('requests that machined has served', () => {
   });
 
   it('are shown in the logs of other services, which have nothing else', () => {
-    expect(numbersOf({}, serviceLogSource('192.168.1.101', 'apid'))).toEqual([0, 1, 2, 3]);
+    expect(numbersOf({}, createServiceLogSource('192.168.1.101', 'apid'))).toEqual([0, 1, 2, 3]);
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import {
-  containerLogSource,
-  eventLogSource,
+  createContainerLogSource,
+  createEventLogSource,
+  createKernelLogSource,
+  createServiceLogSource,
   getLogSourceKey,
-  kernelLogSource,
   type LogSource,
-  serviceLogSource,
 } from '../../../source/domain/logs/source.ts';
 import { buildSourceLabels, describeSources } from '../../../source/ui/logs/source-names.ts';
 
@@ -19,33 +19,41 @@ const pod = (container: string, id: string, namespace = 'kube-system') =>
 
 describe('the names of logs', () => {
   it.each([
-    ['of one', [serviceLogSource('a', 'etcd')], ['etcd']],
+    ['of one', [createServiceLogSource('a', 'etcd')], ['etcd']],
     [
       'of one node',
-      [serviceLogSource('a', 'etcd'), kernelLogSource('a'), eventLogSource('a')],
+      [createServiceLogSource('a', 'etcd'), createKernelLogSource('a'), createEventLogSource('a')],
       ['etcd', 'kernel', 'events'],
     ],
-    ['of one service', [serviceLogSource('a', 'etcd'), serviceLogSource('b', 'etcd')], ['ryzen', 'intel']],
-    ['of both', [serviceLogSource('a', 'etcd'), serviceLogSource('b', 'kubelet')], ['ryzen/etcd', 'intel/kubelet']],
-    ['of two nodes of one name', [serviceLogSource('a', 'etcd'), serviceLogSource('c', 'etcd')], ['a/etcd', 'c/etcd']],
+    ['of one service', [createServiceLogSource('a', 'etcd'), createServiceLogSource('b', 'etcd')], ['ryzen', 'intel']],
+    [
+      'of both',
+      [createServiceLogSource('a', 'etcd'), createServiceLogSource('b', 'kubelet')],
+      ['ryzen/etcd', 'intel/kubelet'],
+    ],
+    [
+      'of two nodes of one name',
+      [createServiceLogSource('a', 'etcd'), createServiceLogSource('c', 'etcd')],
+      ['a/etcd', 'c/etcd'],
+    ],
     [
       'of a container',
-      [containerLogSource('a', pod('apiserver', '9a8')), serviceLogSource('a', 'etcd')],
+      [createContainerLogSource('a', pod('apiserver', '9a8')), createServiceLogSource('a', 'etcd')],
       ['apiserver', 'etcd'],
     ],
     [
       'of a container and a service of its name',
-      [containerLogSource('a', pod('etcd', '9a8')), serviceLogSource('a', 'etcd')],
+      [createContainerLogSource('a', pod('etcd', '9a8')), createServiceLogSource('a', 'etcd')],
       ['kube-apiserver-ryzen:etcd', 'etcd'],
     ],
     [
       'of a container that was started once more',
-      [containerLogSource('a', pod('etcd', '1')), containerLogSource('a', pod('etcd', '2'))],
+      [createContainerLogSource('a', pod('etcd', '1')), createContainerLogSource('a', pod('etcd', '2'))],
       [pod('etcd', '1'), pod('etcd', '2')],
     ],
     [
       'of a pod alone',
-      [containerLogSource('a', 'kube-system/etcd-ryzen'), kernelLogSource('a')],
+      [createContainerLogSource('a', 'kube-system/etcd-ryzen'), createKernelLogSource('a')],
       ['etcd-ryzen', 'kernel'],
     ],
     ['of none', [], []],
@@ -56,10 +64,10 @@ describe('the names of logs', () => {
   it('have colours that tell them apart and stay, whatever order they were chosen in', () => {
     const coloursOf = (sources: readonly LogSource[]) =>
       sources.map((source) => buildSourceLabels(sources, nodeNames).get(getLogSourceKey(source))?.colour);
-    const eight = Array.from({ length: 8 }, (_, index) => serviceLogSource('a', `service-${index}`));
+    const eight = Array.from({ length: 8 }, (_, index) => createServiceLogSource('a', `service-${index}`));
     expect(new Set(coloursOf(eight)).size).toBe(8);
     expect(coloursOf(eight.toReversed())).toEqual(coloursOf(eight).toReversed());
-    const many = Array.from({ length: 200 }, (_, index) => serviceLogSource('a', `service-${index}`));
+    const many = Array.from({ length: 200 }, (_, index) => createServiceLogSource('a', `service-${index}`));
     expect(new Set(coloursOf(many)).size).toBe(8);
     // Those of a warning and an error.
     expect(coloursOf(many).filter((name) => /red|yellow/.test(name ?? ''))).toEqual([]);
@@ -69,11 +77,11 @@ describe('the names of logs', () => {
 describe('the logs in words', () => {
   it.each([
     [[], 'log'],
-    [[serviceLogSource('a', 'etcd')], 'ryzen · etcd log'],
-    [[eventLogSource('a')], 'ryzen · events'],
-    [[containerLogSource('a', pod('apiserver', '9a8'))], 'ryzen · apiserver log'],
-    [[serviceLogSource('a', 'etcd'), serviceLogSource('b', 'etcd')], '2 logs: etcd of ryzen, intel'],
-    [[serviceLogSource('a', 'etcd'), kernelLogSource('a')], '2 logs: etcd, kernel of ryzen'],
+    [[createServiceLogSource('a', 'etcd')], 'ryzen · etcd log'],
+    [[createEventLogSource('a')], 'ryzen · events'],
+    [[createContainerLogSource('a', pod('apiserver', '9a8'))], 'ryzen · apiserver log'],
+    [[createServiceLogSource('a', 'etcd'), createServiceLogSource('b', 'etcd')], '2 logs: etcd of ryzen, intel'],
+    [[createServiceLogSource('a', 'etcd'), createKernelLogSource('a')], '2 logs: etcd, kernel of ryzen'],
   ])('%j', (sources, words) => {
     expect(describeSources(sources, nodeNames)).toBe(words);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Loaded } from '../../../source/domain/loaded.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import type { FollowedLog } from '../../../source/state/logs/track.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import type { LogView } from '../../../source/ui/core/log-view.ts';
@@ -50,12 +50,12 @@ describe('the title of the logs', () => {
 
   it('counts what is missing of many logs', () => {
     const status = ['following', 'starting', 'starting', 'waiting'] as const;
-    const some = status.map((one, index) => followed(serviceLogSource(`10.0.0.${index}`, 'etcd'), one));
+    const some = status.map((one, index) => followed(createServiceLogSource(`10.0.0.${index}`, 'etcd'), one));
     expect(titleOf(some)).toMatch(/ · following, opening 2 of 4, retrying 10\.0\.0\.3$/);
   });
 
   it('shortens the names of the logs before anything else, and what was typed', () => {
-    const some = Array.from({ length: 4 }, (_, index) => followed(serviceLogSource(`10.0.0.${index}`, 'etcd')));
+    const some = Array.from({ length: 4 }, (_, index) => followed(createServiceLogSource(`10.0.0.${index}`, 'etcd')));
     const title = titleOf(some, { search: 'line 5' }, 60);
     expect(title).toMatch(/^4 logs: etcd of .*… · following · \/ line 5: 2 lines$/);
     expect(displayWidth(title)).toBe(60);
@@ -69,7 +69,7 @@ describe('the title of the logs', () => {
 });
 
 it('says that requests to machined are hidden, and what shows them', () => {
-  const machined = serviceLogSource('192.168.1.101', 'machined');
+  const machined = createServiceLogSource('192.168.1.101', 'machined');
   const lab = readerLab();
   lab.add(['2026/12/21 03:43:59 OK [/cosi.resource.State/List] 26.7ms stream Success (a=b)'], machined);
   const view = lab.view();

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { allCommands } from '../../../source/commands/all.ts';
 import { withSubcommands } from '../../../source/commands/command.ts';
-import { serviceLogSource } from '../../../source/domain/logs/source.ts';
+import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import type { PageSources } from '../../../source/ui/core/data-sources.ts';
 import type { Screen } from '../../../source/ui/core/screen.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
@@ -313,7 +313,7 @@ it('lists the keys of other pages only once something is typed', async () => {
 it('leaves a log that was opened from a node for good', async () => {
   const { screen, press } = await renderApp(clusterOf(homelabNodes));
   openNodeScreen(screen, '192.168.1.101', 'services');
-  showTabLog(screen, serviceLogSource('192.168.1.101', 'kubelet'));
+  showTabLog(screen, createServiceLogSource('192.168.1.101', 'kubelet'));
   expect(getFocus(screen.view.getState())).toBe('logs');
   lead(screen, 'nodes');
   const { node, log } = screen.view.getState();

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../../source/state/preflight/plan-input.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
@@ -21,10 +21,13 @@ const aged = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
 /** The wizard with the plans that the rules make of a cluster of which nothing more was read than the live view shows. */
 async function openWizard(nodes: readonly NodeRecord[], version: string | null, keys = ''): Promise<AppFrame> {
   const state = clusterOf(nodes);
-  const upgrade = fakeUpgrade((chosen, survey) => makePlan(buildPlanInput(state, survey, chosen, releases, readAt)), {
-    ...choices,
-    target: { version, image: null },
-  });
+  const upgrade = fakeUpgrade(
+    (chosen, survey) => buildUpgradePlan(buildPlanInput(state, survey, chosen, releases, readAt)),
+    {
+      ...choices,
+      target: { version, image: null },
+    },
+  );
   const app = await renderApp(state, { columns: 120, rows: 40, upgrade });
   await app.press(`u${keys}`);
   return app;

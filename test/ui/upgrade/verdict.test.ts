@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { makePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { shortVerdictLabel, upgradePathLines } from '../../../source/ui/pages/plan-lines.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 import { makeInput } from '../../helpers/plans.ts';
 
-const planTo = (version: string) => makePlan(makeInput({ choices: { target: { version, image: null } } }));
+const planTo = (version: string) => buildUpgradePlan(makeInput({ choices: { target: { version, image: null } } }));
 
 it('calls a downgrade one', () => {
   const plan = planTo('v1.13.0');

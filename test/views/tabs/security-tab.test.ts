@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { tabTextOutput } from '../../../source/commands/tabs/output.ts';
+import { buildTabTextOutput } from '../../../source/commands/tabs/output.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import {
   getPartCommand,
@@ -255,7 +255,7 @@ describe('without the screen', () => {
   it('prints once what is the same of every node', () => {
     const nodes = [homelabNode('ryzen'), homelabNode('intel')];
     const cluster = clusterOf(nodes);
-    const { text } = tabTextOutput(
+    const { text } = buildTabTextOutput(
       nodes.map((node) => ({ node, state: { address: node.address, readings: stateOf({}) } })),
       { tab: 'security', section: null, choices: initialTabChoices, nodes: [] },
       cluster,

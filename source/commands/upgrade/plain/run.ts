@@ -7,7 +7,7 @@ import { AppError, exitCodes } from '../../../text/errors.ts';
 import { openPlainSession, type PlainSession } from '../../run/plain-session.ts';
 import { hasUpgraded, updateFolderAfterUpgrade } from '../../run/update-folder.ts';
 import { loadSetupForCommand } from '../../shared/print.ts';
-import { offerManifestUpdate } from '../../upgrade-k8s/manifests.ts';
+import { offerPlainManifestsUpdate } from '../../upgrade-k8s/manifests.ts';
 import { runPlainWizard } from './wizard.ts';
 
 /** Lets another command change the choices before planning. If it returns a number, that is the exit code. */
@@ -42,7 +42,7 @@ async function upgradeCluster(
   await updateFolderAfterUpgrade(session, setup);
   const isPathDone =
     exitCode === exitCodes.healthy && view.kind === 'ours' && describeNextUpgradeStep(view.run.state) === null;
-  if (isPathDone) await offerManifestUpdate(session, setup, 'Talos');
+  if (isPathDone) await offerPlainManifestsUpdate(session, setup, 'Talos');
   return exitCode;
 }
 

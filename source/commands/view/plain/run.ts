@@ -10,7 +10,7 @@ import type { ClusterState } from '../../../state/cluster.ts';
 import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../../state/findings.ts';
 import { waitUntilFullyRead } from '../../../state/fully-read.ts';
 import { selectReleaseNotices } from '../../../state/release-notices.ts';
-import { selectIncompleteReason } from '../../../state/selectors.ts';
+import { selectIncompleteListReason } from '../../../state/selectors.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { exitCodes } from '../../../text/errors.ts';
 import { headerTexts } from '../../../ui/format/header.ts';
@@ -50,7 +50,7 @@ export function dataAvailabilityLines(before: ClusterState | null, now: ClusterS
 /** Returns the header of the live view, followed by everything that is not healthy. */
 export function clusterSummaryLines(state: ClusterState): readonly string[] {
   const observations = [...selectHealthByKey(state).values()].flatMap((observation) => observation ?? []);
-  const incomplete = selectIncompleteReason(state);
+  const incomplete = selectIncompleteListReason(state);
   return [
     headerTexts(state).join(', '),
     ...unhealthyLines(observations),

@@ -1,16 +1,16 @@
 import { shouldDrainForStep } from '../../upgrade-k8s/images.ts';
 import {
+  createNoResponseVerdict,
+  createPendingVerdict,
   hasRebooted,
   isLeftCordoned,
   isSuccessfulExit,
   listCordonProblems,
   listHealthProblems,
-  notRespondingVerdict,
-  pendingVerdict,
 } from '../health.ts';
 import type {
   ConfigReplacement,
-  NodeBeforeStep,
+  NodeStateBeforeStep,
   RunAction,
   RunNodeObservation,
   RunTask,
@@ -60,8 +60,8 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
     const { lacks = [] } = now;
     if (lacks.length === 0) return verdict;
     // A new image or static pod stays on trial, and so can still revert, until it is healthy.
-    if (verdict.condition === 'on trial') return pendingVerdict('on its way', lacks);
-    return verdict.condition === 'configured' ? pendingVerdict('not well', lacks) : verdict;
+    if (verdict.condition === 'on trial') return createPendingVerdict('on its way', lacks);
+    return verdict.condition === 'configured' ? createPendingVerdict('not well', lacks) : verdict;
   },
   /** A configuration on trial must be kept next, and a staged one needs a reboot. */
   follows(condition, { action, end, isRevertChosen }) {
@@ -80,7 +80,7 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
 };
 
 /** True if a trial is waiting for static pods. The user may still keep it, as they may have been broken before. */
-export function isTrialHeldByPods({ own: { before, seen, condition } }: CurrentStep): boolean {
+export function isTrialWaitingForPods({ own: { before, seen, condition } }: CurrentStep): boolean {
   const { pods, to } = before?.configuration ?? {};
   return condition === 'on its way' && pods !== undefined && seen?.configuration?.active === to;
 }
@@ -100,7 +100,7 @@ export interface ApplyCommandStatus {
 }
 
 interface ApplyAssessmentInput {
-  readonly before: NodeBeforeStep;
+  readonly before: NodeStateBeforeStep;
   readonly now: RunNodeObservation;
   readonly isMember: boolean;
   /** If true, the run drained the node for this step, so the cordon is its own. */
@@ -117,10 +117,10 @@ const identifyConfigVersion = ({ from, to }: ConfigReplacement, digest: string):
 /** The verdict depends on which configuration is active and which one is on the disk. */
 export function assessApply(input: ApplyAssessmentInput): StepVerdict {
   const { before, now, step } = input;
-  if (!now.answers) return notRespondingVerdict(now);
+  if (!now.answers) return createNoResponseVerdict(now);
   const { active = null, disk = null } = now.configuration ?? {};
   if (active === null || !before.configuration) {
-    return pendingVerdict('on its way', ['its configuration cannot be read']);
+    return createPendingVerdict('on its way', ['its configuration cannot be read']);
   }
   const { configuration } = before;
   const used = identifyConfigVersion(configuration, active);
@@ -168,15 +168,15 @@ function assessPermanentConfig(
   // An immediate apply sets no cordon, so any cordon is somebody else's and is left alone.
   const cordon = method === 'staged' || isDrained ? listCordonProblems(before, now) : [];
   if (problems.length === 0 && cordon.length > 0 && isLeftCordoned(before, now)) {
-    return pendingVerdict('left cordoned', cordon);
+    return createPendingVerdict('left cordoned', cordon);
   }
-  if (problems.length + cordon.length > 0) return pendingVerdict('not well', [...problems, ...cordon]);
+  if (problems.length + cordon.length > 0) return createPendingVerdict('not well', [...problems, ...cordon]);
   return { condition: 'configured', reasons: [], isFinal: true };
 }
 
 /** Any other command stops the trial's timer, even if that command is refused. */
 function assessTrialConfig({ action, end, isTrialOver }: ApplyCommandStatus): StepVerdict {
-  if (end === null) return pendingVerdict('on its way', []);
+  if (end === null) return createPendingVerdict('on its way', []);
   const isEndless = isTrialOver || (action !== 'apply' && !isSuccessfulExit(end));
   return isEndless
     ? { condition: 'on trial, without an end', reasons: [], isFinal: true }
@@ -184,20 +184,20 @@ function assessTrialConfig({ action, end, isTrialOver }: ApplyCommandStatus): St
 }
 
 function assessStagedConfig({ before, now, step: { action, end } }: ApplyAssessmentInput): StepVerdict {
-  if (end === null) return pendingVerdict('on its way', []);
+  if (end === null) return createPendingVerdict('on its way', []);
   if (action !== 'reboot') return { condition: 'staged', reasons: [], isFinal: true };
   if (hasRebooted(before, now) === true) {
     const reasons = ['it has rebooted, but not with the new configuration'];
     return { condition: 'not as planned', reasons, isFinal: now.stage === 'running' };
   }
   if (isSuccessfulExit(end) || now.stage !== 'running')
-    return pendingVerdict('on its way', ['it has not rebooted yet']);
+    return createPendingVerdict('on its way', ['it has not rebooted yet']);
   // If talosctl's exit code is unknown, its request may still take effect.
   return { condition: 'staged', reasons: ['it has not rebooted'], isFinal: end.kind === 'code' };
 }
 
 function assessUnchangedConfig({ action, end, isTrialOver }: ApplyCommandStatus): StepVerdict {
-  if (end === null) return pendingVerdict('on its way', []);
+  if (end === null) return createPendingVerdict('on its way', []);
   // After a failed apply, the configuration counts as reverted only if its trial is known to be over.
   if (action === 'apply' && !isSuccessfulExit(end) && !isTrialOver) {
     // If talosctl's exit code is unknown, its request may still take effect.

@@ -1,7 +1,7 @@
 import type {
   InstallStatus,
-  NodeBeforeStep,
   NodeCondition,
+  NodeStateBeforeStep,
   RunAction,
   RunNodeObservation,
   RunNodeState,
@@ -35,7 +35,7 @@ export interface ActionInfo {
 export interface StepAssessmentInput<Task extends RunTask = RunTask> extends CurrentStep {
   readonly task: Task;
   readonly step: StepAttempt;
-  readonly before: NodeBeforeStep;
+  readonly before: NodeStateBeforeStep;
   readonly now: RunNodeObservation;
 }
 

@@ -1,6 +1,8 @@
 import { isRejoiningAfterReset } from '../../power/types.ts';
 import { compareVersions } from '../../versions.ts';
 import {
+  createNoResponseVerdict,
+  createPendingVerdict,
   getOtherBootVersion,
   hasRebooted,
   isLeftCordoned,
@@ -8,12 +10,10 @@ import {
   listCordonProblems,
   listHealthProblems,
   listStageProblems,
-  notRespondingVerdict,
-  pendingVerdict,
 } from '../health.ts';
 import type {
-  NodeBeforeStep,
   NodeCondition,
+  NodeStateBeforeStep,
   PowerStepTask,
   RunNodeObservation,
   StepVerdict,
@@ -108,7 +108,7 @@ export interface PowerCommandStatus {
 }
 
 interface PowerAssessmentInput {
-  readonly before: NodeBeforeStep;
+  readonly before: NodeStateBeforeStep;
   readonly now: RunNodeObservation;
   readonly isMember: boolean;
   readonly step: PowerCommandStatus;
@@ -122,11 +122,11 @@ export function assessPowerTask(task: PowerCommandStepTask, input: PowerAssessme
     case 'rollback':
       return assessReturningNode(input, assessAfterRollback);
     case 'shutdown':
-      return assessDepartingNode(input, 'shut down', () => []);
+      return assessNodeStayingDown(input, 'shut down', () => []);
     case 'reset':
       return isRejoiningAfterReset(task)
         ? assessReturningNode(input, assessAfterReset)
-        : assessDepartingNode(input, 'reset', (now) => checkMemberRemoved(task, input, now));
+        : assessNodeStayingDown(input, 'reset', (now) => listMemberRemovalProblems(task, input, now));
   }
 }
 
@@ -135,13 +135,14 @@ function assessReturningNode(
   after: (input: PowerAssessmentInput) => StepVerdict,
 ): StepVerdict {
   const { before, now } = input;
-  if (!now.answers) return notRespondingVerdict(now);
+  if (!now.answers) return createNoResponseVerdict(now);
   return hasRebooted(before, now) === true ? after(input) : assessWithoutReboot(input);
 }
 
 /** After a reboot, the node must run the same version and be as healthy as before. */
 function assessAfterReboot({ before, now, isMember }: PowerAssessmentInput): StepVerdict {
-  if (now.version === null) return pendingVerdict('not well', ['its version is unknown', ...listStageProblems(now)]);
+  if (now.version === null)
+    return createPendingVerdict('not well', ['its version is unknown', ...listStageProblems(now)]);
   const isFinal = now.stage === 'running';
   // A boot into the default boot entry's version is fine too, because the confirmation announced it.
   if (now.version !== before.version && now.version !== before.defaultVersion) {
@@ -153,7 +154,8 @@ function assessAfterReboot({ before, now, isMember }: PowerAssessmentInput): Ste
 
 /** Talos does not report which version a rollback boots, so this only checks that the former default is not running. */
 function assessAfterRollback({ before, now, isMember }: PowerAssessmentInput): StepVerdict {
-  if (now.version === null) return pendingVerdict('not well', ['its version is unknown', ...listStageProblems(now)]);
+  if (now.version === null)
+    return createPendingVerdict('not well', ['its version is unknown', ...listStageProblems(now)]);
   const next = getOtherBootVersion(now);
   if (next !== null) {
     const reasons = [`still runs ${now.version}, and its next boot starts ${next}`];
@@ -166,7 +168,7 @@ function assessAfterRollback({ before, now, isMember }: PowerAssessmentInput): S
     return { ...verdict, reasons: [...verdict.reasons, ...forward] };
   }
   if (before.schematic !== null && now.extensions === null && now.schematic === null) {
-    return pendingVerdict('not well', ['its schematic is unknown', ...listStageProblems(now)]);
+    return createPendingVerdict('not well', ['its schematic is unknown', ...listStageProblems(now)]);
   }
   // A different schematic proves the rollback only if the schematic from before the step is known.
   if (before.schematic !== null && now.schematic !== before.schematic) {
@@ -182,7 +184,7 @@ function assessAfterRollback({ before, now, isMember }: PowerAssessmentInput): S
 
 /** A boot alone does not prove that anything was wiped. */
 function assessAfterReset({ before, now, isMember, step }: PowerAssessmentInput): StepVerdict {
-  if (step.end === null && !step.isSequenceDone) return pendingVerdict('on its way', listStageProblems(now));
+  if (step.end === null && !step.isSequenceDone) return createPendingVerdict('on its way', listStageProblems(now));
   if (!step.isSequenceDone && !isSuccessfulExit(step.end)) {
     const reason = 'has rebooted, but talosctl did not report a wipe';
     return { condition: 'not as planned', reasons: [reason], isFinal: now.stage === 'running' };
@@ -192,19 +194,19 @@ function assessAfterReset({ before, now, isMember, step }: PowerAssessmentInput)
 
 function verdictIfHealthy(
   condition: NodeCondition,
-  before: NodeBeforeStep,
+  before: NodeStateBeforeStep,
   now: RunNodeObservation,
   isMember: boolean,
 ): StepVerdict {
   const problems = listHealthProblems(before, { isMember }, now);
   const cordon = listCordonProblems(before, now);
-  if (problems.length === 0 && isLeftCordoned(before, now)) return pendingVerdict('left cordoned', cordon);
-  if (problems.length + cordon.length > 0) return pendingVerdict('not well', [...problems, ...cordon]);
+  if (problems.length === 0 && isLeftCordoned(before, now)) return createPendingVerdict('left cordoned', cordon);
+  if (problems.length + cordon.length > 0) return createPendingVerdict('not well', [...problems, ...cordon]);
   return { condition, reasons: [], isFinal: true };
 }
 
 /** The machine ends up powered off or wiped, so the only visible sign is that it stays down. */
-function assessDepartingNode(
+function assessNodeStayingDown(
   input: PowerAssessmentInput,
   condition: NodeCondition,
   findLeftovers: (now: RunNodeObservation) => readonly string[],
@@ -221,14 +223,14 @@ function assessDepartingNode(
   }
   if (isDone) {
     const reasons = findLeftovers(now);
-    return reasons.length > 0 ? pendingVerdict('not well', reasons) : { condition, reasons: [], isFinal: true };
+    return reasons.length > 0 ? createPendingVerdict('not well', reasons) : { condition, reasons: [], isFinal: true };
   }
-  if (step.end === null) return pendingVerdict('on its way', ['not responding']);
-  return pendingVerdict('does not answer', ['not responding; its progress is unknown']);
+  if (step.end === null) return createPendingVerdict('on its way', ['not responding']);
+  return createPendingVerdict('does not answer', ['not responding; its progress is unknown']);
 }
 
 /** A graceful reset must remove the etcd member. An unknown member state does not prove that it did. */
-function checkMemberRemoved(
+function listMemberRemovalProblems(
   { graceful }: { graceful: boolean },
   { isMember }: PowerAssessmentInput,
   now: RunNodeObservation,
@@ -245,17 +247,17 @@ function checkMemberRemoved(
 function assessWithoutReboot({ before, now, step, isMember }: PowerAssessmentInput): StepVerdict {
   const { end, isRefused } = step;
   if (!isRefused && (end === null || now.stage !== 'running'))
-    return pendingVerdict('on its way', listStageProblems(now));
+    return createPendingVerdict('on its way', listStageProblems(now));
   if (hasRebooted(before, now) === null) {
-    return pendingVerdict('not as planned', ['unknown whether it rebooted']);
+    return createPendingVerdict('not as planned', ['unknown whether it rebooted']);
   }
   if (isSuccessfulExit(end))
-    return pendingVerdict('not as planned', ['talosctl succeeded, but the node has not changed']);
+    return createPendingVerdict('not as planned', ['talosctl succeeded, but the node has not changed']);
   const problems = isRefused ? [] : listHealthProblems(before, { isMember }, now);
   if (problems.length > 0) {
-    return pendingVerdict('not well', ['has not rebooted', ...problems, ...listCordonProblems(before, now)]);
+    return createPendingVerdict('not well', ['has not rebooted', ...problems, ...listCordonProblems(before, now)]);
   }
-  if (isLeftCordoned(before, now)) return pendingVerdict('untouched', listCordonProblems(before, now));
+  if (isLeftCordoned(before, now)) return createPendingVerdict('untouched', listCordonProblems(before, now));
   // If talosctl's exit code is unknown, its last request may still take effect.
   return { condition: 'untouched', reasons: [], isFinal: isRefused || end?.kind === 'code' };
 }

@@ -2,18 +2,18 @@ import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
 import type { TalosUpgradeStep } from '../../preflight/plan.ts';
 import { normalizeExtensionName } from '../../schematic-change.ts';
 import {
+  createNoResponseVerdict,
+  createPendingVerdict,
   getOtherBootVersion,
   hasRebooted,
   isLeftCordoned,
   listCordonProblems,
   listHealthProblems,
   listStageProblems,
-  notRespondingVerdict,
-  pendingVerdict,
 } from '../health.ts';
 import type {
   InstallStatus,
-  NodeBeforeStep,
+  NodeStateBeforeStep,
   RunAction,
   RunNodeObservation,
   RunNodeState,
@@ -96,30 +96,30 @@ export interface UpgradeCommandStatus {
  * passed" even if Talos went back to the old system (cozystack/talm#175).
  */
 export function assessUpgrade(
-  before: NodeBeforeStep,
+  before: NodeStateBeforeStep,
   expected: ExpectedSystem,
   now: RunNodeObservation,
   step: UpgradeCommandStatus,
 ): StepVerdict {
-  if (!now.answers) return notRespondingVerdict(now);
+  if (!now.answers) return createNoResponseVerdict(now);
   const rebooted = hasRebooted(before, now);
   if (rebooted === true) return assessAfterBoot(before, expected, now, step);
-  if (step.end === null || now.stage !== 'running') return pendingVerdict('on its way', listStageProblems(now));
-  if (rebooted === null) return pendingVerdict('perhaps installed', ['unknown whether it rebooted']);
+  if (step.end === null || now.stage !== 'running') return createPendingVerdict('on its way', listStageProblems(now));
+  if (rebooted === null) return createPendingVerdict('perhaps installed', ['unknown whether it rebooted']);
   if (now.version !== null && now.version !== before.version) {
-    return pendingVerdict('on its way', [`reports ${now.version} but has not rebooted`]);
+    return createPendingVerdict('on its way', [`reports ${now.version} but has not rebooted`]);
   }
   return assessWithoutBoot(before, expected, now, { ...step, end: step.end });
 }
 
 function assessAfterBoot(
-  before: NodeBeforeStep,
+  before: NodeStateBeforeStep,
   expected: ExpectedSystem,
   now: RunNodeObservation,
   { installed }: UpgradeCommandStatus,
 ): StepVerdict {
   const problems = [...listHealthProblems(before, expected, now), ...listCordonProblems(before, now)];
-  if (now.version === null) return pendingVerdict('not well', ['its version is unknown', ...problems]);
+  if (now.version === null) return createPendingVerdict('not well', ['its version is unknown', ...problems]);
   const isFinal = now.stage === 'running';
   if (isOldSystem(before, expected, now)) {
     const prefix = installed === 'no' ? 'the installer failed: ' : '';
@@ -130,9 +130,9 @@ function assessAfterBoot(
   if (mismatches.length > 0) return { condition: 'not as planned', reasons: [...mismatches, ...problems], isFinal };
   const unverified = listUnverifiedFacts(expected, now);
   if (unverified.length === 0 && isNodeHealthy(before, expected, now) && isLeftCordoned(before, now)) {
-    return pendingVerdict('left cordoned', problems);
+    return createPendingVerdict('left cordoned', problems);
   }
-  if (unverified.length + problems.length > 0) return pendingVerdict('not well', [...unverified, ...problems]);
+  if (unverified.length + problems.length > 0) return createPendingVerdict('not well', [...unverified, ...problems]);
   return { condition: 'upgraded', reasons: [], isFinal: true };
 }
 
@@ -142,7 +142,7 @@ function listBootDefaultProblems(now: RunNodeObservation): readonly string[] {
 }
 
 /** If the upgrade keeps the version, only the schematic tells the old installation from the new one. */
-function isOldSystem(before: NodeBeforeStep, expected: ExpectedSystem, now: RunNodeObservation): boolean {
+function isOldSystem(before: NodeStateBeforeStep, expected: ExpectedSystem, now: RunNodeObservation): boolean {
   if (now.version !== before.version) return false;
   if (now.version !== expected.version) return true;
   const { schematic } = now;
@@ -175,12 +175,12 @@ function listUnverifiedFacts(expected: ExpectedSystem, now: RunNodeObservation):
   ];
 }
 
-const isNodeHealthy = (before: NodeBeforeStep, expected: ExpectedSystem, now: RunNodeObservation): boolean =>
+const isNodeHealthy = (before: NodeStateBeforeStep, expected: ExpectedSystem, now: RunNodeObservation): boolean =>
   listHealthProblems(before, expected, now).length === 0;
 
 /** Handles a node that still runs the old system after talosctl has exited. */
 function assessWithoutBoot(
-  before: NodeBeforeStep,
+  before: NodeStateBeforeStep,
   expected: ExpectedSystem,
   now: RunNodeObservation,
   step: UpgradeCommandStatus & { readonly end: TalosctlExit },
@@ -197,9 +197,9 @@ function assessWithoutBoot(
     };
   }
   if (step.installed === 'not known') {
-    return pendingVerdict('perhaps installed', ['unknown whether the new system was installed', ...reasons]);
+    return createPendingVerdict('perhaps installed', ['unknown whether the new system was installed', ...reasons]);
   }
-  if (problems.length > 0) return pendingVerdict('not well', ['still runs the previous system', ...reasons]);
+  if (problems.length > 0) return createPendingVerdict('not well', ['still runs the previous system', ...reasons]);
   return { condition: 'untouched', reasons, isFinal: !isLeftCordoned(before, now) };
 }
 
@@ -208,7 +208,7 @@ function toRollbackVerdict(node: RunPlanNode, verdict: StepVerdict, now: RunNode
   const { condition, reasons } = verdict;
   switch (condition) {
     case 'upgraded':
-      if (hasOnlyNewSchematic(node, now))
+      if (isSameVersionNewSchematic(node, now))
         return { ...verdict, condition: 'not as planned', reasons: ['still runs the new schematic'] };
       if (getOtherBootVersion(now) !== null)
         return { ...verdict, condition: 'not as planned', reasons: listBootDefaultProblems(now) };
@@ -232,11 +232,11 @@ function toRollbackVerdict(node: RunPlanNode, verdict: StepVerdict, now: RunNode
 const isNewStillDefault = ({ node, own }: CurrentStep): boolean => getOtherBootVersion(own.seen) === node.toVersion;
 
 /** After an upgrade to the same version, only the schematic shows that the new installation runs. */
-const hasOnlyNewSchematic = (node: RunPlanNode, seen: RunNodeObservation | null): boolean =>
+const isSameVersionNewSchematic = (node: RunPlanNode, seen: RunNodeObservation | null): boolean =>
   node.fromVersion === node.toVersion && node.schematic !== null && seen?.schematic === node.schematic;
 
 const isRunningNewSchematic = ({ node, own }: CurrentStep): boolean =>
-  hasOnlyNewSchematic(node, own.seen) && own.before?.schematic !== node.schematic;
+  isSameVersionNewSchematic(node, own.seen) && own.before?.schematic !== node.schematic;
 
 /** Whether the node already runs the new system, so that another upgrade would only reinstall it. */
 function isRunningNewSystem(turn: CurrentStep): boolean {

@@ -29,7 +29,7 @@ const urgentCodePattern = /SLOW_OP|FULL$|CLOCK_SKEW|TOO_FEW_OSDS/;
 
 const healthDetailRemedy = 'run `ceph health detail` in the Rook toolbox';
 
-function getCheckSeverity({ code, severity }: CephHealthCheck, { isExternal }: CephCluster): DataDamage['gravity'] {
+function getCheckGravity({ code, severity }: CephHealthCheck, { isExternal }: CephCluster): DataDamage['gravity'] {
   if (unavailableCodePattern.test(code)) return 'unavailable';
   // Degraded data in an external Ceph cluster is only a notice, because none of its copies are on these nodes.
   if (isExternal) return 'notice';
@@ -45,7 +45,7 @@ function parseCheckExtent({ code, message }: CephHealthCheck): number {
   return Math.ceil(Number(part ?? 0));
 }
 
-function makeDegradedDamage({ cluster, title }: CephClusterContext, kind: string, message: string): DataDamage {
+function buildDegradedDamage({ cluster, title }: CephClusterContext, kind: string, message: string): DataDamage {
   return {
     key: `ceph/${kind}/${cluster.id}`,
     subject: title,
@@ -59,12 +59,12 @@ function listReportedDamages(context: CephClusterContext): readonly DataDamage[]
   const { cluster, title } = context;
   const { checks, health, isExternal } = cluster;
   if (checks.length === 0 && health !== 'HEALTH_OK' && !isExternal)
-    return [makeDegradedDamage(context, health, `${title} reports ${health}`)];
+    return [buildDegradedDamage(context, health, `${title} reports ${health}`)];
   return checks.map((check) => {
-    const [extent, gravity] = [parseCheckExtent(check), getCheckSeverity(check, cluster)];
+    const [extent, gravity] = [parseCheckExtent(check), getCheckGravity(check, cluster)];
     const isUrgent = urgentCodePattern.test(check.code) || (gravity === 'notice' && check.severity === 'HEALTH_ERR');
     return {
-      ...makeDegradedDamage(context, check.code, `${title} reports ${check.code}: ${check.message}`),
+      ...buildDegradedDamage(context, check.code, `${title} reports ${check.code}: ${check.message}`),
       gravity,
       ...(gravity === 'notice' && !isUrgent && { remedy: null }),
       ...(extent > 0 && { extent }),
@@ -159,5 +159,5 @@ export function findCephDamages(context: CephClusterContext, now: number): reado
   // Rook's budgets are checked too, because Ceph stops reporting degraded data before it has moved all data back.
   if (cluster.checks.some(({ code }) => code === 'PG_DEGRADED') || !isRecovering(context)) return damages;
   const message = `${title} is still recovering: Rook lets no other OSD stop yet`;
-  return [...damages, { ...makeDegradedDamage(context, 'recovering', message), isRebuilding: true }];
+  return [...damages, { ...buildDegradedDamage(context, 'recovering', message), isRebuilding: true }];
 }

@@ -11,7 +11,7 @@ import {
   type StorageSystem,
 } from './system.ts';
 
-function findMonitorHazards(
+function findMonQuorumHazards(
   cluster: CephCluster,
   title: string,
   monitors: readonly StoragePod[],
@@ -84,7 +84,7 @@ function assessCeph(
     return {
       damages,
       hazards: [
-        ...findMonitorHazards(cluster, title, daemons('rook-ceph-mon')),
+        ...findMonQuorumHazards(cluster, title, daemons('rook-ceph-mon')),
         ...findPoolHazards(cluster, pools, osds),
       ],
       copies: listDataCopies(

@@ -121,7 +121,7 @@ function assessReplica(volume: LonghornVolume, node: string, rules: DrainRules) 
   return { findings: [blocker, last].filter((one) => one !== null), moves: moves && blocker === null };
 }
 
-function assessEviction(volumes: readonly LonghornVolume[], node: string, rules: DrainRules): HazardDetails {
+function assessReplicaEviction(volumes: readonly LonghornVolume[], node: string, rules: DrainRules): HazardDetails {
   const stuck = volumes.filter((volume) => !canMoveReplica(volume, node, rules)).map(({ subject }) => subject);
   if (stuck.length > 0) {
     const message = `Longhorn will block the drain of ${node}: it must move every replica first, and no node can take ${formatNameList(stuck)}`;
@@ -158,7 +158,7 @@ export function findLonghornHazards(volumes: readonly LonghornVolume[], rules: D
   }
   for (const [node, own] of Map.groupBy(moving, (one) => one.node)) {
     add(
-      assessEviction(
+      assessReplicaEviction(
         own.map(({ volume }) => volume),
         node,
         rules,

@@ -45,7 +45,7 @@ function assessDetachedVolume({ name, subject, wanted, goodReplicaNodes, replica
   return { ...about('detached'), gravity: 'notice', message, remedy };
 }
 
-function findLostReplicas({ replicas }: LonghornVolume): Pick<DataDamage, 'lostCopyNodes'> {
+function findLostReplicaNodes({ replicas }: LonghornVolume): Pick<DataDamage, 'lostCopyNodes'> {
   const lost = replicas.filter(({ isUsed, isIntact, missing }) => isUsed && (!isIntact || missing !== null));
   return lost.length === 0 ? {} : { lostCopyNodes: lost.map(({ node }) => node) };
 }
@@ -67,7 +67,7 @@ function findVolumeDamage(volume: LonghornVolume): DataDamage | null {
       ...about('degraded'),
       gravity: 'degraded',
       extent,
-      ...findLostReplicas(volume),
+      ...findLostReplicaNodes(volume),
       ...describeDegradedVolume(volume),
     };
   }

@@ -7,7 +7,7 @@ import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type NodeSurvey } from '../../preflight/survey.ts';
 import { buildUpgradeCheck, getDrainMode, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
-const checkSubjectText = 'the boot loader';
+const bootLoaderSubjectText = 'the boot loader';
 const boardArgumentPrefix = 'talos.board=';
 
 /** Only the upgrade API of Talos 1.13 and newer drops the extra kernel arguments (T#13967). */
@@ -158,11 +158,11 @@ export const bootLoaderCheck: UpgradeCheckRule = (input, draft) => {
       findings: [
         ...targets.flatMap((node) => [...checkDefaultBootEntry(node, input), ...checkNodeBootSettings(node, input)]),
         ...createUnreadWarnings(
-          checkSubjectText,
+          bootLoaderSubjectText,
           results.flatMap(({ unread }) => unread),
         ),
       ],
-      reading: describePendingRead(checkSubjectText, reading),
+      reading: describePendingRead(bootLoaderSubjectText, reading),
     },
     input,
   );

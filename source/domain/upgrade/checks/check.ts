@@ -29,7 +29,10 @@ export function getDrainMode({ command, from }: NodePlan): DrainMode {
 }
 
 /** Lists the nodes to upgrade with their etcd members. Each is back before the next one goes down. */
-export function listDownNodes({ nodes, etcd }: PlanInput, draft: UpgradePlanDraft): readonly (NodePlan & DownNode)[] {
+export function listTargetsGoingDown(
+  { nodes, etcd }: PlanInput,
+  draft: UpgradePlanDraft,
+): readonly (NodePlan & DownNode)[] {
   return getUpgradeTargets(draft).map((node) => {
     const { name, role, address } = node;
     const record = role === 'worker' ? undefined : nodes.find((one) => one.address === address);

@@ -33,7 +33,7 @@ const cordonSubjectText = 'the cordon';
  * NodeApplyController.ApplyCordoned in Talos). talosctl 1.13 and newer uncordons every node that it drained
  * (docs/dev/talos.md, "Upgrades").
  */
-function warnCordonedTarget(node: NodePlan, input: PlanInput): Finding {
+function buildCordonedTargetWarning(node: NodePlan, input: PlanInput): Finding {
   const { name, address, command } = node;
   const mode = getDrainMode(node);
   const cordonCommand = kubectlLine('cordon', getKubernetesNodeName(input, node));
@@ -50,7 +50,7 @@ function warnCordonedTarget(node: NodePlan, input: PlanInput): Finding {
 }
 
 /** Warns about a cordon that an interrupted run left behind. All other checks treat that node as uncordoned. */
-function warnLeftoverCordon(node: NodePlan, input: PlanInput): Finding {
+function buildLeftoverCordonWarning(node: NodePlan, input: PlanInput): Finding {
   const { address, name, part } = node;
   const after = part === 'upgrade' ? '; it will be drained again, and uncordoned after its upgrade' : '';
   const reason = `${name} is still cordoned from an interrupted run${after}`;
@@ -78,8 +78,8 @@ export const cordonsCheck: UpgradeCheckRule = (input, { nodes }) => {
       findings: [
         ...nodes
           .filter(({ address }) => input.survey.ownCordons.includes(address))
-          .map((node) => warnLeftoverCordon(node, input)),
-        ...targets.map((node) => warnCordonedTarget(node, input)),
+          .map((node) => buildLeftoverCordonWarning(node, input)),
+        ...targets.map((node) => buildCordonedTargetWarning(node, input)),
         ...createGroupFinding(others, (left) =>
           makeFinding('warning', `cordoned, and stays cordoned: ${left}; evicted pods cannot move there`, null),
         ),

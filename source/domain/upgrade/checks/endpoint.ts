@@ -14,7 +14,7 @@ import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
 /** Warns about an endpoint behind a tunnel, because only the user knows whether it leads to the node being upgraded. */
-function tunnelFindings(input: PlanInput, targets: readonly NodePlan[]): readonly Finding[] {
+function listTunnelWarnings(input: PlanInput, targets: readonly NodePlan[]): readonly Finding[] {
   const tunnelled = targets.filter(({ address }) => chooseEndpointForNode(address, input).kind === 'tunnel');
   if (tunnelled.length === 0) return [];
   const reason = `${formatNodePlanNames(tunnelled)}: the endpoint is a tunnel`;
@@ -32,7 +32,7 @@ export const endpointCheck: UpgradeCheckRule = (input, draft) => {
       passed: 'every node can be reached through another one',
       isNeeded: targets.length > 0,
       ...shared,
-      findings: [...shared.findings, ...tunnelFindings(input, targets)],
+      findings: [...shared.findings, ...listTunnelWarnings(input, targets)],
     },
     input,
   );

@@ -8,7 +8,7 @@ import { findRelease } from '../../releases.ts';
 import {
   buildUpgradeCheck,
   getUpgradeTargets,
-  listDownNodes,
+  listTargetsGoingDown,
   type UpgradeCheckRule,
   type UpgradePlanDraft,
 } from './check.ts';
@@ -20,7 +20,7 @@ export const etcdCheck: UpgradeCheckRule = (input, draft) => {
       id: 'etcd',
       title: 'etcd',
       passed: `etcd ${total}/${total} started, healthy and in sync; no alarms or learners`,
-      ...checkEtcdMembers(input.etcd, listDownNodes(input, draft), upgradePolicy),
+      ...checkEtcdMembers(input.etcd, listTargetsGoingDown(input, draft), upgradePolicy),
     },
     input,
   );

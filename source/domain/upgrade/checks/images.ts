@@ -35,7 +35,7 @@ function describeImageChanges(choice: ImageChoice): readonly string[] {
 }
 
 /** Checks whether the image comes from a different registry than the configured install image. */
-function isRegistryNew({ address, image: choice }: NodePlan, { survey }: PlanInput): boolean {
+function isFromOtherRegistry({ address, image: choice }: NodePlan, { survey }: PlanInput): boolean {
   const configuration = getLastValue(getNodeSurvey(survey, address).configuration);
   if (configuration === null) return true;
   const [before, after] = [configuration.installImage, choice?.image].map((text) =>
@@ -48,7 +48,7 @@ function isRegistryNew({ address, image: choice }: NodePlan, { survey }: PlanInp
 function listImageNotices(node: NodePlan, input: PlanInput): readonly string[] {
   if (!node.image?.image) return [];
   const changes = describeImageChanges(node.image);
-  const isWorthIt = changes.length > 0 || node.image.how === 'given' || isRegistryNew(node, input);
+  const isWorthIt = changes.length > 0 || node.image.how === 'given' || isFromOtherRegistry(node, input);
   return isWorthIt ? [...changes, ...node.image.notes] : [];
 }
 
@@ -128,7 +128,7 @@ function getPullState({ address, image }: NodePlan, { survey }: PlanInput): Imag
   return entry && entry.image === image?.image ? entry.pull : null;
 }
 
-function blockFailedPulls(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
+function listFailedPullBlockers(nodes: readonly NodePlan[], input: PlanInput): readonly Finding[] {
   return nodes.flatMap((node) => {
     const pull = getPullState(node, input);
     if (pull?.state !== 'failed') return [];
@@ -172,7 +172,7 @@ export const imagePulledCheck: UpgradeCheckRule = (input, draft) => {
       isNeeded: targets.length > 0,
       // The `images` check explains why these nodes have no image.
       ...(imageless.length > 0 ? { skipped: 'no image to pull' } : {}),
-      findings: [...blockFailedPulls(targets, input), ...createUnreadWarnings('the images', results.unread)],
+      findings: [...listFailedPullBlockers(targets, input), ...createUnreadWarnings('the images', results.unread)],
       reading: pullProgressText(
         targets.filter((node) => states.get(node) === 'pulling'),
         [...results.reading, ...getImageFactResults(imageless, input).reading],

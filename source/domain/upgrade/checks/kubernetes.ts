@@ -22,7 +22,7 @@ import {
 import type { KubernetesUpgradeStep, NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { findRelease, type MinorRange } from '../../releases.ts';
-import { findDefaultVersionChanges, pinImagesRemedy } from '../../upgrade-k8s/talos-default.ts';
+import { findKubeDefaultChanges, formatPinImagesRemedy } from '../../upgrade-k8s/talos-default.ts';
 import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
 
 const kubernetesSubjectText = 'the Kubernetes state';
@@ -96,7 +96,7 @@ export const kubernetesCheck: UpgradeCheckRule = (input, { nodes }) => {
   );
 };
 
-function blockUntilKubernetesUpgrade({ from, to, why }: KubernetesUpgradeStep): Finding {
+function buildKubernetesFirstBlocker({ from, to, why }: KubernetesUpgradeStep): Finding {
   const reason = `upgrade Kubernetes ${from} to ${to} first: ${why}`;
   return makeFinding('blocked', reason, `run ${talosTuiLine('upgrade-k8s', '--to', to)}, then plan again`);
 }
@@ -142,7 +142,7 @@ function warnUnknownVersions(input: PlanInput, { nodes }: UpgradePlanDraft): rea
 
 function checkKubernetesSupport(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {
   const [first] = draft.path.steps;
-  if (first?.kind === 'kubernetes') return [blockUntilKubernetesUpgrade(first)];
+  if (first?.kind === 'kubernetes') return [buildKubernetesFirstBlocker(first)];
   if (!draft.step) return [];
   const range = findRelease(input.releases, draft.step.to)?.kubernetesRange ?? null;
   if (range) return [...checkVersionsInRange(input, draft.step, range), ...warnUnknownVersions(input, draft)];
@@ -152,7 +152,7 @@ function checkKubernetesSupport(input: PlanInput, draft: UpgradePlanDraft): read
 
 /** Without an image in the configuration, a component runs the default version of the new Talos. */
 function checkDefaultVersionChanges(input: PlanInput, nodes: readonly NodePlan[], to: string): readonly Finding[] {
-  const changes = findDefaultVersionChanges(
+  const changes = findKubeDefaultChanges(
     input,
     nodes.map((node) => ({ ...node, to })),
   );
@@ -164,13 +164,13 @@ function checkDefaultVersionChanges(input: PlanInput, nodes: readonly NodePlan[]
   );
   return [
     ...skews.map(({ node, message }) =>
-      makeOverridableBlocker('version-skew', `${node.name}: ${message}`, pinImagesRemedy(), node),
+      makeOverridableBlocker('version-skew', `${node.name}: ${message}`, formatPinImagesRemedy(), node),
     ),
     ...[...others].flatMap(([message, same]) => {
       const status = same.some(({ kind }) => kind === 'back' || kind === 'skips') ? 'blocked' : 'warning';
       return createGroupFinding(
         same.map(({ node }) => node),
-        (names) => makeFinding(status, `${names}: ${message}`, pinImagesRemedy()),
+        (names) => makeFinding(status, `${names}: ${message}`, formatPinImagesRemedy()),
       );
     }),
   ];

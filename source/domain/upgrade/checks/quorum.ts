@@ -10,7 +10,7 @@ import {
   buildUpgradeCheck,
   getDrainMode,
   getUpgradeTargets,
-  listDownNodes,
+  listTargetsGoingDown,
   type UpgradeCheckRule,
   type UpgradePlanDraft,
 } from './check.ts';
@@ -19,7 +19,7 @@ import {
  * talosctl 1.13 and newer drains only on request. An older Talos always drains itself, even if no node can take its
  * pods.
  */
-function onlyMemberRemedy(node: NodePlan): string {
+function formatSoleMemberRemedy(node: NodePlan): string {
   const drain = getDrainMode(node) === 'node' ? 'the node drains itself for up to 5 minutes' : 'nothing is drained';
   return `an etcd snapshot is taken first, ${drain}, and you confirm by typing its name`;
 }
@@ -55,9 +55,12 @@ function quorumPassedText({ etcd }: PlanInput, draft: UpgradePlanDraft): string 
 }
 
 export const quorumCheck: UpgradeCheckRule = (input, draft) => {
-  const { findings, reading } = checkQuorum(input.etcd, listDownNodes(input, draft), upgradePolicy, (node, text) => [
-    makeFinding('warning', `${node.name}: ${text}`, onlyMemberRemedy(node)),
-  ]);
+  const { findings, reading } = checkQuorum(
+    input.etcd,
+    listTargetsGoingDown(input, draft),
+    upgradePolicy,
+    (node, text) => [makeFinding('warning', `${node.name}: ${text}`, formatSoleMemberRemedy(node))],
+  );
   return buildUpgradeCheck(
     {
       id: 'quorum',

@@ -71,7 +71,7 @@ function checkRecentReboot(record: NodeRecord, name: string, now: number): reado
 }
 
 /** A newer installer image that is not part of this plan suggests that somebody else is upgrading the node. */
-function checkForeignInstallers(node: NodePlan, input: PlanInput): readonly Finding[] {
+function checkUnplannedInstallers(node: NodePlan, input: PlanInput): readonly Finding[] {
   const { name, address, from, image } = node;
   const images = getLastValue(getNodeSurvey(input.survey, address).systemImages) ?? [];
   const foreign = images.filter((text) => {
@@ -111,7 +111,7 @@ export const otherUpgradeCheck: UpgradeCheckRule = (input, draft) => {
       passed: 'no sign of another upgrade',
       findings: [
         ...findings,
-        ...draft.nodes.flatMap((node) => checkForeignInstallers(node, input)),
+        ...draft.nodes.flatMap((node) => checkUnplannedInstallers(node, input)),
         ...(draft.step ? checkUpgradeControllers(input, 'Talos', draft.step.to) : []),
         ...createUnreadWarnings('the stage', statuses.unread),
       ],

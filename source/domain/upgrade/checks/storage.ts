@@ -1,5 +1,5 @@
 import { getKubernetesNodeName } from '../../preflight/kubernetes-state.ts';
-import { checkStorageForPlan, storagePassedText } from '../../preflight/storage.ts';
+import { checkStorageForPlan, formatStoragePassed } from '../../preflight/storage.ts';
 import { buildUpgradeCheck, getDrainMode, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
 
 /** Checks that the data stays available while each node is down. */
@@ -11,7 +11,7 @@ export const storageCheck: UpgradeCheckRule = (input, draft) => {
   }));
   const findings = checkStorageForPlan(input, outages, false);
   return buildUpgradeCheck(
-    { id: 'storage', title: 'Storage', passed: storagePassedText(input), findings, isNeeded: outages.length > 0 },
+    { id: 'storage', title: 'Storage', passed: formatStoragePassed(input), findings, isNeeded: outages.length > 0 },
     input,
   );
 };

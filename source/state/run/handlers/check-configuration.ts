@@ -1,4 +1,4 @@
-import { makePermanentCommand } from '../../../domain/apply/change.ts';
+import { permanentApplyArgs } from '../../../domain/apply/change.ts';
 import {
   type DerivedValuesByPath,
   describeDerivedChanges,
@@ -120,7 +120,10 @@ export function createConfigurationChecks(
       const last = await readDerivedResources(options, types, node, via);
       baselines.set(node.address, { types, derived: first && last && [first, last], ailments: problems });
       const warned = { ...found, warnings: [...found.warnings, ...warnings] };
-      return { ...result, found: withConfiguration(warned, withChangedPods(prepared.replacement, pods), task.upgrade) };
+      return {
+        ...result,
+        found: withConfigToConfirm(warned, withChangedPods(prepared.replacement, pods), task.upgrade),
+      };
     },
     async beforeKeep(state, node, report, signal) {
       const { before } = state.nodes[state.at] ?? {};
@@ -131,7 +134,7 @@ export function createConfigurationChecks(
       const observation = await watch.complete(state, node, await observeRunNode(options, state, node, signal), signal);
       const input = getCurrentPlanInput(options, state.plan.choices);
       const record = input.nodes.find(({ address }) => address === node.address);
-      const command = record ? planCommandOnNode(input, record, makePermanentCommand) : null;
+      const command = record ? planCommandOnNode(input, record, permanentApplyArgs) : null;
       if (!command) return toBlockedResult(`no endpoint reaches ${node.name}`);
       const via = { endpoint: command.endpoint, timeoutMs: readTimeoutMs, signal };
       const baseline = baselines.get(node.address);
@@ -179,7 +182,7 @@ const withChangedPods = (replacement: ConfigReplacement, pods: StaticPodGroups):
   pods.length > 0 ? { ...replacement, pods } : replacement;
 
 /** Adds the new configuration to the details that the user confirms. */
-function withConfiguration(
+function withConfigToConfirm(
   found: PendingConfirmation,
   configuration: ConfigReplacement,
   upgrade?: KubernetesUpgrade,

@@ -4,7 +4,7 @@ import { describeNewProblems } from '../../../domain/run/final-check.ts';
 import { infoByAction, isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getActiveOverrides } from '../../../domain/run/overrides.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
-import { flagObsoleteOverrides } from '../../../domain/run/recheck.ts';
+import { getOverrideObsoleteFlags } from '../../../domain/run/recheck.ts';
 import { getFreshStorageReadings, listSoleCopiesOnNode } from '../../../domain/run/storage-wait.ts';
 import { getKubeUpgrade, getTaskAt } from '../../../domain/run/transitions.ts';
 import type { PendingConfirmation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
@@ -72,7 +72,7 @@ export function createClusterChecker(
   function withEndedOverrides(run: RunState, result: StepCheckResult): StepCheckResult {
     // If no checks ran, nothing was read that could show that an override has ended.
     if (result.checks.length === 0) return result;
-    const isOver = flagObsoleteOverrides(currentRun(run), getCurrentPlanInput(options, run.plan.choices));
+    const isOver = getOverrideObsoleteFlags(currentRun(run), getCurrentPlanInput(options, run.plan.choices));
     const endedOverrides = getActiveOverrides(run.plan).filter((_, index) => isOver[index]);
     return endedOverrides.length === 0 ? result : { ...result, endedOverrides };
   }

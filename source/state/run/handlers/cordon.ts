@@ -59,7 +59,7 @@ async function patchCordon(
   options.note({ ...entry, outcome: 'begun' });
   const failure = await options
     .setCordon(kubeconfig.value, name, cordoned, { signal, timeoutMs: apiTimeoutMs })
-    .then(() => null, requireAppError);
+    .then(() => null, asAppErrorOrRethrow);
   try {
     options.note({ ...entry, outcome: failure?.message ?? 'done' });
   } catch {
@@ -68,7 +68,7 @@ async function patchCordon(
   if (failure !== null) throw failure;
 }
 
-function requireAppError(error: unknown): AppError {
+function asAppErrorOrRethrow(error: unknown): AppError {
   if (error instanceof AppError) return error;
   throw error;
 }
@@ -92,7 +92,7 @@ export async function setCordon(
     await patchCordon(options, name, node, cordoned, signal);
     return null;
   } catch (error) {
-    return describeFailure(requireAppError(error).message);
+    return describeFailure(asAppErrorOrRethrow(error).message);
   }
 }
 

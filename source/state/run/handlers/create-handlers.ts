@@ -4,7 +4,7 @@ import { getKubernetesVersion } from '../../../domain/node-facts.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import type { InstallImage } from '../../../domain/run/report.ts';
 import { getFreshStorageReadings } from '../../../domain/run/storage-wait.ts';
-import { findConfigChangeBlocker, isTrialChanged } from '../../../domain/run/trial.ts';
+import { findConfigChangeBlocker, isTrialEndedExternally } from '../../../domain/run/trial.ts';
 import type { RunAction, RunPlan, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts';
 import { runGateCommand } from '../../../run-step/run-gate.ts';
@@ -120,7 +120,7 @@ export function createEffectHandlers(
     },
     async isTrialChanged(run, node, signal) {
       const digests = await readDigests(run, node, signal);
-      return digests && isTrialChanged(digests.replacement, digests.found);
+      return digests && isTrialEndedExternally(digests.replacement, digests.found);
     },
     changedPaths: (node) => changedPaths(currentNode(node)),
     configurationFor: (node) => options.configurations.textFor(currentNode(node).address),

@@ -3,12 +3,12 @@ import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../../../domai
 import type { Failure } from '../../../domain/failure.ts';
 import { type EtcdStatus, getNodeRole, type NodeRecord } from '../../../domain/node.ts';
 import { findQuorumBlocker, isMemberListRequired } from '../../../domain/run/etcd.ts';
-import type { NodeBeforeStep, RunNodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import type { NodeStateBeforeStep, RunNodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { respondingContact } from '../../retry-scheduler.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
-import { applyContacts, applyReading } from '../../updates.ts';
+import { applyContactStatuses, applyReading } from '../../updates.ts';
 import type { HandlerOptions, QuorumCheckResult } from '../effect-handlers.ts';
 import { getCurrentPlanInput } from './read.ts';
 
@@ -26,7 +26,7 @@ function withOnlyEtcdStatuses(
   const silent = selectNodes(state.nodes).filter((node) => !statuses.has(node.address));
   const errors = new Map(silent.map((node) => [node.address, noStatusFailure]));
   const contacts = new Map([...responding, ...statuses.keys()].map((one) => [one, respondingContact]));
-  return applyContacts(applyReading(state, 'etcdStatus', statuses, errors, 0), contacts);
+  return applyContactStatuses(applyReading(state, 'etcdStatus', statuses, errors, 0), contacts);
 }
 
 /** This is short because the user is waiting. */
@@ -140,7 +140,7 @@ function listOtherControlPlanes({ cluster }: HandlerOptions, address: string): r
 export async function checkMemberRemoved(
   options: HandlerOptions,
   { address }: RunPlanNode,
-  before: NodeBeforeStep | null,
+  before: NodeStateBeforeStep | null,
   via: RequestOptions,
 ): Promise<Extract<MemberCondition, 'gone' | 'behind' | 'not known'>> {
   const { cluster, client } = options;

@@ -5,7 +5,13 @@ import type { PlanInput } from '../../../domain/preflight/plan.ts';
 import { buildObservation, hasRebooted } from '../../../domain/run/health.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getTaskAt } from '../../../domain/run/transitions.ts';
-import type { NodeBeforeStep, RunNodeObservation, RunPlanNode, RunState, RunTask } from '../../../domain/run/types.ts';
+import type {
+  NodeStateBeforeStep,
+  RunNodeObservation,
+  RunPlanNode,
+  RunState,
+  RunTask,
+} from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import { isNoResponseError } from '../../contact-tracker.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
@@ -56,7 +62,7 @@ const getProxyEndpoint = (
 /** The digests are read only if the step applies a configuration. */
 const readConfigDigests = async (
   { configurations }: HandlerOptions,
-  before: NodeBeforeStep | null,
+  before: NodeStateBeforeStep | null,
   address: string,
   signal: AbortSignal,
 ) => before?.configuration && configurations.digests(address, before.configuration, signal);
@@ -64,7 +70,7 @@ const readConfigDigests = async (
 /** Returns true if the node has rebooted into its previous version during an upgrade or rollback. */
 const isBackOnOldVersion = (
   { kind }: RunTask,
-  before: NodeBeforeStep | null,
+  before: NodeStateBeforeStep | null,
   observation: RunNodeObservation,
 ): boolean =>
   (kind === 'upgrade' || kind === 'rollback') &&
@@ -75,7 +81,7 @@ const isBackOnOldVersion = (
 async function withDefaultVersion(
   observation: RunNodeObservation,
   task: RunTask,
-  before: NodeBeforeStep | null,
+  before: NodeStateBeforeStep | null,
   read: () => Promise<string | null | undefined>,
 ): Promise<RunNodeObservation> {
   const defaultVersion = isBackOnOldVersion(task, before, observation) ? await read() : null;

@@ -11,10 +11,10 @@ import type {
 } from '../../../domain/run/types.ts';
 import {
   assessWorkloads,
+  buildWorkloadBaseline,
   buildWorkloadReading,
   findWorkloadRegressions,
   initialWorkloadTimer,
-  recordWorkloadBaseline,
   workloadStartTimeoutMs,
 } from '../../../domain/run/workloads.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
@@ -112,7 +112,7 @@ export function createWorkloadWatch(
         earlier ? null : readNodeForDiagnosis(options, node.address, signal),
       ]);
       const faults = diagnosed ? recordExistingFaults(diagnosed) : earlier?.faults;
-      const workloads = { ...recordWorkloadBaseline(reading, earlier), ...(faults && { faults }) };
+      const workloads = { ...buildWorkloadBaseline(reading, earlier), ...(faults && { faults }) };
       // The checks have their own warning if Kubernetes cannot be read at all.
       const isWarned = options.surveyStore.getState().cluster.kubernetes.status !== 'ok';
       const warnings = Object.entries(reading.unread)

@@ -1,4 +1,4 @@
-import { imageTrialSeconds, makePermanentCommand } from '../../../domain/apply/change.ts';
+import { imageTrialSeconds, permanentApplyArgs } from '../../../domain/apply/change.ts';
 import { talosTuiLine } from '../../../domain/command-line.ts';
 import { pluralize } from '../../../domain/count-text.ts';
 import { formatTrialDuration } from '../../../domain/duration.ts';
@@ -153,7 +153,7 @@ export function describeKubernetesSteps(screen: Screen, state: KubernetesPlanSta
       ...(index === 0 ? ['the first command tries the image; the second keeps it once it is healthy'] : []),
       ...(isDrained(part) ? [`the run drains ${name} first`] : []),
     ],
-    commands: command ? [command, { ...command, command: makePermanentCommand }].map(screen.upgrade.shown) : [],
+    commands: command ? [command, { ...command, command: permanentApplyArgs }].map(screen.upgrade.shown) : [],
   }));
 }
 

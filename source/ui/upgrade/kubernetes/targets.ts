@@ -18,7 +18,7 @@ export function getNodeVersions(screen: Screen): NodeVersions {
 export const getUpgradeStages = (screen: Screen, goal: string): readonly UpgradeStage[] =>
   planUpgradeStages(goal, getNodeVersions(screen), screen.upgrade.releases);
 
-const isAtVersion = (screen: Screen, goal: string): boolean =>
+const areKubeletsAtVersion = (screen: Screen, goal: string): boolean =>
   getNodeVersions(screen).kubernetes.every((one) => one !== null && withoutTagVariant(one) === goal);
 
 export function kubernetesTargetCells(screen: Screen, goal: string): readonly [string, string, string] {
@@ -33,7 +33,7 @@ export function kubernetesTargetCells(screen: Screen, goal: string): readonly [s
     : isPatch
       ? `patch of ${getMinorVersion(goal)}`
       : 'newer minor';
-  return [`Kubernetes ${goal}`, isAtVersion(screen, goal) ? 'up to date' : steps, note];
+  return [`Kubernetes ${goal}`, areKubeletsAtVersion(screen, goal) ? 'up to date' : steps, note];
 }
 
 function stageText(screen: Screen, { kind, to }: UpgradeStage): string {
@@ -56,7 +56,7 @@ export function kubernetesPathLines(screen: Screen, goal: string, columns: numbe
     ...(stages.length > 1 ? ['You plan and run one step at a time.'] : []),
     `After the upgrade, ${actionKeyLabel('manifests', 'm')} updates the manifests of kube-proxy, CoreDNS and the network.`,
   ];
-  const end = isAtVersion(screen, goal)
+  const end = areKubeletsAtVersion(screen, goal)
     ? 'All kubelets run this version.'
     : 'No known Talos release supports this version.';
   return [

@@ -5,7 +5,7 @@ import {
   type ExpectedSystem,
   type UpgradeCommandStatus,
 } from '../../../../source/domain/run/kinds/upgrade.ts';
-import type { NodeBeforeStep, NodeCondition, RunNodeObservation } from '../../../../source/domain/run/types.ts';
+import type { NodeCondition, NodeStateBeforeStep, RunNodeObservation } from '../../../../source/domain/run/types.ts';
 import { before, exit, newVersion, oldVersion, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
 
 const expected: ExpectedSystem = {
@@ -24,7 +24,7 @@ const killed = (installed: UpgradeCommandStatus['installed']): UpgradeCommandSta
 interface Row {
   readonly title: string;
   readonly now: RunNodeObservation;
-  readonly was?: Partial<NodeBeforeStep>;
+  readonly was?: Partial<NodeStateBeforeStep>;
   readonly wanted?: Partial<ExpectedSystem>;
   readonly step?: UpgradeCommandStatus;
   readonly condition: NodeCondition;

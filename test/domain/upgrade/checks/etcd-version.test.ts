@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput, workers } from '../../../helpers/plans.ts';
 
 function versionCheck(from: string, to: string, options: Pick<InputOptions, 'choices'> = {}): Check {
@@ -8,7 +8,7 @@ function versionCheck(from: string, to: string, options: Pick<InputOptions, 'cho
   const facts = { version, kubernetesVersion: 'v1.33.6' };
   const nodes = [...controlPlanes(3, facts), ...workers(2, facts)];
   const choices = { target: { version: to, image: null }, ...options.choices };
-  return checkOf(makePlan(makeInput({ nodes, choices })), 'etcd-version');
+  return checkOf(buildUpgradePlan(makeInput({ nodes, choices })), 'etcd-version');
 }
 
 describe('etcd-version', () => {
@@ -49,7 +49,7 @@ describe('etcd-version', () => {
     const second = controlPlanes(3, facts('v1.11.1'))[1];
     const nodes = [first, second, third].filter((node) => node !== undefined);
     const choices = { target: { version: 'v1.11.6', image: null }, leftOut: ['10.0.0.2'] };
-    expect(checkOf(makePlan(makeInput({ nodes, choices })), 'etcd-version').summary).toBe(
+    expect(checkOf(buildUpgradePlan(makeInput({ nodes, choices })), 'etcd-version').summary).toBe(
       'etcd goes from 3.5 to 3.6: you cannot go back after the last control plane, cp-1',
     );
   });
@@ -61,7 +61,7 @@ describe('etcd-version', () => {
       ...workers(1, { version: version('v1.13.9'), kubernetesVersion: 'v1.33.6' }),
     ];
     const target = { version: 'v1.14.1', image: null };
-    const plan = makePlan(makeInput({ nodes, choices: { target } }));
+    const plan = buildUpgradePlan(makeInput({ nodes, choices: { target } }));
     expect(plan.step).toMatchObject({ from: 'v1.13.9', to: 'v1.14.1', etcd: null });
     expect(checkOf(plan, 'etcd-version')).toMatchObject({ status: 'passed' });
   });

@@ -3,7 +3,7 @@ import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
 import { type Loaded, loadingState } from '../../../../source/domain/loaded.ts';
 import type { EtcdStatus } from '../../../../source/domain/node.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import {
   denied,
   etcdStatusOf,
@@ -17,7 +17,7 @@ import {
 } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput, workers } from '../../../helpers/plans.ts';
 
-const etcdCheck = (options: InputOptions): Check => checkOf(makePlan(makeInput(options)), 'etcd');
+const etcdCheck = (options: InputOptions): Check => checkOf(buildUpgradePlan(makeInput(options)), 'etcd');
 
 const homelab = [homelabNode('ryzen'), homelabNode('intel')];
 const onlyWorkers = { leftOut: ['192.168.1.101', '192.168.1.102', '192.168.1.103'] };

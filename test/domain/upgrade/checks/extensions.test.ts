@@ -9,7 +9,7 @@ import type {
 import { buildUpgradeRunPlan } from '../../../../source/domain/run/plan-run.ts';
 import type { SchematicEdit } from '../../../../source/domain/schematic-change.ts';
 import { extensionsCheck } from '../../../../source/domain/upgrade/checks/extensions.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { addArgument, addExtension, removed } from '../../../helpers/extensions.ts';
 import { homelabNode, ok, schematic } from '../../../helpers/nodes.ts';
 import { makeChoices } from '../../../helpers/plans.ts';
@@ -85,7 +85,7 @@ describe('a plan with a changed schematic', () => {
   function planned(from: string, to: string, version = 'v1.13.1', node: Partial<NodeSurvey> = {}) {
     const target = { version, image: null, schematics: [{ from, to, edits }] };
     const input = makeInput({ choices: makeChoices({ target }), survey: surveyWith(node) });
-    return { input, plan: makePlan(input) };
+    return { input, plan: buildUpgradePlan(input) };
   }
 
   it.each(['v1.13.1', 'v1.13.9'])('goes to %s, and its run verifies the extension', (version) => {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput, talosctl, workers } from '../../../helpers/plans.ts';
 
-const rangeCheck = (options: InputOptions): Check => checkOf(makePlan(makeInput(options)), 'kubernetes-range');
+const rangeCheck = (options: InputOptions): Check => checkOf(buildUpgradePlan(makeInput(options)), 'kubernetes-range');
 
 const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64', platform: 'metal' });
 
@@ -72,7 +72,7 @@ describe('kubernetes-range', () => {
 
 it('lets the latest patch of the minor that runs come first, with a Kubernetes that is too new for it', () => {
   const nodes = controlPlanes(3, { version: version('v1.12.3'), kubernetesVersion: 'v1.36.1' });
-  const plan = makePlan(makeInput({ nodes }));
+  const plan = buildUpgradePlan(makeInput({ nodes }));
   expect(plan.step).toMatchObject({ from: 'v1.12.3', to: 'v1.12.11' });
   expect(checkOf(plan, 'kubernetes-range')).toMatchObject({
     status: 'warning',
@@ -83,5 +83,5 @@ it('lets the latest patch of the minor that runs come first, with a Kubernetes t
 
 it('but not another minor', () => {
   const nodes = controlPlanes(3, { version: version('v1.12.11'), kubernetesVersion: 'v1.37.1' });
-  expect(makePlan(makeInput({ nodes })).verdict).toBe('blocked');
+  expect(buildUpgradePlan(makeInput({ nodes })).verdict).toBe('blocked');
 });

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import { initialContact } from '../../../../source/domain/node.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact, homelabNode, makeNode, ok, readAt } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput } from '../../../helpers/plans.ts';
 
-const nodesCheck = (options: InputOptions): Check => checkOf(makePlan(makeInput(options)), 'nodes');
+const nodesCheck = (options: InputOptions): Check => checkOf(buildUpgradePlan(makeInput(options)), 'nodes');
 
 const others = [homelabNode('ryzen'), homelabNode('intel')];
 const worker = { machineType: 'worker', hostname: 'w', etcdMemberId: null, etcdStatus: loadingState } as const;
@@ -125,7 +125,7 @@ describe('one machine, one name', () => {
     const [first, second, third] = controlPlanes(3);
     if (!first || !second || !third) throw new Error('three were made');
     const again = { ...first, address: 'cp-1.lan' };
-    const plan = makePlan(makeInput({ nodes: [first, second, third, again] }));
+    const plan = buildUpgradePlan(makeInput({ nodes: [first, second, third, again] }));
     expect(checkOf(plan, 'nodes')).toMatchObject({
       status: 'blocked',
       summary: '10.0.0.1 and cp-1.lan are the same machine',
@@ -136,7 +136,7 @@ describe('one machine, one name', () => {
   it('does so for the only control plane as well, which would be drained and pass for its own neighbour', () => {
     const [only] = controlPlanes(1);
     if (!only) throw new Error('one was made');
-    const plan = makePlan(makeInput({ nodes: [only, { ...only, address: 'cp-1.lan' }] }));
+    const plan = buildUpgradePlan(makeInput({ nodes: [only, { ...only, address: 'cp-1.lan' }] }));
     expect(plan.verdict).toBe('blocked');
   });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, type FactOverrides, homelabNode, ok, readAt } from '../../../helpers/nodes.ts';
 import { checkOf, makeInput, readSurvey } from '../../../helpers/plans.ts';
 
@@ -9,7 +9,7 @@ import { checkOf, makeInput, readSurvey } from '../../../helpers/plans.ts';
 function otherCheck(facts: FactOverrides, systemImages: readonly string[] = []): Check {
   const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac', facts)];
   const surveys = { '192.168.1.103': readSurvey({ systemImages: ok(systemImages) }) };
-  return checkOf(makePlan(makeInput({ nodes, surveys })), 'other-upgrade');
+  return checkOf(buildUpgradePlan(makeInput({ nodes, surveys })), 'other-upgrade');
 }
 
 const booted = (secondsAgo: number, stage = 'running') => ({
@@ -59,7 +59,7 @@ describe('other-upgrade', () => {
     const hours = 2 * 3_600_000;
     const m1mac = homelabNode('m1mac', booted(30 - hours / 1000), { clockDifferenceMs: hours });
     const nodes = [homelabNode('ryzen'), homelabNode('intel'), m1mac];
-    expect(checkOf(makePlan(makeInput({ nodes })), 'other-upgrade')).toMatchObject({
+    expect(checkOf(buildUpgradePlan(makeInput({ nodes })), 'other-upgrade')).toMatchObject({
       status: 'warning',
       summary: 'm1mac rebooted <1 min ago: somebody else may be upgrading',
     });
@@ -79,7 +79,7 @@ describe('other-upgrade', () => {
     const surveys = { '192.168.1.103': readSurvey({ systemImages: ok([image]) }) };
     const input = makeInput({ nodes, surveys });
     const pulls = { '192.168.1.103': { image, pull: { state: 'pulled' } } } as const;
-    const plan = makePlan({ ...input, survey: { ...input.survey, pulls } });
+    const plan = buildUpgradePlan({ ...input, survey: { ...input.survey, pulls } });
     expect(checkOf(plan, 'other-upgrade').status).toBe('passed');
   });
 

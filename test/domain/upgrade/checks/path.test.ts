@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { homelabNode } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput } from '../../../helpers/plans.ts';
 
-const pathCheck = (options: InputOptions): Check => checkOf(makePlan(makeInput(options)), 'path');
+const pathCheck = (options: InputOptions): Check => checkOf(buildUpgradePlan(makeInput(options)), 'path');
 
 const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64', platform: 'metal' });
 const to = (target: string | null) => ({ target: { version: target, image: null } });

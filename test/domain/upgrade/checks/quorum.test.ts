@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { summarizeEtcd } from '../../../../source/domain/etcd.ts';
 import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact, homelabNode, makeNode, member, ok } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput, workers } from '../../../helpers/plans.ts';
 
-const quorumCheck = (options: InputOptions): Check => checkOf(makePlan(makeInput(options)), 'quorum');
+const quorumCheck = (options: InputOptions): Check => checkOf(buildUpgradePlan(makeInput(options)), 'quorum');
 
 /** Of so many control planes, the last ones do not answer. */
 function withLost(count: number, lost: number) {
@@ -121,7 +121,7 @@ describe('quorum', () => {
           if (faults[index] === 'none' || status === null) return node;
           return { ...node, facts: { ...node.facts, etcdStatus: ok({ ...status, learner: true }) } };
         });
-        const plan = makePlan(makeInput({ nodes }));
+        const plan = buildUpgradePlan(makeInput({ nodes }));
         const isOpen = ['etcd', 'quorum'].every((id) => checkOf(plan, id as 'etcd').status === 'passed');
         if (!isOpen) return;
         expect(faults.every((one) => one === 'none')).toBe(true);

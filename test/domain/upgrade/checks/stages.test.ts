@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { MachineStatus, TalosService } from '../../../../source/domain/node.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, type FactOverrides, failingContact, homelabNode, makeNode, readAt } from '../../../helpers/nodes.ts';
 import { checkOf, type InputOptions, makeInput } from '../../../helpers/plans.ts';
 
 /** With these facts of m1mac. */
 function stagesCheck(facts: FactOverrides, options: InputOptions = {}): Check {
   const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac', facts)];
-  return checkOf(makePlan(makeInput({ ...options, nodes })), 'stages');
+  return checkOf(buildUpgradePlan(makeInput({ ...options, nodes })), 'stages');
 }
 
 const status = (rest: Partial<MachineStatus>): MachineStatus => ({
@@ -67,7 +67,7 @@ describe('stages', () => {
       homelabNode('intel'),
       homelabNode('m1mac', { machineStatus, services, kubernetes }),
     ];
-    const plan = makePlan(makeInput({ nodes }));
+    const plan = buildUpgradePlan(makeInput({ nodes }));
     expect(checkOf(plan, 'stages')).toMatchObject({
       status: 'warning',
       summary: `m1mac is stuck: booting for 1 h: ext-iscsid waiting for file /dev/sdx`,
@@ -119,7 +119,7 @@ describe('stages', () => {
       homelabNode('intel'),
       homelabNode('m1mac', {}, { clockDifferenceMs: -7_200_000 }),
     ];
-    expect(checkOf(makePlan(makeInput({ nodes })), 'stages')).toMatchObject({
+    expect(checkOf(buildUpgradePlan(makeInput({ nodes })), 'stages')).toMatchObject({
       status: 'warning',
       summary: 'm1mac: its clock is 2 h behind',
     });
@@ -169,11 +169,13 @@ it('does not hold the last stage of a worker against the others that is switched
     { check: 'nodes', address: '10.0.1.9' },
     { check: 'kubernetes', address: '10.0.1.9' },
   ] as const;
-  const plan = makePlan(makeInput({ nodes, choices: { leftOut: ['10.0.1.9'], overrides } }));
+  const plan = buildUpgradePlan(makeInput({ nodes, choices: { leftOut: ['10.0.1.9'], overrides } }));
   expect(checkOf(plan, 'stages').findings.every((one) => one.status === 'warning')).toBe(true);
   expect(checkOf(plan, 'other-upgrade').status).not.toBe('blocked');
   expect(plan.verdict).toBe('ready');
   const unread = { ...off, contact: failingContact(1) };
-  const back = makePlan(makeInput({ nodes: [...nodes.slice(0, 3), unread], choices: { leftOut: ['10.0.1.9'] } }));
+  const back = buildUpgradePlan(
+    makeInput({ nodes: [...nodes.slice(0, 3), unread], choices: { leftOut: ['10.0.1.9'] } }),
+  );
   expect(checkOf(back, 'stages').status).toBe('blocked');
 });

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import type { TalosctlProgram } from '../../../../source/domain/preflight/survey.ts';
-import { makePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, readAt } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput, talosctl, workers } from '../../../helpers/plans.ts';
 
 const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64', platform: 'metal' });
 
 function talosctlCheck(programs: readonly TalosctlProgram[], options: InputOptions = {}): Check {
-  return checkOf(makePlan(makeInput({ ...options, cluster: { programs } })), 'talosctl');
+  return checkOf(buildUpgradePlan(makeInput({ ...options, cluster: { programs } })), 'talosctl');
 }
 
 describe('talosctl', () => {
