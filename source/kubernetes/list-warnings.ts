@@ -7,7 +7,7 @@ import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { readResourceList } from './read-kubernetes.ts';
 import { conditionsSchema, getReadyTransitionTime, nullableListSchema, ownerReferencesSchema } from './schemas.ts';
 
-const lineSchema = z
+const oneLineSchema = z
   .string()
   .nullish()
   .transform((text) => sanitizeLine(text ?? ''));
@@ -22,9 +22,9 @@ const timestampSchema = z.string().nullish().transform(parseTimestamp);
 /** Parses one item of `GET /api/v1/events`. Newer clients set only `eventTime` and `series`. */
 const eventSchema = z
   .object({
-    involvedObject: z.object({ kind: lineSchema, namespace: lineSchema, name: lineSchema }),
-    type: lineSchema,
-    reason: lineSchema,
+    involvedObject: z.object({ kind: oneLineSchema, namespace: oneLineSchema, name: oneLineSchema }),
+    type: oneLineSchema,
+    reason: oneLineSchema,
     message: messageSchema,
     firstTimestamp: timestampSchema,
     lastTimestamp: timestampSchema,
@@ -41,16 +41,16 @@ const eventSchema = z
 
 const containerStateSchema = z
   .object({
-    waiting: z.object({ reason: lineSchema, message: messageSchema }).nullish(),
-    running: z.object({ startedAt: lineSchema }).nullish(),
+    waiting: z.object({ reason: oneLineSchema, message: messageSchema }).nullish(),
+    running: z.object({ startedAt: oneLineSchema }).nullish(),
     terminated: z
       .object({
-        containerID: lineSchema,
+        containerID: oneLineSchema,
         exitCode: z.number(),
-        reason: lineSchema,
+        reason: oneLineSchema,
         message: messageSchema,
-        startedAt: lineSchema,
-        finishedAt: lineSchema,
+        startedAt: oneLineSchema,
+        finishedAt: oneLineSchema,
       })
       .nullish(),
   })
@@ -58,7 +58,7 @@ const containerStateSchema = z
 
 const containerStatusesSchema = nullableListSchema(
   z.object({
-    name: lineSchema,
+    name: oneLineSchema,
     ready: z.boolean().default(false),
     restartCount: z.number().default(0),
     state: containerStateSchema,
@@ -70,12 +70,12 @@ const containerStatusesSchema = nullableListSchema(
 export const podWarningsSchema = z
   .object({
     metadata: z.object({
-      namespace: lineSchema,
-      name: lineSchema,
+      namespace: oneLineSchema,
+      name: oneLineSchema,
       deletionTimestamp: timestampSchema,
       ownerReferences: ownerReferencesSchema,
     }),
-    spec: z.object({ nodeName: lineSchema, runtimeClassName: lineSchema }).nullish(),
+    spec: z.object({ nodeName: oneLineSchema, runtimeClassName: oneLineSchema }).nullish(),
     status: z
       .object({
         conditions: conditionsSchema,

@@ -5,7 +5,7 @@ import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
 import { nullableListSchema } from './schemas.ts';
 
-const lineSchema = z.string().transform(sanitizeLine);
+const oneLineSchema = z.string().transform(sanitizeLine);
 
 const multiplierBySuffix: Readonly<Record<string, number>> = {
   m: 1e-3,
@@ -29,12 +29,12 @@ const quantitySchema = z
   });
 
 const stateReasonSchema = z
-  .object({ reason: lineSchema.nullish(), message: z.string().transform(sanitizeMessage).nullish() })
+  .object({ reason: oneLineSchema.nullish(), message: z.string().transform(sanitizeMessage).nullish() })
   .nullish();
 const containerStateSchema = z.object({ waiting: stateReasonSchema, terminated: stateReasonSchema }).nullish();
 const containerStatusesSchema = nullableListSchema(
   z.object({
-    name: lineSchema,
+    name: oneLineSchema,
     restartCount: z.number().default(0),
     state: containerStateSchema,
     lastState: containerStateSchema,
@@ -45,15 +45,15 @@ const resourceLimitsSchema = z.object({ cpu: quantitySchema, memory: quantitySch
 /** Parses one item of `GET /api/v1/pods`. */
 export const podReportSchema = z
   .object({
-    metadata: z.object({ namespace: lineSchema, name: lineSchema }),
+    metadata: z.object({ namespace: oneLineSchema, name: oneLineSchema }),
     spec: z.object({
-      nodeName: lineSchema.default(''),
+      nodeName: oneLineSchema.default(''),
       containers: nullableListSchema(
-        z.object({ name: lineSchema, resources: z.object({ limits: resourceLimitsSchema }).nullish() }),
+        z.object({ name: oneLineSchema, resources: z.object({ limits: resourceLimitsSchema }).nullish() }),
       ),
     }),
     status: z.object({
-      phase: lineSchema,
+      phase: oneLineSchema,
       initContainerStatuses: containerStatusesSchema,
       containerStatuses: containerStatusesSchema,
     }),

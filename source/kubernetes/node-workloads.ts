@@ -5,12 +5,12 @@ import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
 import { conditionsSchema, nullableListSchema } from './schemas.ts';
 
-const lineSchema = z.string().transform(sanitizeLine);
-const namespacedNameSchema = z.object({ namespace: lineSchema, name: lineSchema });
+const oneLineSchema = z.string().transform(sanitizeLine);
+const namespacedNameSchema = z.object({ namespace: oneLineSchema, name: oneLineSchema });
 
 const stateDetailSchema = z.object({
-  reason: lineSchema.nullish(),
-  message: lineSchema.nullish(),
+  reason: oneLineSchema.nullish(),
+  message: oneLineSchema.nullish(),
   exitCode: z.number().nullish(),
 });
 const containerStateSchema = z
@@ -24,7 +24,7 @@ const podSchema = z.object({
   metadata: namespacedNameSchema.extend({
     deletionTimestamp: z.string().nullish(),
     ownerReferences: nullableListSchema(
-      z.object({ kind: lineSchema, name: lineSchema, controller: z.boolean().nullish() }),
+      z.object({ kind: oneLineSchema, name: oneLineSchema, controller: z.boolean().nullish() }),
     ),
   }),
   status: z

@@ -13,7 +13,7 @@ import type {
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 
 /** Names and other short strings are sanitised because they are displayed. */
-const lineSchema = z.string().transform(sanitizeLine);
+const oneLineSchema = z.string().transform(sanitizeLine);
 
 /** Go omits an empty list or writes it as null. */
 export const nullableListSchema = <T extends z.ZodType>(item: T) =>
@@ -72,7 +72,7 @@ const tolerationsSchema = nullableListSchema(
 );
 
 const internalAddressesSchema = nullableListSchema(
-  z.object({ type: optionalStringSchema, address: lineSchema }),
+  z.object({ type: optionalStringSchema, address: oneLineSchema }),
 ).transform((addresses) =>
   addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isIpAddress(address) ? [address] : [])),
 );
@@ -80,7 +80,7 @@ const internalAddressesSchema = nullableListSchema(
 /** Parses one item of `GET /api/v1/nodes`. */
 export const nodeSchema = z
   .object({
-    metadata: z.object({ name: lineSchema, labels: stringRecordSchema }),
+    metadata: z.object({ name: oneLineSchema, labels: stringRecordSchema }),
     spec: z.object({ unschedulable: z.boolean().nullish(), taints: taintsSchema }).nullish(),
     status: z
       .object({
@@ -111,7 +111,7 @@ const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 /** Parses the same item as `nodeSchema`, but extracts the facts about the machine. */
 export const machineSchema = z
   .object({
-    metadata: z.object({ name: lineSchema, labels: stringRecordSchema }),
+    metadata: z.object({ name: oneLineSchema, labels: stringRecordSchema }),
     status: z.object({ conditions: conditionsSchema, addresses: internalAddressesSchema }).nullish(),
   })
   .transform(({ metadata: { name, labels }, status }): KubernetesMachine => {
@@ -134,7 +134,7 @@ export const machineSchema = z
   });
 
 export const ownerReferencesSchema = nullableListSchema(
-  z.object({ kind: lineSchema, controller: z.boolean().nullish() }),
+  z.object({ kind: oneLineSchema, controller: z.boolean().nullish() }),
 );
 
 /** The kubelet marks the mirror pod of a static pod with this (`kubetypes.ConfigMirrorAnnotationKey`). */
@@ -181,8 +181,8 @@ function getNodeTerms({ nodeSelector, affinity }: z.output<typeof podPlacementSc
 export const podSchema = z
   .object({
     metadata: z.object({
-      namespace: lineSchema,
-      name: lineSchema,
+      namespace: oneLineSchema,
+      name: oneLineSchema,
       labels: stringRecordSchema,
       annotations: stringRecordSchema,
       ownerReferences: ownerReferencesSchema,
@@ -190,12 +190,12 @@ export const podSchema = z
     }),
     spec: podPlacementSchema
       .extend({
-        nodeName: lineSchema.nullish(),
+        nodeName: oneLineSchema.nullish(),
         terminationGracePeriodSeconds: z.number().nullish(),
         tolerations: tolerationsSchema,
       })
       .nullish(),
-    status: z.object({ phase: lineSchema.nullish(), conditions: conditionsSchema }).nullish(),
+    status: z.object({ phase: oneLineSchema.nullish(), conditions: conditionsSchema }).nullish(),
   })
   .transform(({ metadata, spec, status }): Pod => {
     const controller = metadata.ownerReferences.find((owner) => owner.controller)?.kind ?? null;
@@ -232,7 +232,7 @@ const countSchema = z
 /** Parses one item of `GET /apis/policy/v1/poddisruptionbudgets`. */
 export const budgetSchema = z
   .object({
-    metadata: z.object({ namespace: lineSchema, name: lineSchema }),
+    metadata: z.object({ namespace: oneLineSchema, name: oneLineSchema }),
     spec: z.object({ selector: selectorSchema.nullish(), unhealthyPodEvictionPolicy: z.string().nullish() }).nullish(),
     status: z
       .object({ disruptionsAllowed: countSchema, currentHealthy: countSchema, desiredHealthy: countSchema })

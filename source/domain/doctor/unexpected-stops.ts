@@ -19,7 +19,7 @@ const minRepeatedStops = 3;
 
 const rebootFindingFields = { name: 'reboots', key: 'reboots', opens: { log: 'kernel' }, evidenceLogs: [] } as const;
 
-const singleStopFields = {
+const singleStopTemplate = {
   gravity: 'notice',
   text: 'stopped unexpectedly in the last hour',
   next: `If nobody cut its power or reset it, check its power supply, cooling and memory. ${captureKernelLogHint}`,
@@ -69,7 +69,7 @@ function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly Known
     gravity: now - last.at < 24 * hourMs ? 'bad' : 'notice',
     text: `stopped unexpectedly ${recent.length} times in ${stopHistoryDays} days`,
     next: `Check its power supply, cooling and memory.${reasons.length === 0 ? ` ${captureKernelLogHint}` : ''}`,
-    ...(isRare && singleStopFields),
+    ...(isRare && singleStopTemplate),
     ...(recent.some(({ detail }) => detail !== null) && {
       next: 'Its kernel crashed. If that began after a Talos upgrade, roll back or try the latest patch release. Otherwise test its memory.',
     }),
@@ -121,6 +121,6 @@ export function findRebootsInEvents(
     return [{ ...base, ...failure, text: 'keeps rebooting', next, evidence }];
   }
   return text
-    ? [{ ...base, ...singleStopFields, isAlone: true, evidence: [...evidence, { label: 'kernel', text }] }]
+    ? [{ ...base, ...singleStopTemplate, isAlone: true, evidence: [...evidence, { label: 'kernel', text }] }]
     : [];
 }

@@ -14,14 +14,14 @@ export interface LogChunk {
   starts: Uint32Array;
   /** The sort time of each line in epoch milliseconds. The times never decrease. */
   times: Float64Array;
-  /** Each line's level, `markLevelCode` for a mark, or `requestLevelCode` for a request that machined served. */
+  /** Each line's level, `markLevelCode` for a mark, or `apiRequestLevel` for a request that machined served. */
   levels: Uint8Array;
 }
 
 export const markLevelCode = 255;
-export const requestLevelCode = 254;
+export const apiRequestLevel = 254;
 
-export type StoredLineLevel = LogLevel | typeof requestLevelCode;
+export type StoredLineLevel = LogLevel | typeof apiRequestLevel;
 
 const initialByteCapacity = 4096;
 const initialLineCapacity = 32;

@@ -1,4 +1,4 @@
-import { requestLevelCode, type StoredLineLevel } from './chunk.ts';
+import { apiRequestLevel, type StoredLineLevel } from './chunk.ts';
 import type { LogLineHead } from './format-fields.ts';
 import { parseJsonHead } from './format-json.ts';
 import { parseLogfmtHead } from './format-logfmt.ts';
@@ -54,7 +54,7 @@ export function parseArchiveEntry(
   near: number,
 ): { readonly time: number | null; readonly level: StoredLineLevel } {
   const { time, level } = parseTimeAndLevel(text, near);
-  return { time, level: isRequestLog(source) && isServedRequest(text) ? requestLevelCode : level };
+  return { time, level: isRequestLog(source) && isServedRequest(text) ? apiRequestLevel : level };
 }
 
 function parseHead(text: string, near: number): LogLineHead {

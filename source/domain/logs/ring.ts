@@ -1,4 +1,5 @@
 import {
+  apiRequestLevel,
   canFitLine,
   createChunk,
   decodeLines,
@@ -8,7 +9,6 @@ import {
   type LogChunk,
   markLevelCode,
   pushLine,
-  requestLevelCode,
   type StoredLineLevel,
   sealChunk,
 } from './chunk.ts';
@@ -132,7 +132,7 @@ export function createLogRing(source: LogSource, chunkBytes: number): MutableLog
     level: (line) => {
       const chunk = findChunk(chunks, line);
       const level = chunk?.levels[line - chunk.first] ?? noLevel;
-      return level >= requestLevelCode ? noLevel : (level as LogLevel);
+      return level >= apiRequestLevel ? noLevel : (level as LogLevel);
     },
     mark: (line) => marks.get(line) ?? null,
     append: (bytes, from, to, at, level, arrivedAt) => {

@@ -1,4 +1,4 @@
-import { decodeLines, type LogChunk, markLevelCode, requestLevelCode } from './chunk.ts';
+import { apiRequestLevel, decodeLines, type LogChunk, markLevelCode } from './chunk.ts';
 import { type CompiledLogFilter, matchesSearch, prepareSearchText, type SearchPattern } from './filter.ts';
 import { noLevel } from './level.ts';
 
@@ -38,7 +38,7 @@ export function scanLines(
 }
 
 function passesLevelFilter(test: CompiledLogFilter, level: number): boolean {
-  if (level === requestLevelCode) return test.level === noLevel && !test.hidesRequests;
+  if (level === apiRequestLevel) return test.level === noLevel && !test.hidesRequests;
   return level !== markLevelCode && level >= test.level;
 }
 

@@ -109,7 +109,7 @@ function checkRebootMode(
 const firstMinorWithSkipUpgrade = '1.15';
 
 /**
- * Checks that the previous Talos version can read the stored configuration and keeps the Kubernetes version. Talos does
+ * Checks that a rollback leaves the stored configuration readable, and does not change the Kubernetes version. Talos does
  * not report its previous version, so the oldest possible one is assumed and the user may override.
  */
 export function checkRollbackConfig(input: PlanInput, { record, name }: NodeGoingDown): readonly Finding[] {

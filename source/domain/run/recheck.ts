@@ -150,7 +150,7 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
   const { run, node, own, input, plan, bootId } = context;
   const record = input.nodes.find(({ address }) => address === node.address);
   const planned = plan.nodes.find(({ address }) => address === node.address);
-  const checks = own.starts > 0 ? getRetryChecks(context) : plan.checks;
+  const checks = own.starts > 0 ? withRetryWaivers(context) : plan.checks;
   const findings = checks.flatMap((check) => check.findings);
   const isCordonLeft = isOwnCordon(run, context) && record !== undefined && getCordonState(input, record) === true;
   const isCordonKnown = own.starts > 0 || (record && getCordonState(input, record) !== undefined);
@@ -186,7 +186,7 @@ function describeBlockers(findings: readonly Finding[]): readonly string[] {
 }
 
 /** Shows blockers that are waived for the retry as plain warnings, since the user did not override them. */
-function getRetryChecks({ run, node, plan }: RecheckContext): readonly Check[] {
+function withRetryWaivers({ run, node, plan }: RecheckContext): readonly Check[] {
   const repairs = buildRetryOverrides(node);
   const { overrides } = run.plan.choices;
   const has = (among: typeof overrides, check: Check, { address }: Finding): boolean =>

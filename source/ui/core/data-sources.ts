@@ -74,7 +74,7 @@ export interface DoctorSource extends DataSource<DoctorState> {
   mute(id: string | null): Promise<void>;
 }
 
-/** Writes files on this machine. Each method returns a sentence about the result or the error. */
+/** Writes files on the user's computer. The methods that write return a sentence about the result or the error. */
 export interface FilesSource {
   snapshotPath(): string;
   /** Returns this account's newest saved snapshot, null if none is known, or undefined until that has been read. */

@@ -57,7 +57,7 @@ function VisibleLogLines({ page, format, view, focused }: VisibleLogLinesProps):
       if (!at || !focused) return null;
       return { press: at.isCursor ? 'enter' : (screen) => goToLogLine(screen, at.place) };
     },
-    // The cursor's distance to the edge of the view is added, so that the first notch already scrolls.
+    // The wheel moves the cursor. Adding its distance to the edge of the view makes the first wheel step scroll.
     wheelSteps: (direction) => getScrollWheelSteps(direction) + (direction === 1 ? last - cursor : -cursor),
   });
   return (

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createLogMerger, type LogMerger, type MergedLogEntry } from '../../../source/commands/logs/merger.ts';
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
-import { requestLevelCode, type StoredLineLevel } from '../../../source/domain/logs/chunk.ts';
+import { apiRequestLevel, type StoredLineLevel } from '../../../source/domain/logs/chunk.ts';
 import { compileLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
@@ -39,7 +39,7 @@ describe('lines of several logs', () => {
   ])('hide requests to the API of machined: %s', (hidesRequests, lines) => {
     const { archive, rings } = open('machined');
     const [machined] = rings as [LogRing];
-    put(archive, machined, 'request', 1, requestLevelCode);
+    put(archive, machined, 'request', 1, apiRequestLevel);
     put(archive, machined, 'booted', 2);
     expect(taken(createLogMerger({ ...all, test: { ...everything, hidesRequests } }), rings)).toEqual(lines);
   });
