@@ -16,3 +16,6 @@ export function formatGibibytes(bytes: number): string {
   const size = bytes / bytesPerGibibyte;
   return `${size < 10 && !Number.isInteger(size) ? size.toFixed(1) : Math.round(size)} GiB`;
 }
+
+export const formatMemory = (bytes: number): string =>
+  bytes < 1000 * 1024 ** 2 ? `${Math.round(bytes / 1024 ** 2)} MiB` : formatGibibytes(bytes);

@@ -1,4 +1,4 @@
-import { formatBytes } from '../../domain/bytes.ts';
+import { formatBytes, formatMemory } from '../../domain/bytes.ts';
 import { andMore } from '../../domain/count-text.ts';
 import { assessNodeInDetail, type HealthReason } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -110,7 +110,7 @@ function busiestPodLines({ node, meters, columns }: CardInput): readonly Line[] 
     const pod = pods?.[at];
     if (!pod) return at === 0 ? toLine(pods ? 'none running' : 'not read yet', 'dim') : blankLine;
     const cpu = pod.cpuPercent === null ? unknownCellText : `${pod.cpuPercent.toFixed(1)} %`;
-    return toLine(`${fitToWidth(truncateMiddle(pod.id, width), width)}${figures(cpu, formatBytes(pod.memoryBytes))}`);
+    return toLine(`${fitToWidth(truncateMiddle(pod.id, width), width)}${figures(cpu, formatMemory(pod.memoryBytes))}`);
   });
   return [toLine(`${fitToWidth('busiest pods', width)}${figures('CPU', 'MEMORY')}`, 'dim'), ...rows];
 }

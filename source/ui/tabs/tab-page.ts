@@ -1,4 +1,4 @@
-import { andMore, formatNameList } from '../../domain/count-text.ts';
+import { formatNameList, pluralize } from '../../domain/count-text.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { getLastValue, loadingState } from '../../domain/loaded.ts';
@@ -167,7 +167,7 @@ const describeRefreshInterval = (everyMs: number | null): string =>
 function describeTabSource(screen: Screen, tab: TabName, columns: number): string {
   const [first, ...others] = listTabCommands(screen, tab);
   if (first === undefined) return joinToFit(['', 'from the live view'], columns);
-  const more = andMore(others.length);
+  const more = others.length === 0 ? '' : ` and ${pluralize(others.length, 'other command')}`;
   const intervalText = describeStreamStatus(screen, tab) ?? describeRefreshInterval(tabsByName[tab].everyMs);
   const whole = ` · talosctl ${quoteForShell(first)}${more} · ${intervalText}`;
   return displayWidth(whole) <= columns ? whole : joinToFit(['', intervalText], columns);

@@ -20,6 +20,6 @@ it('lists the busiest pods on a large card, without moving what is below them', 
   const before = [place(' busiest pods'), place(' services')];
   app.show({ ...cluster, meters: withGauges(metersEnding(address, [5]), address, { pods }) });
   await app.waitFor('media/jellyfin-0');
-  expect(app.lastFrame()).toMatch(/media\/jellyfin-0 +6\.2 % +1\.9 GB/);
+  expect(app.lastFrame()).toMatch(/media\/jellyfin-0 +6\.2 % +1\.8 GiB/);
   expect([place(' busiest pods'), place(' services')]).toEqual(before);
 });
