@@ -85,7 +85,7 @@ async function saveEtcdData(context: RestoreStepContext, { plane, canAsk }: Step
     (message) => void work.guide.notify('warning', message),
     ...getSafetyBackupArgs('wipe', work.setup),
   );
-  if ('problem' in taken) return recordResult(false, describeFailedSave(plane));
+  if ('problem' in taken && !taken.isRefused) return recordResult(false, describeFailedSave(plane));
   if ('snapshot' in taken) {
     const revision = taken.info?.revision ?? 'unknown';
     return recordResult(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
