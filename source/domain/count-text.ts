@@ -30,6 +30,6 @@ export const formatNameList = (names: readonly string[]): string => joinFirst(na
 /** Returns "a, b, c", or "a, b and 3 others" if there are more than `maxItems`. */
 export function formatShortList(texts: readonly string[], maxItems: number): string {
   const remaining = texts.length - maxItems;
-  const others = remaining > 0 ? ` and ${remaining} other${remaining === 1 ? '' : 's'}` : '';
+  const others = remaining > 0 ? ` and ${pluralize(remaining, 'other')}` : '';
   return `${texts.slice(0, maxItems).join(', ')}${others}`;
 }

@@ -1,11 +1,9 @@
 import * as z from 'zod';
 import type { PodReport } from '../domain/tabs/pods.ts';
-import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
+import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
-import { nullableListSchema } from './schemas.ts';
-
-const oneLineSchema = z.string().transform(sanitizeLine);
+import { nullableListSchema, oneLineSchema } from './schemas.ts';
 
 const multiplierBySuffix: Readonly<Record<string, number>> = {
   m: 1e-3,

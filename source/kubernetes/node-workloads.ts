@@ -1,11 +1,9 @@
 import * as z from 'zod';
 import { getStaticPodId, type ListedWorkloads, type Workload } from '../domain/run/workloads.ts';
-import { sanitizeLine } from '../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
-import { conditionsSchema, nullableListSchema } from './schemas.ts';
+import { conditionsSchema, nullableListSchema, oneLineSchema } from './schemas.ts';
 
-const oneLineSchema = z.string().transform(sanitizeLine);
 const namespacedNameSchema = z.object({ namespace: oneLineSchema, name: oneLineSchema });
 
 const stateDetailSchema = z.object({

@@ -13,7 +13,7 @@ import type {
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 
 /** Names and other short strings are sanitised because they are displayed. */
-const oneLineSchema = z.string().transform(sanitizeLine);
+export const oneLineSchema = z.string().transform(sanitizeLine);
 
 /** Go omits an empty list or writes it as null. */
 export const nullableListSchema = <T extends z.ZodType>(item: T) =>
