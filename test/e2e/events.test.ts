@@ -204,7 +204,7 @@ describe.concurrent('where nothing changes', () => {
     await terminal.waitFor(loads);
     // Rates come last, because each needs two readings.
     await terminal.waitFor(/bit\/s/);
-    await terminal.waitFor(/\d\.\d % +\d+ MB/);
+    await terminal.waitFor(/\d\.\d % +\d+ MiB/);
     // The graphs move with each sample while somebody is looking.
     await terminal.waitFor(() => terminal.reportsFocus());
     terminal.write('\x1b[O');
