@@ -3,8 +3,8 @@ import type { PowerPlan } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
+import { findingTextWithRemedy } from '../../views/check-text.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { formatOverrideHint } from '../shared/overrides.ts';
 import { formatJsonOutput } from '../shared/print.ts';
 import type { RequestedChange } from './command.ts';
 
@@ -105,11 +105,6 @@ function formatHeading(change: RequestedChange, { name, address }: ActionTarget)
   return `${what} ${name}${name === address ? '' : ` (${address})`}`;
 }
 
-function findingLine({ status, reason, remedy, key }: PreviewFinding): string {
-  if (status === 'warning' && key !== undefined) return `overridden: ${reason}`;
-  return `${status}: ${reason}${remedy === null ? '' : `; ${remedy}`}${formatOverrideHint(key)}`;
-}
-
 /** Lists the effects of the change, the exact command, and any blockers and warnings. */
 export function previewLines(
   change: RequestedChange,
@@ -122,7 +117,7 @@ export function previewLines(
     formatHeading(change, target),
     ...(verdict === 'blocked' ? [] : does),
     ...(command === null ? [] : [`${label}: ${command}`]),
-    ...findings.map(findingLine),
+    ...findings.map((one) => findingTextWithRemedy({ ...one, isOverridden: one.status === 'warning' && !!one.key })),
   ];
 }
 

@@ -10,7 +10,8 @@ import { type Engine, waitForAllNodesRead } from '../../program/engine.ts';
 import type { UpgradeServices } from '../../program/upgrade/upgrade.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
-import { formatOverrideHint, resolveOverrideKeys } from '../shared/overrides.ts';
+import { findingTextWithRemedy, hasOwnSummary } from '../../views/check-text.ts';
+import { resolveOverrideKeys } from '../shared/overrides.ts';
 import { findNodesByName } from '../shared/read-cluster.ts';
 import { waitForPlan } from '../shared/wait-for-plan.ts';
 import type { ApplyRequest } from './command.ts';
@@ -82,15 +83,9 @@ export async function readApplyPlan(
   };
 }
 
-const shouldPrintCheck = ({ status }: PowerCheck): boolean => status !== 'passed';
-
-function formatCheck({ title, status, findings, summary }: PowerCheck): readonly string[] {
-  if (findings.length === 0) return [`${title}: ${summary}`];
-  return findings.map(({ reason, remedy, status: own, isOverridden, key }) => {
-    if (isOverridden) return `${title}, overridden: ${reason}`;
-    const label = own === 'blocked' ? 'blocked' : status === 'reading' ? 'reading' : 'warning';
-    return `${title}, ${label}: ${reason}${remedy === null ? '' : `; ${remedy}`}${formatOverrideHint(key)}`;
-  });
+function formatCheck(check: PowerCheck): readonly string[] {
+  const findings = check.findings.map((one) => `${check.title}, ${findingTextWithRemedy(one)}`);
+  return hasOwnSummary(check) ? [`${check.title}: ${check.summary}`, ...findings] : findings;
 }
 
 /** Lists the commands that remain to reach the requested Kubernetes version. */
@@ -134,7 +129,7 @@ export function applyPlanLines(plan: PowerPlan, formatCommand: (command: Planned
       ...does.slice(1).map((line) => `  ${line}`),
       ...(command === null ? [] : [`  ${formatCommand(command)}`]),
     ]),
-    ...checks.filter(shouldPrintCheck).flatMap(formatCheck),
+    ...checks.filter(({ status }) => status !== 'passed').flatMap(formatCheck),
     ...(verdict === 'ready'
       ? [...afterwards.map(({ words }) => `Afterwards: ${words}`), `${pluralize(nodes.length, 'node')} to change`]
       : []),

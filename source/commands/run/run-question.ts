@@ -1,13 +1,13 @@
-import type { CheckStatus, PlannedCommand } from '../../domain/preflight/plan.ts';
+import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
-import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getChoicePrompt, needsTypedConfirmation } from '../../ui/pages/run-view.ts';
+import { checkCountsText } from '../../views/check-text.ts';
 import { createQuestionOption, type Question, type QuestionOption } from '../shared/question.ts';
 
 export type AnswerIntent =
@@ -56,22 +56,6 @@ function buildQuestion(key: string, text: readonly string[], offers: readonly Op
   };
 }
 
-const checkStatusLabels: readonly (readonly [CheckStatus, string])[] = [
-  ['passed', 'passed'],
-  ['warning', 'with a warning'],
-  ['blocked', 'blocked'],
-  ['reading', 'unknown'],
-];
-
-/** Returns text such as "checks: 17 passed, 2 with a warning". */
-function formatCheckCounts(checks: readonly RunCheck[]): string {
-  const parts = checkStatusLabels.flatMap(([status, label]) => {
-    const count = checks.filter((check) => check.status === status).length;
-    return count === 0 ? [] : [`${count} ${label}`];
-  });
-  return `checks: ${parts.join(', ')}`;
-}
-
 type CommandFormatter = (command: PlannedCommand) => string;
 
 function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
@@ -86,12 +70,9 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
     pauseOption,
     toChoiceOption('abort'),
   ];
+  const change = infoByAction[state.action].takesDown ? 'goes down' : 'is changed';
   const text = [
-    ...(checks.length === 0
-      ? []
-      : [
-          `Before ${name} ${infoByAction[state.action].takesDown ? 'goes down' : 'is changed'}: ${formatCheckCounts(checks)}.`,
-        ]),
+    ...(checks.length === 0 ? [] : [`Before ${name} ${change}: checks: ${checkCountsText(checks, 'unknown')}.`]),
     ...asked.warnings.map((warning) => `Warning: ${warning}`),
     ...asked.does,
     ...asked.meanwhile.map((sentence) => `While ${name} is down: ${sentence}`),

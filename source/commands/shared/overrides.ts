@@ -1,6 +1,6 @@
 import type { PowerOverride, PowerPlan } from '../../domain/power/types.ts';
 import { listOpenBlockers } from '../../domain/preflight/finding.ts';
-import type { Finding } from '../../domain/preflight/survey.ts';
+import { listOverriddenFindings } from '../../views/check-text.ts';
 import type { Dialogue } from './dialogue.ts';
 import { createQuestionOption } from './question.ts';
 
@@ -18,8 +18,7 @@ export async function confirmOverrides(
   dialogue: Pick<Dialogue, 'ask'>,
   { checks, nodes }: PowerPlan,
 ): Promise<boolean> {
-  const overridden = checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
-  for (const { address, key, reason } of overridden) {
+  for (const { address, key, reason } of listOverriddenFindings(checks)) {
     const word = nodes.find((node) => node.address === address)?.name ?? String(address);
     const answer = await dialogue.ask({
       key: `override ${address} ${key}`,
@@ -33,7 +32,3 @@ export async function confirmOverrides(
   }
   return true;
 }
-
-/** Returns the suffix for a blocker's line, which is empty if the blocker cannot be overridden. */
-export const formatOverrideHint = (key: Finding['key']): string =>
-  key === undefined ? '' : `; to continue anyway: --override ${key}`;

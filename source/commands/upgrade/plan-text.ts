@@ -1,4 +1,4 @@
-import type { Check, ImageChoice, NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { ImageChoice, NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import {
   describeExtensionOutcome,
@@ -11,14 +11,9 @@ import type { TalosctlIdentity } from '../../talosctl/commands.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { roleText } from '../../ui/format/cells.ts';
-import {
-  checkCountsText,
-  findingLines,
-  longVerdictLabel,
-  upgradePathLines,
-  upgradePathText,
-} from '../../ui/pages/plan-lines.ts';
-import { lineToText, statusGlyphs } from '../../ui/text/lines.ts';
+import { findingLines, longVerdictLabel, upgradePathLines, upgradePathText } from '../../ui/pages/plan-lines.ts';
+import { lineToText } from '../../ui/text/lines.ts';
+import { checkCountsText, checkTextLines, statusGlyphs } from '../../views/check-text.ts';
 
 export interface DryRunOutcome {
   readonly plan: UpgradePlan;
@@ -105,23 +100,14 @@ function pathSectionLines({ path, step }: UpgradePlan): readonly string[] {
   ];
 }
 
-/** A check that has passed takes one line. Other checks also list their findings and remedies. */
-function formatCheck({ status, title, summary, findings }: Check, plan: UpgradePlan): readonly string[] {
-  const nameOf = ({ address, reason }: Finding): string | null => {
-    const name = plan.nodes.find((node) => node.address === address)?.name ?? address;
-    return name === null || reason.includes(name) ? null : name;
-  };
-  const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
-  return [
-    `  ${statusGlyphs[status]} ${title}${isSummaryRepeated ? '' : `: ${summary}`}`,
-    ...findings.flatMap((one) =>
-      findingLines(one, nameOf(one), unlimitedWidth).map((line) => `   ${lineToText(line)}`),
-    ),
-  ];
-}
+const indentedFindingLines = (finding: Finding, name: string | null): readonly string[] =>
+  findingLines(finding, name, unlimitedWidth).map((line) => `   ${lineToText(line)}`);
 
-function checksSectionLines(plan: UpgradePlan): readonly string[] {
-  return [`Checks: ${checkCountsText(plan)}`, ...plan.checks.flatMap((check) => formatCheck(check, plan)), ''];
+function checksSectionLines({ checks, nodes }: UpgradePlan): readonly string[] {
+  const lines = checks.flatMap((check) =>
+    checkTextLines(`  ${statusGlyphs[check.status]} ${check.title}`, check, nodes, indentedFindingLines),
+  );
+  return [`Checks: ${checkCountsText(checks)}`, ...lines, ''];
 }
 
 /** The lines are valid shell input, with comments that say what the commands are for. */

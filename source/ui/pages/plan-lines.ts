@@ -1,22 +1,22 @@
 import { pluralize } from '../../domain/count-text.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
-import type { CheckStatus, PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
+import { checkCountsText, countChecks, findingText } from '../../views/check-text.ts';
 import { type Line, labelledLines, statusGlyphs, type Tone, wrapHanging } from '../text/lines.ts';
 
 /** @param name - the name of the affected node, or null if the node is obvious */
 export function findingLines(finding: Finding, name: string | null, columns: number): readonly Line[] {
   const { address, reason, remedy, canOverride, isOverridden } = finding;
   const status = isOverridden ? 'warning' : finding.status;
-  const label = isOverridden ? 'overridden' : status;
-  const namePrefix = name === null || finding.concerns.length === 0 || reason.startsWith(name) ? '' : `${name}: `;
+  const isNamed = name !== null && finding.concerns.length > 0 && !reason.startsWith(name);
   const isOverridable = canOverride && !isOverridden && address !== null;
   const help = (isOverridable && finding.fix) || remedy;
   const override = `to override it, press ${actionKeyLabel('override-blocker', '!')} on page 3 (preflight)`;
   return [
-    ...wrapHanging(` ${statusGlyphs[status]} `, `${label}: ${namePrefix}${reason}`, columns, status),
+    ...wrapHanging(` ${statusGlyphs[status]} `, findingText(finding, isNamed ? name : null), columns, status),
     ...(help === null ? [] : wrapHanging('   → ', help, columns)),
     ...(isOverridable ? wrapHanging('     ', override, columns, 'dim') : []),
   ];
@@ -110,31 +110,6 @@ interface VerdictLabel {
 
 type AnyPlan = UpgradePlan | PowerPlan;
 
-function countChecks({ checks }: AnyPlan, status: CheckStatus): number {
-  return checks.filter((check) => check.status === status).length;
-}
-
-export function listOverriddenFindings({ checks }: AnyPlan): readonly Finding[] {
-  return checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
-}
-
-/** Returns e.g. "17 passed, 2 warnings, 1 blocked, 1 reading, 1 overridden", omitting counts of zero. */
-export function checkCountsText(plan: AnyPlan): string {
-  const warnings = countChecks(plan, 'warning');
-  const parts = [
-    [countChecks(plan, 'passed'), 'passed'],
-    [warnings, warnings === 1 ? 'warning' : 'warnings'],
-    [countChecks(plan, 'blocked'), 'blocked'],
-    [countChecks(plan, 'reading'), 'reading'],
-    [countChecks(plan, 'skipped'), 'skipped'],
-    [listOverriddenFindings(plan).length, 'overridden'],
-  ] as const;
-  return parts
-    .filter(([count]) => count > 0)
-    .map(([count, label]) => `${count} ${label}`)
-    .join(', ');
-}
-
 /** Returns e.g. "step 1 of 10", or null if the path has no other steps. */
 function stepNumberText({ path }: UpgradePlan): string | null {
   return path.steps.length > 1 ? `step 1 of ${path.steps.length}` : null;
@@ -162,7 +137,7 @@ export function shortVerdictLabel(plan: AnyPlan): VerdictLabel {
   if (plan.verdict === 'ready') return { text: `${readyGlyph} ${readyText(plan)}`, tone: 'passed' };
   if (plan.verdict === 'nothing to do') return { text: `${readyGlyph} nothing to do`, tone: 'passed' };
   if (plan.verdict === 'reading') return { text: `${statusGlyphs.reading} reading`, tone: 'reading' };
-  const blocked = countChecks(plan, 'blocked');
+  const blocked = countChecks(plan.checks, 'blocked');
   return {
     text: `${statusGlyphs.blocked} ${blocked === 0 ? '' : `${blocked} `}blocked`,
     tone: 'blocked',
@@ -175,7 +150,7 @@ export function longVerdictLabel(plan: AnyPlan): VerdictLabel {
   if (plan.verdict !== 'blocked') {
     const left = 'path' in plan ? plan.path.steps.length - 1 : 0;
     const again = plan.verdict === 'ready' && left > 0 ? `; then plan the next ${pluralize(left, 'step')}` : '';
-    return { text: `${text}: ${checkCountsText(plan)}${again}`, tone };
+    return { text: `${text}: ${checkCountsText(plan.checks)}${again}`, tone };
   }
   const blocked = plan.checks.filter(({ status }) => status === 'blocked').map(({ title }) => title);
   // If no check blocks, the command line names a node that does not exist.

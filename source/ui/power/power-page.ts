@@ -8,7 +8,7 @@ import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
-import { checkSentenceLines, foldedRowText } from '../text/check-lines.ts';
+import { checkSentenceLines, foldedRowText, ownSummaryLines } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
@@ -48,12 +48,9 @@ function findingLinesWithHint(screen: Screen, check: PowerCheck, one: Finding, n
 }
 
 function checkDetailLines(screen: Screen, check: PowerCheck, columns: number): readonly Line[] {
-  const { status, summary, findings } = check;
-  const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
-  const own = isSummaryRepeated ? [] : wrapHanging(` ${statusGlyphs[status]} `, summary, columns, status);
   return [
-    ...own,
-    ...findings.flatMap((one) => {
+    ...ownSummaryLines(check, columns),
+    ...check.findings.flatMap((one) => {
       const name = one.address === null ? null : screen.nodeName(one.address);
       return findingLinesWithHint(screen, check, one, name, columns);
     }),

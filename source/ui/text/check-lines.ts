@@ -1,6 +1,7 @@
 import { pluralize } from '../../domain/count-text.ts';
-import type { CheckStatus } from '../../domain/preflight/plan.ts';
+import type { Check, CheckStatus } from '../../domain/preflight/plan.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
+import { hasOwnSummary } from '../../views/check-text.ts';
 import { type Line, span, statusGlyphs, toLine, wrapHanging } from './lines.ts';
 
 /** These fields are common to the checks of the wizard, of the other plans and of a run. */
@@ -67,3 +68,7 @@ export const checkSentenceLines = (checks: readonly ShownCheck[], columns: numbe
       isCheckFolded(check) ? 'dim' : status,
     );
   });
+
+/** Shows the summary above a check's findings, unless one of them repeats it. */
+export const ownSummaryLines = (check: Omit<Check, 'id'>, columns: number): readonly Line[] =>
+  hasOwnSummary(check) ? wrapHanging(` ${statusGlyphs[check.status]} `, check.summary, columns, check.status) : [];

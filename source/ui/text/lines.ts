@@ -19,14 +19,7 @@ export type Line = readonly Span[];
 
 export const blankLine: Line = [];
 
-/** A glyph carries the same meaning as the colour, for screens without colours. */
-export const statusGlyphs: Readonly<Record<CheckStatus, string>> = {
-  passed: '✔',
-  warning: '▲',
-  blocked: '✖',
-  reading: '…',
-  skipped: '–',
-};
+export { statusGlyphs } from '../../views/check-text.ts';
 
 export function span(text: string, tone: Tone = 'plain', press?: ClickAction): Span {
   return press === undefined ? { text, tone } : { text, tone, press };

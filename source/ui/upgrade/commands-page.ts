@@ -2,9 +2,10 @@ import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
+import { listOverriddenFindings } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
 import type { PageContent } from '../pages/page.ts';
-import { listOverriddenFindings, longVerdictLabel } from '../pages/plan-lines.ts';
+import { longVerdictLabel } from '../pages/plan-lines.ts';
 import { findRunStartBlocker } from '../pages/upgrade-view.ts';
 import { findPowerStartBlocker } from '../power/commands.ts';
 import { type PlannedStepText, plannedStepLines } from '../text/command-lines.ts';
@@ -100,7 +101,7 @@ export function upgradeScriptLines(screen: Screen): readonly string[] {
   const prefix = plan.verdict === 'ready' ? '' : '# ';
   return [
     `# ${isDowngrade(plan.step) ? 'downgrade' : 'upgrade'} to ${upgradeTargetText(plan.target)}: ${longVerdictLabel(plan).text}`,
-    ...listOverriddenFindings(plan).map(({ reason }) => `# overridden: ${reason}`),
+    ...listOverriddenFindings(plan.checks).map(({ reason }) => `# overridden: ${reason}`),
     '# run one after the other; if one fails, fix that before you continue',
     ...(plan.verdict === 'ready' ? [] : ['# not ready: run these only once nothing blocks the upgrade']),
     ...plan.steps.flatMap((step) => [

@@ -4,10 +4,11 @@ import type { PowerCheck } from '../../domain/power/types.ts';
 import { pickNextBlockerPerNode } from '../../domain/preflight/finding.ts';
 import type { Check, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding, ImagePullState, PlanSurvey } from '../../domain/preflight/survey.ts';
+import { checkCountsText } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
-import { checkCountsText, findingLines } from '../pages/plan-lines.ts';
+import { findingLines } from '../pages/plan-lines.ts';
 import { listPowerOverrideWords } from '../power/override.ts';
 import {
   checkSentenceLines,
@@ -16,9 +17,10 @@ import {
   formatFoldedRow,
   isCheckFolded,
   listUnfoldedChecks,
+  ownSummaryLines,
 } from '../text/check-lines.ts';
 import { plannedStepLines } from '../text/command-lines.ts';
-import { blankLine, type Line, statusGlyphs, type Tone, toLine, wrapHanging } from '../text/lines.ts';
+import { blankLine, type Line, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 import { getKubernetesPlan, getWizardPlan } from './kubernetes/planned-upgrade.ts';
 
 interface PlannedPull {
@@ -190,7 +192,7 @@ function getFindingNodeName(screen: Screen, { address }: Finding): string | null
 }
 
 function checkDetailLines(screen: Screen, check: AnyCheck, columns: number): readonly Line[] {
-  const { status, summary, findings } = check;
+  const { findings } = check;
   const next = pickNextBlockerPerNode(findings);
   const words = listCheckOverrideWords(screen);
   const typed = words.length === 1 ? words[0] : 'the node’s name';
@@ -203,10 +205,8 @@ function checkDetailLines(screen: Screen, check: AnyCheck, columns: number): rea
     ...findingLines({ ...one, remedy: remedyAt(index), canOverride: false }, getFindingNodeName(screen, one), columns),
     ...(words.length > 0 && one === next[0] ? wrapHanging('     ', hint, columns, 'dim') : []),
   ]);
-  const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
-  const own = isSummaryRepeated ? [] : wrapHanging(` ${statusGlyphs[status]} `, summary, columns, status);
   const pulls = check.id === 'image-pulled' ? pullProgressLines(screen, columns) : [];
-  return [...own, ...items, ...pulls];
+  return [...ownSummaryLines(check, columns), ...items, ...pulls];
 }
 
 export function preflightContent(screen: Screen, columns: number): PageContent {
@@ -216,7 +216,7 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
   const all: readonly AnyCheck[] = plan.checks;
   const [own, folded] = [listUnfoldedChecks(all), all.filter(isCheckFolded)];
   return {
-    head: [toLine(` ${checkCountsText(plan)}`, 'bold'), ...(pulls === null ? [] : [toLine(` ${pulls}`)])],
+    head: [toLine(` ${checkCountsText(all)}`, 'bold'), ...(pulls === null ? [] : [toLine(` ${pulls}`)])],
     rows: [...formatCheckRows(own, columns), formatFoldedRow(folded)],
     keys: [...own.map(({ id }) => id), foldedRowKey],
     initial: check?.id ?? foldedRowKey,

@@ -14,6 +14,7 @@ import {
 import { isUnresponsive } from '../../domain/node.ts';
 import { selectProblems } from '../../state/findings.ts';
 import { selectEtcd, selectMembers } from '../../state/selectors.ts';
+import { statusGlyphs } from '../check-text.ts';
 import { getFindingStyle, getMostSevereStyle } from '../finding-styles.ts';
 import type { DetailLine, LinkTarget, SheetRow } from '../sheet.ts';
 import { getPartRequestKey, partRequest } from './part-requests.ts';
@@ -103,16 +104,15 @@ function describeCheckResult({ state, fine, error, findings }: DoctorCheck, inpu
   const problemCount = findings.filter(({ gravity }) => gravity !== 'notice').length;
   const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
   if (problemCount > 0) return { ...getMostSevereStyle(findings), text: `${pluralize(problemCount, 'problem')}${age}` };
-  if (fine !== null)
-    return state === 'not read' && error === null
-      ? { glyph: '–', text: fine, tone: 'dim' }
-      : { glyph: '✔', text: `${fine}${age}`, tone: error === null ? 'good' : 'dim' };
-  if (isUnresponsive(input.node)) return { glyph: '–', text: 'the node is not responding', tone: 'dim' };
-  if (error?.kind === 'permission') return { glyph: '–', text: `not allowed: ${error.message}`, tone: 'dim' };
-  if (error?.kind === 'unimplemented') return { glyph: '–', text: error.message, tone: 'dim' };
+  const skipped = (text: string): CheckResultLabel => ({ glyph: statusGlyphs.skipped, text, tone: 'dim' });
+  if (fine !== null && state === 'not read' && error === null) return skipped(fine);
+  if (fine !== null) return { glyph: statusGlyphs.passed, text: `${fine}${age}`, tone: error ? 'dim' : 'good' };
+  if (isUnresponsive(input.node)) return skipped('the node is not responding');
+  if (error?.kind === 'permission') return skipped(`not allowed: ${error.message}`);
+  if (error?.kind === 'unimplemented') return skipped(error.message);
   return error === null
-    ? { glyph: '…', text: 'loading', tone: 'dim' }
-    : { glyph: '✖', text: `could not be read: ${error.message}`, tone: 'bad' };
+    ? { glyph: statusGlyphs.reading, text: 'loading', tone: 'dim' }
+    : { glyph: statusGlyphs.blocked, text: `could not be read: ${error.message}`, tone: 'bad' };
 }
 
 function checkRow(check: DoctorCheck, input: TabInput): SheetRow {
@@ -177,7 +177,7 @@ export const diagnosticsTab: TabDefinition = {
           ],
           rows: found.map((one) => findingRow(one, input.now)),
           from: [],
-          none: verdict === noProblemsText ? `✔ ${noProblemsText}` : verdict,
+          none: verdict === noProblemsText ? `${statusGlyphs.passed} ${noProblemsText}` : verdict,
         },
         {
           key: 'checks',

@@ -2,35 +2,21 @@ import { listOpenBlockers } from '../../../domain/preflight/finding.ts';
 import type { Check, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { Finding } from '../../../domain/preflight/survey.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
+import { checkTextLines, findingText } from '../../../views/check-text.ts';
 import { createQuestionOption } from '../../shared/question.ts';
 import { askForOption, backOption, type PlainPlanningContext } from './planning.ts';
 
-function formatFinding(
-  { address, concerns, reason, remedy, isOverridden, status }: Finding,
-  plan: UpgradePlan,
-): readonly string[] {
-  const name = plan.nodes.find((node) => node.address === address)?.name ?? address;
-  const about = name === null || concerns.length === 0 || reason.includes(name) ? '' : `${name}: `;
-  return [
-    `${isOverridden ? 'overridden' : status}: ${about}${reason}`,
-    ...(remedy === null ? [] : [`what to do: ${remedy}`]),
-  ];
-}
-
-/** A check that has passed takes one line. Other checks also list their findings and remedies. */
-function formatCheck({ title, status, summary, findings }: Check, plan: UpgradePlan): readonly string[] {
-  const isSummaryRepeated = findings.some(({ reason }) => reason === summary);
-  return [
-    `check ${title}: ${status}${isSummaryRepeated ? '' : `: ${summary}`}`,
-    ...findings.flatMap((one) => formatFinding(one, plan)),
-  ];
-}
+const formatFinding = (finding: Finding, name: string | null): readonly string[] => [
+  findingText(finding, name),
+  ...(finding.remedy === null ? [] : [`what to do: ${finding.remedy}`]),
+];
 
 function changedCheckLines(before: UpgradePlan | null, now: UpgradePlan): readonly string[] {
   return now.checks.flatMap((check) => {
     const old = before?.checks.find(({ id }) => id === check.id);
     const isSame = JSON.stringify(old) === JSON.stringify(check);
-    return check.status === 'reading' || isSame ? [] : formatCheck(check, now);
+    if (check.status === 'reading' || isSame) return [];
+    return checkTextLines(`check ${check.title}: ${check.status}`, check, now.nodes, formatFinding);
   });
 }
 

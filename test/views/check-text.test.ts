@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { buildCheck, makeFinding } from '../../source/domain/preflight/finding.ts';
+import { checkCountsText, checkTextLines, findingText, findingTextWithRemedy } from '../../source/views/check-text.ts';
+
+const address = '10.0.0.2';
+const blocker = makeFinding('blocked', 'etcd is down', 'start it', { address, key: 'etcd' });
+const draft = { id: 'etcd', title: 'etcd', passed: 'healthy', findings: [blocker] };
+
+it('offers the remedy and the override only while the finding blocks', () => {
+  expect(findingTextWithRemedy(blocker)).toBe('blocked: etcd is down; start it; to continue anyway: --override etcd');
+  expect(findingTextWithRemedy({ ...blocker, isOverridden: true })).toBe('overridden: etcd is down');
+  expect(findingTextWithRemedy(makeFinding('warning', 'slow', null))).toBe('warning: slow');
+});
+
+it('shows the summary only if no finding repeats it', () => {
+  const linesOf = (changes: object) =>
+    checkTextLines('etcd', buildCheck({ ...draft, ...changes }, []), [], (one, name) => [findingText(one, name)]);
+  expect(linesOf({ findings: [] })).toEqual(['etcd: healthy']);
+  expect(linesOf({})).toEqual(['etcd', 'blocked: 10.0.0.2: etcd is down']);
+  expect(linesOf({ findings: [makeFinding('warning', 'slow', null)], reading: 'the members' })).toEqual([
+    'etcd: reading the members',
+    'warning: slow',
+  ]);
+});
+
+it('counts an overridden blocker as a warning, and omits counts of zero', () => {
+  const checks = [
+    buildCheck({ ...draft, findings: [] }, []),
+    buildCheck(draft, [{ check: 'etcd', address }]),
+    buildCheck({ ...draft, findings: [], reading: 'the members' }, []),
+  ];
+  expect(checkCountsText(checks)).toBe('1 passed, 1 warning, 1 reading, 1 overridden');
+  expect(checkCountsText(checks, 'unknown')).toBe('1 passed, 1 warning, 1 unknown, 1 overridden');
+});
