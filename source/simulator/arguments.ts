@@ -1,3 +1,5 @@
+import { hourMs, minuteMs, secondMs } from './units.ts';
+
 /** Only `reset` and `reboot` take these flags. */
 export interface PowerFlags {
   readonly mode: string;
@@ -282,7 +284,7 @@ function createInvalidFlagError(flag: string, value: string, reason: string): { 
   return { problem: `invalid argument ${JSON.stringify(value)} for "${flag}" flag: ${reason}` };
 }
 
-const msByUnit = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
+const msByUnit = { ms: 1, s: secondMs, m: minuteMs, h: hourMs } as const;
 
 /** Parses a duration such as `1m30s` into ms. Returns null if it is invalid or missing. */
 function parseGoDuration(text: string | null): number | null {

@@ -100,7 +100,7 @@ async function waitUntilNodeIsBack(
     const now = withCurrentWorld(call);
     const state = connectToNode(now.world, target);
     const isWaiting = now.world.byName.get(target)?.reachability === 'maintenance';
-    const hasBooted = !('error' in state) && state.bootedAt !== before && (await dialEndpoint(now)) === null;
+    const hasBooted = !('problem' in state) && state.bootedAt !== before && (await dialEndpoint(now)) === null;
     if (isWaiting || hasBooted) {
       print(['post check passed']);
       return true;

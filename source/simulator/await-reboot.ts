@@ -94,7 +94,7 @@ async function waitForBoot(call: TalosctlCall, { target, reboot, say: print, ove
   const { world } = withCurrentWorld(call);
   const state = connectToNode(world, target);
   const isHealthy = reboot.reboot !== 'not ready';
-  const lines = 'error' in state ? [] : buildBootOutputGroups(world, state, isHealthy);
+  const lines = 'problem' in state ? [] : buildBootOutputGroups(world, state, isHealthy);
   for (const group of lines) {
     print(group);
     if (!(await call.pause(Math.round((reboot.running - reboot.booting) / lines.length)))) return ended();
@@ -111,10 +111,10 @@ const readyPollIntervalMs = 1000;
 
 async function isNodeReachable(call: TalosctlCall, target: string): Promise<boolean> {
   const now = withCurrentWorld(call);
-  return (await dialEndpoint(now)) === null && !('error' in connectToNode(now.world, target));
+  return (await dialEndpoint(now)) === null && !('problem' in connectToNode(now.world, target));
 }
 
 function isNodeReady({ world }: TalosctlCall, target: string): boolean {
   const state = connectToNode(world, target);
-  return !('error' in state) && !state.booting && !state.kubeletFailed;
+  return !('problem' in state) && !state.booting && !state.kubeletFailed;
 }

@@ -177,19 +177,21 @@ export function findNodeState(world: World, name: string): SimulatedNodeState | 
   return world.byName.get(name);
 }
 
+export type RpcFailure = { readonly problem: string };
+
 /** Builds a node's refusal in gRPC's error format. */
-export function createRpcError(code: string, description: string): { readonly error: string } {
-  return { error: `rpc error: code = ${code} desc = ${description}` };
+export function createRpcError(code: string, description: string): RpcFailure {
+  return { problem: `rpc error: code = ${code} desc = ${description}` };
 }
 
 /** A node returns this if the client's role lacks permission. */
 export const notAuthorizedError = createRpcError('PermissionDenied', 'not authorized');
 
 /** Returns the node for one `-n` value, or the endpoint's error if the node cannot be reached. */
-export function connectToNode(world: World, target: string): SimulatedNodeState | { readonly error: string } {
+export function connectToNode(world: World, target: string): SimulatedNodeState | RpcFailure {
   const state = findNodeState(world, target);
-  if (!state) return { error: formatDialError(target, getNonMemberReachability(world, target)) };
-  return state.reachability === 'answers' ? state : { error: formatDialError(target, state.reachability) };
+  if (!state) return { problem: formatDialError(target, getNonMemberReachability(world, target)) };
+  return state.reachability === 'answers' ? state : { problem: formatDialError(target, state.reachability) };
 }
 
 /** Waits for the endpoint's dial timeout if any of the nodes is dropping packets. */
@@ -217,7 +219,7 @@ export interface NodeResponse<T> {
 export async function requestAllNodes<T>(
   call: TalosctlCall,
   prefix: string,
-  respond: (state: SimulatedNodeState) => T | { readonly error: string },
+  respond: (state: SimulatedNodeState) => T | RpcFailure,
 ): Promise<readonly NodeResponse<T>[] | null> {
   if (isTalosctlAtLeast(14, call.world.scenario)) return requestEachNode(call, prefix, respond);
   const problem = findClientError(call);
@@ -230,8 +232,8 @@ export async function requestAllNodes<T>(
   await waitForDials(call, getTargetNodes(call));
   for (const target of getTargetNodes(call)) {
     const state = connectToNode(call.world, target);
-    const value = 'error' in state ? state : respond(state);
-    if ('error' in state || isError(value)) errors.push(`${target}: ${(value as { error: string }).error}`);
+    const value = 'problem' in state ? state : respond(state);
+    if ('problem' in state || isRpcFailure(value)) errors.push(`${target}: ${(value as RpcFailure).problem}`);
     else responses.push({ target, state, value: value as T });
   }
   if (responses.length === 0) return failWithNull(call, withPrefix(formatMultiError(errors)));
@@ -241,7 +243,7 @@ export async function requestAllNodes<T>(
 
 interface NodeConnection {
   readonly target: string;
-  readonly state: SimulatedNodeState | { readonly error: string };
+  readonly state: SimulatedNodeState | RpcFailure;
 }
 
 /** talosctl 1.14 contacts the nodes one by one. @param problem - an error that applies to all nodes, or null */
@@ -252,7 +254,7 @@ export async function connectToEachNode(
   if (problem === null) await waitForDials(call, getTargetNodes(call));
   return getTargetNodes(call).map((target) => ({
     target,
-    state: problem === null ? connectToNode(call.world, target) : { error: problem },
+    state: problem === null ? connectToNode(call.world, target) : { problem },
   }));
 }
 
@@ -260,21 +262,21 @@ export async function connectToEachNode(
 async function requestEachNode<T>(
   call: TalosctlCall,
   prefix: string,
-  respond: (state: SimulatedNodeState) => T | { readonly error: string },
+  respond: (state: SimulatedNodeState) => T | RpcFailure,
 ): Promise<readonly NodeResponse<T>[]> {
   const reached = await connectToEachNode(call, findClientError(call) ?? (await dialEndpoint(call)));
   return reached.flatMap(({ target, state }) => {
-    const value = 'error' in state ? state : respond(state);
-    if (!('error' in state) && !isError(value)) return [{ target, state, value }];
-    const { error } = value as { readonly error: string };
-    call.stderr(`${prefix === 'error getting version' ? prefix : 'error'} from node ${target}: ${error}\n`);
+    const value = 'problem' in state ? state : respond(state);
+    if (!('problem' in state) && !isRpcFailure(value)) return [{ target, state, value }];
+    const { problem } = value as RpcFailure;
+    call.stderr(`${prefix === 'error getting version' ? prefix : 'error'} from node ${target}: ${problem}\n`);
     call.failInPart();
     return [];
   });
 }
 
-function isError(value: unknown): value is { readonly error: string } {
-  return typeof value === 'object' && value !== null && 'error' in value;
+function isRpcFailure(value: unknown): value is RpcFailure {
+  return typeof value === 'object' && value !== null && 'problem' in value;
 }
 
 function failWithNull(call: TalosctlCall, message: string): null {
@@ -290,22 +292,19 @@ export function exitWithNodeErrors(call: TalosctlCall, errors: readonly string[]
   return failCall(call, `${count} occurred:\n${errors.map((error) => ` ${error}`).join('\n')}`);
 }
 
-/**
- * For commands that take exactly one node, this returns that node. `problem` means that talosctl refused to make the
- * call, and `error` that the RPC failed.
- */
+/** Returns the command's only node, or its RPC error. If talosctl refuses the call, this prints why and returns null. */
 export async function connectToSingleNode(
   call: TalosctlCall,
   command: string,
-): Promise<SimulatedNodeState | { readonly problem: string } | { readonly error: string }> {
+): Promise<SimulatedNodeState | RpcFailure | null> {
   const [target = '', ...others] = getTargetNodes(call);
-  if (others.length > 0) {
-    return { problem: `command ${JSON.stringify(command)} is not supported with multiple nodes` };
-  }
-  const problem = findClientError(call);
-  if (problem) return { problem };
+  const refusal =
+    others.length > 0
+      ? `command ${JSON.stringify(command)} is not supported with multiple nodes`
+      : findClientError(call);
+  if (refusal) return failWithNull(call, refusal);
   const unreachable = await dialEndpoint(call);
-  if (unreachable) return { error: unreachable };
+  if (unreachable) return { problem: unreachable };
   await waitForDials(call, [target]);
   return connectToNode(call.world, target);
 }

@@ -75,7 +75,7 @@ export async function uncordonFromClient(call: TalosctlCall, target: string, isB
 
 function isKubernetesReady({ world }: TalosctlCall, target: string): boolean {
   const state = connectToNode(world, target);
-  return !('error' in state) && state.kubernetesReady;
+  return !('problem' in state) && state.kubernetesReady;
 }
 
 /** Prints an error and returns true if the Kubernetes API is unreachable. There is no recording of this text. */

@@ -133,10 +133,10 @@ export const formatSnapshotInfo = (data: SimulatedEtcdData, keys = 201): string 
  * Reads the simulator's data from a snapshot. A real cluster's snapshot has none, so it gives empty data.
  * @returns talosctl's error if the file is not an etcd database, e.g. because it is encrypted
  */
-export function parseSimulatedSnapshot(file: Buffer): SimulatedEtcdData | { readonly error: string } {
-  if (file.length > 0 && file.length < payloadOffset * 2) return { error: `file size too small ${file.length}` };
+export function parseSimulatedSnapshot(file: Buffer): SimulatedEtcdData | { readonly problem: string } {
+  if (file.length > 0 && file.length < payloadOffset * 2) return { problem: `file size too small ${file.length}` };
   if (!file.subarray(boltMagic.at, boltMagic.at + boltMagic.bytes.length).equals(boltMagic.bytes)) {
-    return { error: 'invalid database' };
+    return { problem: 'invalid database' };
   }
   try {
     const text = file.toString('latin1', payloadOffset, file.indexOf('\n', payloadOffset));

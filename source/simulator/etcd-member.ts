@@ -1,8 +1,7 @@
-import { getClientRole, notAuthorizedError } from './call.ts';
+import { getClientRole, notAuthorizedError, type RpcFailure } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
-export type RpcFailure = { readonly error: string };
 export type EtcdMemberNode = SimulatedNode & { readonly etcdMemberId: string };
 
 /** Returns the node's etcd member, or the RPC error if there is none that can respond. */
@@ -15,11 +14,11 @@ export function connectToEtcdMember({
   has,
 }: SimulatedNodeState): EtcdMemberNode | RpcFailure {
   if (node.etcdMemberId === null) {
-    return { error: 'rpc error: code = Unknown desc = etcd is only available on control plane nodes' };
+    return { problem: 'rpc error: code = Unknown desc = etcd is only available on control plane nodes' };
   }
   if (booting || (etcdLost && !etcdStranded) || goingDown || has('reboot-hangs')) {
     const reason = 'failed to create etcd client: error building etcd client: context deadline exceeded';
-    return { error: `rpc error: code = Unavailable desc = ${reason}` };
+    return { problem: `rpc error: code = Unavailable desc = ${reason}` };
   }
   return { ...node, etcdMemberId: node.etcdMemberId };
 }

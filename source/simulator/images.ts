@@ -13,6 +13,7 @@ import { isFaultActive } from './faults.ts';
 import { formatGoTable, formatResourceTimestamp, humanizeBytes } from './go-format.ts';
 import { isTalosctlAtLeast, parseMinorVersion } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
+import { hourMs } from './units.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 type ImageNamespace = 'cri' | 'system';
@@ -30,7 +31,7 @@ interface SimulatedImage {
 const initialPullLeadMs = 4000;
 
 /** Talos deletes an unused system image after this long (constants.ImageGCGracePeriod). */
-const maxUnusedImageAgeMs = 3_600_000;
+const maxUnusedImageAgeMs = hourMs;
 
 /** In the recordings all images have the same size. With `life` on, each has its own. */
 const getImageBytes = (name: string, { life }: SimulatedNodeState): number =>
@@ -148,11 +149,12 @@ const isTalosctl13OrLater = ({ world }: TalosctlCall) => isTalosctlAtLeast(13, w
 /** talosctl 1.13 uses a new RPC for this, and falls back to the old one for Talos before 1.13. */
 async function simulateImagePull(call: TalosctlCall, namespace: ImageNamespace, reference: string): Promise<number> {
   const state = await connectToSingleNode(call, 'image pull');
-  if ('problem' in state) return failCall(call, state.problem);
+  if (!state) return 1;
   const target = getTargetNodes(call)[0] ?? '';
-  const isNewCall = isTalosctl13OrLater(call) && ('error' in state || parseMinorVersion(state.node.talosVersion) >= 13);
+  const isNewCall =
+    isTalosctl13OrLater(call) && ('problem' in state || parseMinorVersion(state.node.talosVersion) >= 13);
   const errorPrefix = isNewCall ? `error from node ${target}` : 'error pulling image';
-  if ('error' in state) return failCall(call, `${errorPrefix}: ${state.error}`);
+  if ('problem' in state) return failCall(call, `${errorPrefix}: ${state.problem}`);
   const problem = findPullRpcError(call, state, reference, isNewCall);
   if (problem !== null) return failCall(call, `${errorPrefix}: ${problem}`);
   const { address } = state.node;
@@ -172,7 +174,7 @@ function findPullRpcError(
   reference: string,
   isNewCall: boolean,
 ): string | null {
-  if (getClientRole(world) !== 'os:admin') return notAuthorizedError.error;
+  if (getClientRole(world) !== 'os:admin') return notAuthorizedError.problem;
   const problem = findImagePullError(world, state, reference);
   if (problem === null) return null;
   const message = isNewCall ? problem : `1 error(s) occurred:\n\t${problem}`;

@@ -1,5 +1,5 @@
 import { getBareMachineStatus, getNonMemberReachability } from './bare/machine-status.ts';
-import { findNodeState, formatDialError, type TalosctlCall } from './call.ts';
+import { findNodeState, formatDialError, type RpcFailure, type TalosctlCall } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { getWorldAt } from './world.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
@@ -16,9 +16,9 @@ const certificateRequiredMessage =
  * With `--insecure`, each `-n` is dialled directly and the first that responds is used. Nothing is forwarded, so a
  * control plane cannot act as a proxy.
  */
-export function findMaintenanceMachine({ world, line }: TalosctlCall): MaintenanceMachine | { readonly error: string } {
+export function findMaintenanceMachine({ world, line }: TalosctlCall): MaintenanceMachine | RpcFailure {
   const results = line.nodes.map((address) => connectInsecurely(world, address));
-  const [first = { error: noEndpointsMessage }] = results;
+  const [first = { problem: noEndpointsMessage }] = results;
   return results.find((one) => 'state' in one) ?? first;
 }
 
@@ -27,13 +27,13 @@ const insecureClientRole = 'os:reader';
 
 const noEndpointsMessage = 'failed to determine endpoints';
 
-function connectInsecurely(world: World, address: string): MaintenanceMachine | { readonly error: string } {
+function connectInsecurely(world: World, address: string): MaintenanceMachine | RpcFailure {
   const node = findNodeState(world, address);
   const reachability = node?.reachability ?? getNonMemberReachability(world, address);
-  if (reachability === 'answers' || reachability === 'stranger') return { error: certificateRequiredMessage };
-  if (reachability !== 'maintenance') return { error: formatDialError(address, reachability) };
+  if (reachability === 'answers' || reachability === 'stranger') return { problem: certificateRequiredMessage };
+  if (reachability !== 'maintenance') return { problem: formatDialError(address, reachability) };
   if (node) return { world: { ...world, scenario: { ...world.scenario, role: insecureClientRole } }, state: node };
-  return buildStandaloneWorld(world, address) ?? { error: certificateRequiredMessage };
+  return buildStandaloneWorld(world, address) ?? { problem: certificateRequiredMessage };
 }
 
 /** Builds a world with only this machine, as it is before it joins a cluster. */

@@ -2,6 +2,7 @@ import { getUplinkName, listSimulatedLinks } from './network-links.ts';
 import { buildUnchangedResource, type ResourceBuildersByType, type SimulatedResource } from './resource-specs.ts';
 import type { SimulatedLink } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
+import { hourMs, minuteMs } from './units.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** The MAC address is stable per machine. Virtual links get a locally administered address, as in the kernel. */
@@ -82,7 +83,7 @@ function buildOperatorSpecs(state: SimulatedNodeState): readonly SimulatedResour
 function buildKubeSpanPeers(state: SimulatedNodeState, { nodes, now }: World): readonly SimulatedResource[] {
   const others = nodes.filter(({ node }) => node.address !== state.node.address);
   return (state.has('kubespan-down') ? others : []).map(({ node, hostname }, at) => {
-    const handshake = new Date(now - (at === 0 ? 3_600_000 : 60_000)).toISOString();
+    const handshake = new Date(now - (at === 0 ? hourMs : minuteMs)).toISOString();
     const endpoint = `${node.address}:51820`;
     return buildUnchangedResource(state, `${node.nodeId}=`, {
       endpoint,

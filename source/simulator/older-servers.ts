@@ -5,7 +5,7 @@ export function formatOlderServerWarning(call: TalosctlCall, nodes: readonly str
   const client = call.world.scenario.talosctlVersion;
   const warnings = nodes.flatMap((target) => {
     const state = connectToNode(call.world, target);
-    if ('error' in state) return [];
+    if ('problem' in state) return [];
     const server = state.node.talosVersion.slice(1);
     return isOlderVersion(server, client)
       ? [`${target}: server version ${server} is older than client version ${client}`]

@@ -4,6 +4,7 @@ import { isFaultActive } from './faults.ts';
 import { getProcessorTime, getSimulatedMemoryUsage, getStatsSample } from './kernel.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { buildSchematicYaml, hashSchematic } from './schematics.ts';
+import { hourMs } from './units.ts';
 import type { ResourceRevision, SimulatedNodeState, World } from './world-state.ts';
 
 export interface SimulatedResource {
@@ -204,7 +205,7 @@ export function buildMemberResources(
 }
 
 /** Returns how far the `clock-off` fault sets the machine's clock back. */
-export const getClockLagMs = ({ clockOff }: SimulatedNodeState): number => (clockOff ? 3 * 3_600_000 : 0);
+export const getClockLagMs = ({ clockOff }: SimulatedNodeState): number => (clockOff ? 3 * hourMs : 0);
 
 export function buildCpuStatResource(state: SimulatedNodeState, now: number): SimulatedResource {
   const change = getStatsSample(state, now);

@@ -1,7 +1,7 @@
 import type { ControlPlaneComponents } from './bare/life-cycle-actions.ts';
 import type { Fault } from './fault-catalogue.ts';
 import { createInstallation, type SimulatedInstallation } from './installation.ts';
-import { hourMs, minuteMs, secondMs } from './units.ts';
+import { dayMs, hourMs, minuteMs, secondMs } from './units.ts';
 
 export interface SimulatedExtension {
   readonly name: string;
@@ -201,7 +201,7 @@ export const parseMinorVersion = (version: string): number => Number(version.spl
 export const isTalosctlAtLeast = (minor: number, { talosctlVersion }: Pick<Scenario, 'talosctlVersion'>): boolean =>
   parseMinorVersion(talosctlVersion) >= minor;
 
-const yearMs = 365 * 24 * hourMs;
+const yearMs = 365 * dayMs;
 
 /** Models the recorded homelab, which has three control planes. `now` is in ms since the epoch. */
 export function createHomelabScenario(now: number): Scenario {

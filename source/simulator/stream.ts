@@ -59,8 +59,8 @@ export function memoizePerNode<T>(
 export function subscribeToNodes(call: TalosctlCall): readonly NodeSubscription[] {
   return getTargetNodes(call).map((target) => {
     const state = connectToNode(call.world, target);
-    if (!('error' in state)) return { target, bootedAt: state.bootedAt, loss: null };
-    return markSubscriptionLost(call, call.world, { target, bootedAt: null, loss: null }, state.error);
+    if (!('problem' in state)) return { target, bootedAt: state.bootedAt, loss: null };
+    return markSubscriptionLost(call, call.world, { target, bootedAt: null, loss: null }, state.problem);
   });
 }
 
@@ -141,7 +141,7 @@ function findNextChangeTime(scenario: Scenario, actions: ActionLogSnapshot['acti
 function revalidateSubscription(call: TalosctlCall, world: World, subscription: NodeSubscription): NodeSubscription {
   if (subscription.loss) return subscription;
   const state = connectToNode(world, subscription.target);
-  if ('error' in state) return markSubscriptionLost(call, world, subscription, state.error);
+  if ('problem' in state) return markSubscriptionLost(call, world, subscription, state.problem);
   const hasRebooted = state.bootedAt !== subscription.bootedAt;
   return hasRebooted ? markSubscriptionLost(call, world, subscription, brokenStreamMessage) : subscription;
 }

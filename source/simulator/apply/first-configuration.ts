@@ -25,7 +25,7 @@ export function applyFirstConfiguration(call: TalosctlCall, text: string): numbe
         : `error applying new configuration: ${message}`,
     );
   const waiting = findMaintenanceMachine(call);
-  if ('error' in waiting) return failed(waiting.error);
+  if ('problem' in waiting) return failed(waiting.problem);
   const { node } = waiting.state;
   const fingerprintError = checkCertFingerprints(line.apply.fingerprints, node);
   if (fingerprintError !== null) return failed(fingerprintError);

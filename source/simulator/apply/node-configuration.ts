@@ -10,6 +10,7 @@ import {
   findClientError,
   getClientRole,
   notAuthorizedError,
+  type RpcFailure,
   requestAllNodes,
   type TalosctlCall,
 } from '../call.ts';
@@ -95,7 +96,7 @@ function revertImmediateFields(before: unknown, after: unknown, immediateFields:
 
 const dropUndefinedFields = (fields: YamlMapping): unknown => JSON.parse(JSON.stringify(fields));
 
-type ApplyResponse = { readonly told: string } | { readonly error: string };
+type ApplyResponse = { readonly told: string } | RpcFailure;
 
 /** Simulates `apply-config` on nodes that are already configured. `text` is the content of the file. */
 export async function applyToNodes(call: TalosctlCall, text: string): Promise<number> {
@@ -112,9 +113,9 @@ async function applyToEachNode(call: TalosctlCall, text: string): Promise<number
   if (problem !== null) return failCall(call, problem);
   const errors: string[] = [];
   for (const { target, state } of await connectToEachNode(call, await dialEndpoint(call))) {
-    const response = 'error' in state ? state : validateAndApply(call, state, text);
+    const response = 'problem' in state ? state : validateAndApply(call, state, text);
     if ('told' in response) call.stderr(`${response.told}\n`);
-    else errors.push(`${target}: error applying configuration: ${response.error}`);
+    else errors.push(`${target}: error applying configuration: ${response.problem}`);
   }
   return errors.length === 0 ? 0 : failCall(call, errors.join('\n'));
 }

@@ -5,6 +5,7 @@ import {
   findClientError,
   getClientRole,
   getTargetNodes,
+  type RpcFailure,
   type TalosctlCall,
 } from '../call.ts';
 import { formatSnapshotInfo, hasValidChecksum, parseSimulatedSnapshot, type SimulatedEtcdData } from '../etcd-data.ts';
@@ -19,12 +20,15 @@ interface RecoverySnapshot {
   readonly isValid: boolean;
 }
 
-function readSnapshotFile({ files, line }: TalosctlCall, path: string): RecoverySnapshot | { readonly error: string } {
+function readSnapshotFile(
+  { files, line }: TalosctlCall,
+  path: string,
+): RecoverySnapshot | { readonly problem: string } {
   const read = files.readBytes ?? ((one) => Buffer.from(files.read(one) ?? '', 'latin1'));
   const file = files.has(path) ? read(path) : null;
-  if (file === null) return { error: `stat ${path}: no such file or directory` };
+  if (file === null) return { problem: `stat ${path}: no such file or directory` };
   const data = parseSimulatedSnapshot(file);
-  return 'error' in data ? data : { data, isValid: line.skipsHashCheck || hasValidChecksum(file) };
+  return 'problem' in data ? data : { data, isValid: line.skipsHashCheck || hasValidChecksum(file) };
 }
 
 /**
@@ -34,25 +38,25 @@ function readSnapshotFile({ files, line }: TalosctlCall, path: string): Recovery
 export async function simulateBootstrap(call: TalosctlCall): Promise<number> {
   const path = call.line.recoverFrom;
   const snapshot = path === null || findClientError(call) !== null ? null : readSnapshotFile(call, path);
-  if (snapshot && 'error' in snapshot) return failCall(call, snapshot.error);
+  if (snapshot && 'problem' in snapshot) return failCall(call, snapshot.problem);
   if (snapshot) {
     call.stdout(`recovering from snapshot ${JSON.stringify(path)}: ${formatSnapshotInfo(snapshot.data)}\n`);
   }
   const state = await connectToSingleNode(call, 'bootstrap');
-  if ('problem' in state) return failCall(call, state.problem);
+  if (!state) return 1;
   return sendBootstrapRequest(call, state, snapshot);
 }
 
 function sendBootstrapRequest(
   call: TalosctlCall,
-  state: SimulatedNodeState | { readonly error: string },
+  state: SimulatedNodeState | RpcFailure,
   snapshot: RecoverySnapshot | null,
 ): number {
   const uploadError = snapshot ? findUploadError(call.world, state) : null;
   if (uploadError !== null) return failCall(call, `error uploading snapshot: ${uploadError}`);
   const refusal =
-    'error' in state ? state.error : (findBootstrapRefusal(call.world, state) ?? simulateBootstrapRace(call));
-  if (refusal !== null || 'error' in state) {
+    'problem' in state ? state.problem : (findBootstrapRefusal(call.world, state) ?? simulateBootstrapRace(call));
+  if (refusal !== null || 'problem' in state) {
     const message = isTalosctlAtLeast(14, call.world.scenario)
       ? refusal
       : formatMultiError([`${getTargetNodes(call)[0] ?? ''}: ${refusal}`]);
@@ -106,11 +110,8 @@ const etcdNotReadyMessage = formatRpcError('FailedPrecondition', 'etcd service i
 
 const diskMountDelayMs = 5000;
 
-function findUploadError(
-  { now, scenario }: World,
-  state: SimulatedNodeState | { readonly error: string },
-): string | null {
-  if ('error' in state) return state.error;
+function findUploadError({ now, scenario }: World, state: SimulatedNodeState | RpcFailure): string | null {
+  if ('problem' in state) return state.problem;
   const isStarting = state.booting && now < state.bootedAt + diskMountDelayMs * scenario.pace;
   return isStarting ? etcdNotReadyMessage : null;
 }

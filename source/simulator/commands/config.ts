@@ -110,13 +110,13 @@ async function simulateConfigNew(call: TalosctlCall): Promise<number> {
   const { world, line, files } = call;
   const [, , path = 'talosconfig'] = line.words;
   const node = await connectToSingleNode(call, 'config new');
-  if ('problem' in node) return failCall(call, node.problem);
+  if (!node) return 1;
   if (files.has(path)) return failCall(call, `talosconfig file already exists: ${JSON.stringify(path)}`);
-  if ('error' in node) return failCall(call, node.error);
-  if (getClientRole(world) !== 'os:admin') return failCall(call, notAuthorizedError.error);
+  if ('problem' in node) return failCall(call, node.problem);
+  if (getClientRole(world) !== 'os:admin') return failCall(call, notAuthorizedError.problem);
   if (node.node.role !== 'controlplane') {
     const description = "client configuration (talosconfig) can't be generated on worker nodes";
-    return failCall(call, createRpcError('FailedPrecondition', description).error);
+    return failCall(call, createRpcError('FailedPrecondition', description).problem);
   }
   const { clusterName, endpoints } = world.scenario;
   // No real key is needed, because no connection is ever made.

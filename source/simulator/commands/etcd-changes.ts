@@ -5,11 +5,12 @@ import {
   getClientRole,
   getTargetNodes,
   notAuthorizedError,
+  type RpcFailure,
   requestAllNodes,
   type TalosctlCall,
 } from '../call.ts';
 import { buildSnapshotFile, formatSnapshotInfo, getMemberEtcdData } from '../etcd-data.ts';
-import { checkEtcdWriteAccess, connectToEtcdMember, listAllEtcdMembers, type RpcFailure } from '../etcd-member.ts';
+import { checkEtcdWriteAccess, connectToEtcdMember, listAllEtcdMembers } from '../etcd-member.ts';
 import { isFaultActive } from '../faults.ts';
 import { formatGoTable } from '../go-format.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
@@ -28,12 +29,12 @@ export function printEtcdAlarms({ world, stdout }: TalosctlCall, queriedNodes: r
 /** Simulates `etcd snapshot PATH` on one node. An interrupted snapshot leaves no file. */
 export async function simulateEtcdSnapshot(call: TalosctlCall, path: string): Promise<number> {
   const state = await connectToSingleNode(call, 'etcd snapshot');
-  if ('problem' in state) return failCall(call, state.problem);
-  if ('error' in state) return failCall(call, `error reading: ${state.error}`);
-  if (getClientRole(call.world) === 'os:reader') return failCall(call, `error reading: ${notAuthorizedError.error}`);
+  if (!state) return 1;
+  if ('problem' in state) return failCall(call, `error reading: ${state.problem}`);
+  if (getClientRole(call.world) === 'os:reader') return failCall(call, `error reading: ${notAuthorizedError.problem}`);
   if (state.node.etcdMemberId === null) return failCall(call, 'error reading: rpc error: code = Unimplemented');
   const member = connectToEtcdMember(state);
-  if ('error' in member) return failCall(call, `error reading: ${member.error}`);
+  if ('problem' in member) return failCall(call, `error reading: ${member.problem}`);
   if (isFaultActive(call.world.faults, 'snapshot-fails', state.node.address)) {
     return failCall(call, `error reading: ${brokenStreamMessage}`);
   }
@@ -71,7 +72,7 @@ export async function simulateEtcdDefrag(call: TalosctlCall): Promise<number> {
     const isBroken = state.learner || isFaultActive(world.faults, 'defrag-fails', state.node.address);
     const cause = state.learner ? 'etcdserver: rpc not supported for learner' : 'context deadline exceeded';
     const reason = `failed to defragment etcd: ${cause}`;
-    return isBroken ? { error: `rpc error: code = Unknown desc = ${reason}` } : connectToEtcdMember(state);
+    return isBroken ? { problem: `rpc error: code = Unknown desc = ${reason}` } : connectToEtcdMember(state);
   });
   if (!responses) return 1;
   for (const { state } of responses) {

@@ -3,10 +3,11 @@ import {
   failCall,
   getClientRole,
   notAuthorizedError,
+  type RpcFailure,
   requestAllNodes,
   type TalosctlCall,
 } from '../call.ts';
-import { connectToEtcdMember, type EtcdMemberNode, listAllEtcdMembers, type RpcFailure } from '../etcd-member.ts';
+import { connectToEtcdMember, type EtcdMemberNode, listAllEtcdMembers } from '../etcd-member.ts';
 import { formatGoTable } from '../go-format.ts';
 import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
 import type { SimulatedNodeState, World } from '../world-state.ts';
@@ -99,7 +100,7 @@ async function simulateEtcdMembers(call: TalosctlCall): Promise<number> {
   if (isRefused) await call.wait(3000);
   const responses = await requestAllNodes(call, 'error getting members', (node) => {
     const member = connectToEtcdMember(node);
-    return 'error' in member || !(isRefused || node.etcdStranded)
+    return 'problem' in member || !(isRefused || node.etcdStranded)
       ? member
       : createRpcError('Unknown', 'etcdserver: no leader');
   });

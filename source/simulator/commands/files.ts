@@ -6,6 +6,7 @@ import {
   findClientError,
   getClientRole,
   notAuthorizedError,
+  type RpcFailure,
   type TalosctlCall,
   waitForDials,
 } from '../call.ts';
@@ -14,6 +15,7 @@ import { formatGoTable } from '../go-format.ts';
 import { formatProcCmdline, formatProcLoadavg, formatProcStat, getSimulatedBootId } from '../kernel.ts';
 import { formatProcNetDev } from '../network-links.ts';
 import { subscribeToNodes } from '../stream.ts';
+import { dayMs } from '../units.ts';
 import type { SimulatedNodeState, World } from '../world-state.ts';
 import { readProcStat } from './processes.ts';
 
@@ -23,7 +25,7 @@ type TableRows = readonly (readonly string[])[];
 async function printRowsFromNodes(
   call: TalosctlCall,
   header: readonly string[],
-  buildRows: (state: SimulatedNodeState) => TableRows | { readonly error: string },
+  buildRows: (state: SimulatedNodeState) => TableRows | RpcFailure,
 ): Promise<number> {
   const problem = findClientError(call) ?? (await dialEndpoint(call));
   if (problem) return failCall(call, problem);
@@ -35,9 +37,9 @@ async function printRowsFromNodes(
   const errors: string[] = [];
   const rows = subscriptions.flatMap(({ target, loss }): TableRows => {
     const state = call.world.byName.get(target);
-    const reported = loss || !state ? { error: loss?.error ?? '' } : buildRows(state);
-    if (!('error' in reported)) return reported.map((row) => [target, ...row]);
-    errors.push(reported.error);
+    const reported = loss || !state ? { problem: loss?.error ?? '' } : buildRows(state);
+    if (!('problem' in reported)) return reported.map((row) => [target, ...row]);
+    errors.push(reported.problem);
     return [];
   });
   call.stdout(formatGoTable([['NODE', ...header], ...rows]));
@@ -45,7 +47,7 @@ async function printRowsFromNodes(
 }
 
 const monthAbbreviations = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-const sixMonthsMs = 6 * 30 * 24 * 3_600_000;
+const sixMonthsMs = 6 * 30 * dayMs;
 
 /** Returns local time as `Nov 23 04:58:18`, or as `Nov  3 2025 04:58` if it is over six months old. */
 function formatModifiedTime(at: number, now: number): string {
@@ -73,7 +75,7 @@ export function simulateList(call: TalosctlCall): Promise<number> {
   const header = ['MODE', 'UID', 'GID', 'SIZE(B)', 'LASTMOD', ...(hasLabels ? ['LABEL'] : []), 'NAME'];
   return printRowsFromNodes(call, header, (state) => {
     const entryAtPath = findSimulatedFile(buildRootFolder(world, state), path);
-    if (!entryAtPath) return { error: `rpc error: code = Unknown desc = lstat ${path}: no such file or directory` };
+    if (!entryAtPath) return { problem: `rpc error: code = Unknown desc = lstat ${path}: no such file or directory` };
     const row = (file: SimulatedFile, name = file.name) => buildFileRow(file, name, world, hasLabels);
     return entryAtPath.entries
       ? [row(entryAtPath, '.'), ...entryAtPath.entries.map((entry) => row(entry))]
@@ -107,15 +109,15 @@ export function simulateUsage(call: TalosctlCall): Promise<number> {
   const levels = (depth ?? 1) + (path === '/' ? 1 : 0);
   return printRowsFromNodes(call, ['SIZE', 'NAME'], (state) => {
     const entryAtPath = findSimulatedFile(buildRootFolder(call.world, state), path);
-    if (!entryAtPath) return { error: `lstat ${path}: no such file or directory` };
+    if (!entryAtPath) return { problem: `lstat ${path}: no such file or directory` };
     return [...buildFolderUsageRows(entryAtPath, levels), [String(getTotalBytes(entryAtPath)), '.']];
   });
 }
 
-function readSimulatedFile(world: World, state: SimulatedNodeState, path: string): string | { readonly error: string } {
+function readSimulatedFile(world: World, state: SimulatedNodeState, path: string): string | RpcFailure {
   const entryAtPath = findSimulatedFile(buildRootFolder(world, state), path);
-  if (!entryAtPath) return { error: `stat ${path}: no such file or directory` };
-  if (!entryAtPath.mode.startsWith('-')) return { error: 'path must be a regular file' };
+  if (!entryAtPath) return { problem: `stat ${path}: no such file or directory` };
+  if (!entryAtPath.mode.startsWith('-')) return { problem: 'path must be a regular file' };
   return entryAtPath.text?.() ?? `\u007fELF\u0002\u0001\u0000\u0000${entryAtPath.name}`;
 }
 
@@ -140,9 +142,9 @@ export async function simulateRead(call: TalosctlCall): Promise<number> {
   const [, path, ...rest] = call.line.words;
   if (path === undefined || rest.length > 0) return failCall(call, 'accepts 1 arg(s)');
   const state = await connectToSingleNode(call, 'read');
-  if ('problem' in state) return failCall(call, state.problem);
-  if ('error' in state) return failCall(call, `error reading: ${state.error}`);
-  if (getClientRole(call.world) !== 'os:admin') return failCall(call, `error reading: ${notAuthorizedError.error}`);
+  if (!state) return 1;
+  if ('problem' in state) return failCall(call, `error reading: ${state.problem}`);
+  if (getClientRole(call.world) !== 'os:admin') return failCall(call, `error reading: ${notAuthorizedError.problem}`);
   if (path === defaultBootEntryPath && state.installed.bootedWithUki) {
     call.stdout(encodeDefaultBootEntry(state));
     return 0;
@@ -152,7 +154,7 @@ export async function simulateRead(call: TalosctlCall): Promise<number> {
     readProcStat(call.world, state, path) ??
     readSimulatedFile(call.world, state, path);
   if (typeof text !== 'string') {
-    return failCall(call, `error reading: rpc error: code = Unknown desc = ${text.error}`);
+    return failCall(call, `error reading: rpc error: code = Unknown desc = ${text.problem}`);
   }
   call.stdout(`${text}\n`);
   return 0;

@@ -8,6 +8,7 @@ import {
   getClientRole,
   getTargetNodes,
   notAuthorizedError,
+  type RpcFailure,
   type TalosctlCall,
   waitForDials,
 } from '../call.ts';
@@ -53,13 +54,13 @@ async function watchResources(call: TalosctlCall, { of, print }: WatchOptions): 
   await waitForDials(call, getTargetNodes(call));
   for (const target of getTargetNodes(call)) {
     const state = connectToNode(call.world, target);
-    if ('error' in state) return failCall(call, `error setting up watch on node ${target}: ${state.error}`);
+    if ('problem' in state) return failCall(call, `error setting up watch on node ${target}: ${state.problem}`);
   }
   const known = new Map<string, ResourcesById>();
 
   function printChanges(target: string, world: World): void {
     const state = connectToNode(world, target);
-    if ('error' in state) return;
+    if ('problem' in state) return;
     const before = known.get(target) ?? new Map<string, SimulatedResource>();
     const now = new Map(of(state, world).map((resource) => [String(resource.id), resource]));
     for (const { event, resource } of diffResources(before, now)) print(target, event, state, resource);
@@ -106,23 +107,20 @@ export async function simulateGet(call: TalosctlCall): Promise<number> {
   const first = nodes[0] ?? '';
   await waitForDials(call, [first]);
   const resolver = connectToNode(call.world, first);
-  if ('error' in resolver) return failCall(call, resolver.error);
+  if ('problem' in resolver) return failCall(call, resolver.problem);
   const type = resolveResourceType(name, resolver);
-  if ('error' in type) return failCall(call, type.error);
+  if ('problem' in type) return failCall(call, type.problem);
   return call.line.watch ? watchResourceType(call, type) : printResources(call, type, nodes, call.world);
 }
 
-function resolveResourceType(
-  name: string,
-  resolver: SimulatedNodeState,
-): ResolvedResourceType | { readonly error: string } {
+function resolveResourceType(name: string, resolver: SimulatedNodeState): ResolvedResourceType | RpcFailure {
   const candidates = findTypesByAlias(name);
   if (candidates.length > 1) {
     const message = `resource type "${name}" is ambiguous: [${candidates.map(({ type }) => type.toLowerCase()).join(' ')}]`;
-    return { error: `rpc error: code = InvalidArgument desc = ${message}` };
+    return { problem: `rpc error: code = InvalidArgument desc = ${message}` };
   }
   const type = findResourceType(name, resolver);
-  return type ?? { error: `rpc error: code = NotFound desc = resource "${name}" is not registered` };
+  return type ?? { problem: `rpc error: code = NotFound desc = resource "${name}" is not registered` };
 }
 
 /** Reads from a machine in maintenance mode. Up to talosctl 1.13, the node name is empty in the output. */
@@ -130,11 +128,11 @@ function simulateGetInsecure(call: TalosctlCall, name: string): Promise<number> 
   const waiting = findMaintenanceMachine(call);
   const isNew = isTalosctlAtLeast(14, call.world.scenario);
   const target = isNew ? (call.line.nodes[0] ?? '') : '';
-  if ('error' in waiting) {
-    return failCall(call, isNew ? `${target}: error getting server version: ${waiting.error}` : waiting.error);
+  if ('problem' in waiting) {
+    return failCall(call, isNew ? `${target}: error getting server version: ${waiting.problem}` : waiting.problem);
   }
   const type = resolveResourceType(name, waiting.state);
-  if ('error' in type) return failCall(call, type.error);
+  if ('problem' in type) return failCall(call, type.problem);
   return printResources(call, type, [target], waiting.world, () => waiting.state);
 }
 
@@ -142,14 +140,14 @@ function simulateGetInsecure(call: TalosctlCall, name: string): Promise<number> 
 async function listVersionErrors(call: TalosctlCall, problem: string | null): Promise<readonly string[]> {
   const reached = await connectToEachNode(call, problem);
   return reached.flatMap(({ target, state }) =>
-    'error' in state ? [`${target}: error getting server version: ${state.error}`] : [],
+    'problem' in state ? [`${target}: error getting server version: ${state.problem}`] : [],
   );
 }
 
 /** This always prints JSON, because talos-tui requests no other format. */
 function watchResourceType(call: TalosctlCall, type: ResolvedResourceType): Promise<number> | number {
   if (isSensitiveType(type) && getClientRole(call.world) !== 'os:admin')
-    return failCall(call, notAuthorizedError.error);
+    return failCall(call, notAuthorizedError.problem);
   const id = call.line.words[2];
   return watchResources(call, {
     of: (state, world) => type.of(state, world).filter((resource) => id === undefined || String(resource.id) === id),
@@ -172,8 +170,8 @@ async function printResources(
   for (const target of nodes) {
     await waitForDials(call, [target]);
     const state = connect(target);
-    const lookup = 'error' in state ? state : findResources(state, world, type, call.line.words[2]);
-    if ('error' in lookup) errors.push(formatListError(call, target, lookup.error));
+    const lookup = 'problem' in state ? state : findResources(state, world, type, call.line.words[2]);
+    if ('problem' in lookup) errors.push(formatListError(call, target, lookup.problem));
     else if (write === null) rows.push(...lookup.resources.map((one) => toResourceRow(target, type, one)));
     else for (const one of lookup.resources) write(target, toResourceDocument(lookup.state, type, one));
   }
@@ -217,7 +215,7 @@ async function createResourcePrinter({ line, stdout }: TalosctlCall): Promise<Re
 
 type ResourceLookup =
   | { readonly state: SimulatedNodeState; readonly resources: readonly SimulatedResource[] }
-  | { readonly error: string };
+  | RpcFailure;
 
 /** Returns the node's resources of this type, or only the one with `id`. */
 function findResources(
@@ -232,7 +230,7 @@ function findResources(
   const resources = type.of(state, world).filter((resource) => id === undefined || String(resource.id) === id);
   if (id === undefined || resources.length > 0) return { state, resources };
   const name = `${type.type}(${type.namespace}/${id}@undefined)`;
-  return { error: `rpc error: code = NotFound desc = resource ${name} doesn't exist` };
+  return { problem: `rpc error: code = NotFound desc = resource ${name} doesn't exist` };
 }
 
 function toResourceRow(target: string, type: ResolvedResourceType, { id, change, spec }: SimulatedResource): string[] {

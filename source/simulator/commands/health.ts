@@ -72,7 +72,7 @@ function collectNodeProblems(
 ): string | null {
   const problems = addresses.flatMap((address) => {
     const state = connectToNode(world, address);
-    const problem = 'error' in state ? state.error : findProblem(state);
+    const problem = 'problem' in state ? state.problem : findProblem(state);
     return problem === null ? [] : [`\t* ${address}: ${problem}\n`];
   });
   if (problems.length === 0) return null;
@@ -116,8 +116,8 @@ const retryIntervalMs = 1000;
 /** Simulates `health`, which waits for each server-side check in turn. All output goes to standard error. */
 export async function simulateHealth(call: TalosctlCall): Promise<number> {
   const state = await connectToSingleNode(call, 'health');
-  if ('problem' in state) return failCall(call, state.problem);
-  if ('error' in state) return failHealthCheck(call, state.error);
+  if (!state) return 1;
+  if ('problem' in state) return failHealthCheck(call, state.problem);
   const { controlPlaneNodes, workerNodes, waitTimeout } = call.line;
   const isDiscovered = controlPlaneNodes.length + workerNodes.length === 0;
   const listByRole = (role: string) =>

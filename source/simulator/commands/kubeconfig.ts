@@ -8,6 +8,7 @@ import {
   getClientRole,
   getTargetNodes,
   notAuthorizedError,
+  type RpcFailure,
   type TalosctlCall,
   waitForDials,
 } from '../call.ts';
@@ -32,19 +33,19 @@ export async function simulateKubeconfig(call: TalosctlCall): Promise<number> {
     return failCall(call, `kubeconfig file already exists, use --force to overwrite: ${JSON.stringify(path)}`);
   }
   const response = await requestKubeconfig(call);
-  if ('error' in response) return failCall(call, `error initializing gzip: ${response.error}`);
+  if ('problem' in response) return failCall(call, `error initializing gzip: ${response.problem}`);
   if (path === '-' && isTalosctlAtLeast(13, world.scenario)) call.stdout(response.text);
   else files.write(path, response.text);
   return 0;
 }
 
-async function requestKubeconfig(call: TalosctlCall): Promise<{ readonly text: string } | { readonly error: string }> {
+async function requestKubeconfig(call: TalosctlCall): Promise<{ readonly text: string } | RpcFailure> {
   const { world } = call;
   const unreachable = await dialEndpoint(call);
-  if (unreachable) return { error: unreachable };
+  if (unreachable) return { problem: unreachable };
   await waitForDials(call, getTargetNodes(call));
   const state = connectToNode(world, getTargetNodes(call)[0] ?? '');
-  if ('error' in state) return state;
+  if ('problem' in state) return state;
   if (getClientRole(world) !== 'os:admin') return notAuthorizedError;
   if (state.node.role !== 'controlplane') {
     return createRpcError('Unimplemented', 'kubeconfig is only available on control plane nodes');

@@ -4,6 +4,7 @@ import {
   getClientRole,
   notAuthorizedError,
   pauseScaled,
+  type RpcFailure,
   type TalosctlCall,
   withCurrentWorld,
 } from '../call.ts';
@@ -21,13 +22,13 @@ const stepDurationsMs = { check: 2000, drain: 1500, install: 11_000 } as const;
 export async function simulateLegacyUpgrade(
   call: TalosctlCall,
   target: string,
-  state: SimulatedNodeState | { readonly error: string },
+  state: SimulatedNodeState | RpcFailure,
   image: string,
 ): Promise<number> {
   call.stderr(formatOlderServerWarning(call, [target]));
-  if ('error' in state) return failCall(call, `"${target}": ${state.error}`);
+  if ('problem' in state) return failCall(call, `"${target}": ${state.problem}`);
   if (getClientRole(call.world) !== 'os:admin') {
-    return failCall(call, `"${target}": ${notAuthorizedError.error}`);
+    return failCall(call, `"${target}": ${notAuthorizedError.problem}`);
   }
   const refuse = (reason: string) => failCall(call, `"${target}": rpc error: code = Unknown desc = ${reason}`);
   const problem = findImageError(call.world, state, image);

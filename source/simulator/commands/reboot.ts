@@ -22,11 +22,11 @@ export async function simulateReboot(originalCall: TalosctlCall): Promise<number
   const problem = findRebootModeError(call);
   if (problem !== null) return failCall(call, problem);
   const state = await connectToSingleNode(call, 'reboot');
-  if ('problem' in state) return failCall(call, state.problem);
+  if (!state) return 1;
   const target = getTargetNodes(call)[0] ?? '';
   const drains = call.line.drain === true && isTalosctl13OrLater(call);
   if (!drains) call.stderr(formatOlderServerWarning(call, [target]));
-  if ('error' in state) return failCall(call, `"${target}": ${state.error}`);
+  if ('problem' in state) return failCall(call, `"${target}": ${state.problem}`);
   if (getClientRole(call.world) === 'os:reader') return failUnauthorized(call, target);
   if (!drains) return ['back', 'not waited for'].includes(await performReboot(call, target, state)) ? 0 : 1;
   if (!(await drainFromClient(call, state))) return 1;
@@ -40,7 +40,7 @@ export async function simulateReboot(originalCall: TalosctlCall): Promise<number
 /** From 1.14 on, talosctl subscribes to the node's events before it sends the request. */
 function failUnauthorized(call: TalosctlCall, target: string): number {
   const waits = isTalosctlAtLeast(14, call.world.scenario) ? `"${target}": waiting for actor ID\n` : '';
-  return failCall(call, `${waits}"${target}": ${notAuthorizedError.error}`);
+  return failCall(call, `${waits}"${target}": ${notAuthorizedError.problem}`);
 }
 
 type RebootResult = Awaited<ReturnType<typeof waitForReboot>> | 'not waited for';
@@ -74,10 +74,10 @@ function findRebootModeError(call: TalosctlCall): string | null {
 /** Simulates `rollback` of one node, which reboots it. talosctl neither waits nor prints anything. */
 export async function simulateRollback(call: TalosctlCall): Promise<number> {
   const state = await connectToSingleNode(call, 'rollback');
-  if ('problem' in state) return failCall(call, state.problem);
-  if ('error' in state) return failCall(call, `error executing rollback: ${state.error}`);
+  if (!state) return 1;
+  if ('problem' in state) return failCall(call, `error executing rollback: ${state.problem}`);
   if (getClientRole(call.world) !== 'os:admin')
-    return failCall(call, `error executing rollback: ${notAuthorizedError.error}`);
+    return failCall(call, `error executing rollback: ${notAuthorizedError.problem}`);
   if (state.releases.before === null && state.releases.next === null) {
     const reason = 'rpc error: code = Unknown desc = cannot rollback to next label: no previous boot entry';
     return failCall(call, `error executing rollback: ${reason}`);
@@ -93,15 +93,15 @@ export async function simulateShutdown(originalCall: TalosctlCall): Promise<numb
   const call = withTruncatedOutput(originalCall);
   const { line } = call;
   const state = await connectToSingleNode(call, 'shutdown');
-  if ('problem' in state) return failCall(call, state.problem);
+  if (!state) return 1;
   const target = getTargetNodes(call)[0] ?? '';
   const failed = (reason: string) =>
     failCall(call, line.wait === false ? `error executing shutdown: ${reason}` : `"${target}": ${reason}`);
   call.stderr(formatOlderServerWarning(call, [target]));
-  if ('error' in state) return failed(state.error);
+  if ('problem' in state) return failed(state.problem);
   const { world } = withCurrentWorld(call);
   if (getClientRole(world) === 'os:reader') {
-    return failed(notAuthorizedError.error);
+    return failed(notAuthorizedError.problem);
   }
   const { pace } = world.scenario;
   const drains = !line.force;

@@ -19,19 +19,19 @@ export async function simulateReset(originalCall: TalosctlCall): Promise<number>
   const problem = findResetFlagError(line);
   if (problem !== null) return failCall(call, problem);
   const state = await connectToSingleNode(call, 'reset');
-  if ('problem' in state) return failCall(call, state.problem);
+  if (!state) return 1;
   const target = getTargetNodes(call)[0] ?? '';
   const failed = (reason: string) =>
     failCall(call, line.wait === false ? `error executing reset: ${reason}` : `"${target}": ${reason}`);
   call.stderr(formatOlderServerWarning(call, [target]));
-  if ('error' in state) {
+  if ('problem' in state) {
     // A node in maintenance mode has an unknown certificate, so talosctl prints a retry notice and then gives up.
     const isInMaintenance = call.world.byName.get(target)?.reachability === 'maintenance' && line.wait !== false;
-    return failed(`${state.error}${isInMaintenance ? `\n"${target}": unavailable, retrying...` : ''}`);
+    return failed(`${state.problem}${isInMaintenance ? `\n"${target}": unavailable, retrying...` : ''}`);
   }
   const { world } = withCurrentWorld(call);
   if (getClientRole(world) !== 'os:admin') {
-    return failed(notAuthorizedError.error);
+    return failed(notAuthorizedError.problem);
   }
   const refusal = findResetRejection(line.power, state);
   if (refusal !== null) return failed(`rpc error: code = Unknown desc = ${refusal}`);

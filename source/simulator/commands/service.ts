@@ -1,9 +1,11 @@
 import type { ServiceAction, ServiceVerb } from '../actions.ts';
 import {
+  createRpcError,
   failCall,
   getClientRole,
   type NodeResponse,
   notAuthorizedError,
+  type RpcFailure,
   requestAllNodes,
   type TalosctlCall,
 } from '../call.ts';
@@ -41,23 +43,19 @@ function planServiceAction(
   state: SimulatedNodeState,
   id: string,
   verb: ServiceVerb,
-): ServiceVerb | 'nothing' | { readonly error: string } {
+): ServiceVerb | 'nothing' | RpcFailure {
   if (getClientRole(world) === 'os:reader') return notAuthorizedError;
   const service = listSimulatedServices(state, world.now).find((one) => one.id === id);
-  if (!service) return createUnknownRpcError(`service ${JSON.stringify(id)} not defined`);
+  if (!service) return createRpcError('Unknown', `service ${JSON.stringify(id)} not defined`);
   const isRunning = isServiceUp(service);
   if (verb === 'start' && isRunning) return 'nothing';
   if (verb === 'stop' && !isRunning) return 'nothing';
   const needed = verb === 'restart' && !isRunning ? 'start' : verb;
   if (isServiceVerbAllowed(id, needed)) return needed;
-  return createUnknownRpcError(`service ${JSON.stringify(id)} doesn't support ${needed} operation via API`);
+  return createRpcError('Unknown', `service ${JSON.stringify(id)} doesn't support ${needed} operation via API`);
 }
 
 const isServiceUp = ({ state }: SimulatedService) => state !== 'Finished' && state !== 'Failed';
-
-function createUnknownRpcError(reason: string): { readonly error: string } {
-  return { error: `rpc error: code = Unknown desc = ${reason}` };
-}
 
 function recordServiceAction(
   call: TalosctlCall,

@@ -53,9 +53,9 @@ async function collectBundle(call: TalosctlCall, problem: string | null): Promis
   const errors: (readonly string[])[] = [];
   const zipped: ZipInputFile[] = [];
   for (const target of getTargetNodes(call)) {
-    const state = problem === null ? connectToNode(call.world, target) : { error: problem };
-    if ('error' in state) {
-      errors.push(['', target, state.error]);
+    const state = problem === null ? connectToNode(call.world, target) : { problem };
+    if ('problem' in state) {
+      errors.push(['', target, state.problem]);
       continue;
     }
     if (!(await pauseScaled(call, collectDurationMs))) return null;

@@ -25,8 +25,8 @@ const faultsThatFailDryRun: readonly FaultName[] = ['manifests-immutable', 'mani
 export async function simulateUpgradeK8s(call: TalosctlCall): Promise<number> {
   const { line, world } = call;
   const state = await connectToSingleNode(call, 'upgrade-k8s');
+  if (!state) return 1;
   if ('problem' in state) return failCall(call, state.problem);
-  if ('error' in state) return failCall(call, state.error);
   if (getClientRole(world) !== 'os:admin') {
     return failCall(call, 'rpc error: code = PermissionDenied desc = not authorized');
   }

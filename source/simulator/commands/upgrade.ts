@@ -30,18 +30,19 @@ const stepDurationsMs = { pull: 4000, line: 800 } as const;
 export async function simulateUpgrade(originalCall: TalosctlCall): Promise<number> {
   const call = withTruncatedOutput(originalCall);
   const state = await connectToSingleNode(call, 'upgrade');
-  if ('problem' in state) return failCall(call, state.problem);
+  if (!state) return 1;
   const target = getTargetNodes(call)[0] ?? '';
   const { image } = call.line;
   if (image === null) return failCall(call, 'the practice cluster has no default image: give --image');
   if (!isTalosctlAtLeast(13, call.world.scenario) || call.line.legacy) {
     return simulateLegacyUpgrade(call, target, state, image);
   }
-  if (!('error' in state) && needsLegacyUpgrade(state)) {
+  if (!('problem' in state) && needsLegacyUpgrade(state)) {
     call.stderr('New upgrade API is not available, falling back to legacy\n');
     return simulateLegacyUpgrade(call, target, state, image);
   }
-  if ('error' in state) return failCall(call, `error pulling upgrade image: error from node ${target}: ${state.error}`);
+  if ('problem' in state)
+    return failCall(call, `error pulling upgrade image: error from node ${target}: ${state.problem}`);
   return upgradeFromClient(call, target, state, image);
 }
 
@@ -84,7 +85,7 @@ async function upgradeFromClient(
 /** Returns the RPC's error, or null if the image can be pulled. */
 function findPullError(call: TalosctlCall, state: SimulatedNodeState, image: string): string | null {
   const { world } = withCurrentWorld(call);
-  if (getClientRole(world) !== 'os:admin') return notAuthorizedError.error;
+  if (getClientRole(world) !== 'os:admin') return notAuthorizedError.problem;
   const isBroken = isFaultActive(world.faults, 'upgrade-pull-fails', state.node.address);
   const missing = `failed to resolve reference "${image}": ${image}: not found`;
   const problem = isBroken ? missing : findImagePullError(world, state, image);

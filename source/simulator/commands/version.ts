@@ -24,8 +24,8 @@ function printMaintenanceVersion(call: TalosctlCall): number {
   const waiting = findMaintenanceMachine(call);
   const [target = ''] = line.nodes;
   const isNew = isTalosctlAtLeast(14, world.scenario);
-  if ('error' in waiting) {
-    return failCall(call, `error getting version${isNew ? ` from node ${target}` : ''}: ${waiting.error}`);
+  if ('problem' in waiting) {
+    return failCall(call, `error getting version${isNew ? ` from node ${target}` : ''}: ${waiting.problem}`);
   }
   const value = getServerVersion(waiting.state);
   call.stdout(line.json ? formatVersionJson(target, value, world.scenario) : formatVersionText(target, value));
