@@ -1,4 +1,5 @@
 import { createPrivateKey, generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
+import { dayMs, minuteMs } from '../domain/duration.ts';
 import { AppError } from '../text/errors.ts';
 
 /*
@@ -12,9 +13,9 @@ export interface TalosKeyPair {
   readonly key: string;
 }
 
-const certificateLifetimeMs = 365 * 86_400_000;
+const certificateLifetimeMs = 365 * dayMs;
 /** The certificate is backdated, so that a node whose clock is slightly behind accepts it immediately. */
-const maxClockSkewMs = 5 * 60_000;
+const maxClockSkewMs = 5 * minuteMs;
 
 /** Encodes one DER value. Two length bytes are enough for anything in a certificate. */
 function encodeDer(tag: number, ...parts: readonly Uint8Array[]): Buffer {

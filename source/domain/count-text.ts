@@ -26,10 +26,3 @@ export const joinFirst = (names: readonly string[], max: number): string =>
 
 /** Joins up to four names. A longer list is cut to three, and the rest are counted. */
 export const formatNameList = (names: readonly string[]): string => joinFirst(names, names.length > 4 ? 3 : 4);
-
-/** Returns "a, b, c", or "a, b and 3 others" if there are more than `maxItems`. */
-export function formatShortList(texts: readonly string[], maxItems: number): string {
-  const remaining = texts.length - maxItems;
-  const others = remaining > 0 ? ` and ${pluralize(remaining, 'other')}` : '';
-  return `${texts.slice(0, maxItems).join(', ')}${others}`;
-}

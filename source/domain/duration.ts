@@ -4,6 +4,16 @@ export const minuteMs = 60 * secondMs;
 export const hourMs = 60 * minuteMs;
 export const dayMs = 24 * hourMs;
 
+const msByGoUnit = { h: hourMs, m: minuteMs, s: secondMs, ms: 1, µs: 0.001, us: 0.001, ns: 0.000_001 };
+
+/** Parses a duration such as "51h59m46s" or "1.5s" into ms. Returns null for any other text. */
+export function parseGoDuration(text: string): number | null {
+  if (text === '0') return 0;
+  if (!/^(\d+(\.\d+)?(h|m|s|ms|µs|us|ns))+$/.test(text)) return null;
+  const parts = [...text.matchAll(/([\d.]+)(ms|µs|us|ns|[hms])/g)];
+  return parts.reduce((sum, [, count, unit]) => sum + Number(count) * msByGoUnit[unit as keyof typeof msByGoUnit], 0);
+}
+
 /** Returns e.g. "41 s", "2 min 41 s", "5 min" or "1 h 2 min". */
 export function formatDuration(ms: number): string {
   const whole = Math.max(0, Math.round(ms / secondMs)) * secondMs;

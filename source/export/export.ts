@@ -38,7 +38,7 @@ async function saveLines(places: HostEnvironment, typed: string, lines: Exported
     return { sentence: `saved ${formatLineCount(count)} to ${displayPath}` };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return existsResult;
-    const { why: reason, next } = describeFileError(error);
+    const { reason, next } = describeFileError(error);
     return { problem: `not saved, ${reason}. ${next} (${displayPath})` };
   }
 }
@@ -74,7 +74,7 @@ async function copyText(
     await makePrivateFolder(getStateFolder(places));
     await replaceFileAtomically(path, (file) => file.writeFile(content));
   } catch (error) {
-    const { why: reason } = describeFileError(error);
+    const { reason } = describeFileError(error);
     if (sequence === null) return `${count} not copied: ${note}; not written to ${displayPath} either: ${reason}`;
     return `copied ${count} ${note}, but not written to ${displayPath}: ${reason}`;
   }

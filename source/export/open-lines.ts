@@ -166,7 +166,7 @@ export function createPagerEditorOpener({ places, temporaryFolder, handOver, sta
     } catch (error) {
       // Closing the opener may have deleted the temporary folder.
       if (isClosed) return null;
-      return `not opened: cannot write to ${sanitizeLine(temporaryFolder)}: ${describeFileError(error).why}`;
+      return `not opened: cannot write to ${sanitizeLine(temporaryFolder)}: ${describeFileError(error).reason}`;
     }
     return handOverTo(program, candidates, path, startLine);
   };

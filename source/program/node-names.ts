@@ -1,6 +1,6 @@
 import { findSimilarName } from '../config/names.ts';
 import { isSameHostName, toCanonicalHost } from '../domain/address.ts';
-import { formatShortList } from '../domain/count-text.ts';
+import { joinFirst } from '../domain/count-text.ts';
 import { getHostname, type NodeRecord, nameWithAddress } from '../domain/node.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -9,7 +9,7 @@ const maxNodesInError = 20;
 
 /** Returns text such as "ryzen (10.0.0.1), intel (10.0.0.2)". */
 export function formatNodeList(nodes: readonly NodeRecord[]): string {
-  return formatShortList(nodes.map(nameWithAddress), maxNodesInError);
+  return joinFirst(nodes.map(nameWithAddress), maxNodesInError);
 }
 
 /** The address in use comes first. */

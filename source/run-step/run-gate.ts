@@ -90,7 +90,7 @@ export async function runGateCommand(command: readonly string[], options: GateOp
   const [file = '', ...rest] = command;
   if (signal.aborted) return { kind: 'aborted' };
   const child = await spawnGate(file, rest, environment);
-  if ('reason' in child) return { kind: 'not started', reason: child.reason };
+  if ('problem' in child) return { kind: 'not started', reason: child.problem };
   const lastOutput = captureOutputTail(child.stdout, child.stderr);
   const terminator = createTerminator(child);
   const abort = (): void => terminator.end('aborted');
@@ -118,11 +118,11 @@ function spawnGate(file: string, rest: readonly string[], environment: GateOptio
       env: { ...process.env, ...environment },
     });
     // Without a listener, a late error would crash talos-tui.
-    return new Promise<typeof child | { readonly reason: string }>((resolve) => {
-      child.on('error', ({ message }) => resolve({ reason: message }));
+    return new Promise<typeof child | { readonly problem: string }>((resolve) => {
+      child.on('error', ({ message }) => resolve({ problem: message }));
       child.on('spawn', () => resolve(child));
     });
   } catch (error) {
-    return { reason: (error as Error).message };
+    return { problem: (error as Error).message };
   }
 }

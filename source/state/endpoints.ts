@@ -1,4 +1,5 @@
 import { toCanonicalHost } from '../domain/address.ts';
+import { hourMs } from '../domain/duration.ts';
 
 /**
  * Chooses the endpoint for the next call, and moves on to the next one when it fails. Until an endpoint has responded,
@@ -29,7 +30,7 @@ export interface EndpointSelector {
 export const endpointTrustWindowMs = 30_000;
 /** A failed endpoint is avoided for this long. The time doubles with each failure. */
 const initialBackoffMs = 300_000;
-const maxBackoffMs = 3_600_000;
+const maxBackoffMs = hourMs;
 /** Responses within this time of the very first one count as part of start-up. */
 const startupWindowMs = 1500;
 

@@ -2,31 +2,31 @@ import { sanitizeLine } from './sanitize.ts';
 
 interface FileErrorText {
   /** The reason for the error, worded to follow a colon in a message. */
-  readonly why: string;
+  readonly reason: string;
   /** A sentence that tells the user what to do. */
   readonly next: string;
 }
 
 const errorTextByCode: Readonly<Record<string, FileErrorText>> = {
-  ENOENT: { why: 'its directory does not exist', next: 'Create it first, or choose another.' },
-  ENOTDIR: { why: 'part of the path is a file, not a directory', next: 'Choose another path.' },
-  EISDIR: { why: 'it is a directory', next: 'Choose a file in it.' },
-  EACCES: { why: 'permission denied', next: 'Choose a directory that you own.' },
-  EPERM: { why: 'permission denied', next: 'Choose a directory that you own.' },
-  EROFS: { why: 'it is on a read-only disk', next: 'Choose another disk.' },
+  ENOENT: { reason: 'its directory does not exist', next: 'Create it first, or choose another.' },
+  ENOTDIR: { reason: 'part of the path is a file, not a directory', next: 'Choose another path.' },
+  EISDIR: { reason: 'it is a directory', next: 'Choose a file in it.' },
+  EACCES: { reason: 'permission denied', next: 'Choose a directory that you own.' },
+  EPERM: { reason: 'permission denied', next: 'Choose a directory that you own.' },
+  EROFS: { reason: 'it is on a read-only disk', next: 'Choose another disk.' },
   unmade: {
-    why: 'it is on a read-only disk, or behind a broken symbolic link',
+    reason: 'it is on a read-only disk, or behind a broken symbolic link',
     next: 'Choose another directory.',
   },
-  ENOSPC: { why: 'the disk is full', next: 'Free some space, or choose another disk.' },
-  EDQUOT: { why: 'disk quota exceeded', next: 'Free some space, or choose another disk.' },
-  EFBIG: { why: 'the file is too large for its disk', next: 'Choose another disk, or fewer lines.' },
-  ENAMETOOLONG: { why: 'its name is too long', next: 'Choose a shorter one.' },
-  ELOOP: { why: 'too many levels of symbolic links', next: 'Choose another path.' },
-  EEXIST: { why: 'it already exists', next: 'Choose another name.' },
-  EBUSY: { why: 'it is in use', next: 'Choose another path.' },
-  EIO: { why: 'its disk has an error', next: 'Choose another disk.' },
-  EMFILE: { why: 'too many files are open', next: 'Close other programs.' },
+  ENOSPC: { reason: 'the disk is full', next: 'Free some space, or choose another disk.' },
+  EDQUOT: { reason: 'disk quota exceeded', next: 'Free some space, or choose another disk.' },
+  EFBIG: { reason: 'the file is too large for its disk', next: 'Choose another disk, or fewer lines.' },
+  ENAMETOOLONG: { reason: 'its name is too long', next: 'Choose a shorter one.' },
+  ELOOP: { reason: 'too many levels of symbolic links', next: 'Choose another path.' },
+  EEXIST: { reason: 'it already exists', next: 'Choose another name.' },
+  EBUSY: { reason: 'it is in use', next: 'Choose another path.' },
+  EIO: { reason: 'its disk has an error', next: 'Choose another disk.' },
+  EMFILE: { reason: 'too many files are open', next: 'Close other programs.' },
 };
 
 /** Directories are created recursively, so ENOENT from mkdir means a read-only disk or a broken symbolic link. */
@@ -40,7 +40,7 @@ const getErrorCode = ({ code, syscall }: NodeJS.ErrnoException): unknown =>
 export function describeFileError(error: unknown): FileErrorText {
   const code = getErrorCode(error as NodeJS.ErrnoException);
   if (typeof code !== 'string') throw error;
-  return errorTextByCode[code] ?? { why: explainError(error), next: 'Choose another path.' };
+  return errorTextByCode[code] ?? { reason: explainError(error), next: 'Choose another path.' };
 }
 
 /** Returns a short reason for any thrown value, without the system error code or the path. */
@@ -50,7 +50,7 @@ export function explainError(error: unknown): string {
   if (code === 'ENOENT') return 'no such file or directory';
   const known = errorTextByCode[String(code)];
   // This extracts "no such device" from "ENODEV: no such device, open '/dev/…'".
-  return known?.why ?? (sanitizeLine(error.message.replace(/^E[A-Z\d]+: ([^,]+).*$/s, '$1')) || 'unknown reason');
+  return known?.reason ?? (sanitizeLine(error.message.replace(/^E[A-Z\d]+: ([^,]+).*$/s, '$1')) || 'unknown reason');
 }
 
 /** Like `explainError`, for a message from another talos-tui process, such as "spawn make ENOENT". */

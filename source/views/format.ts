@@ -1,5 +1,5 @@
 import { formatBytes } from '../domain/bytes.ts';
-import { formatDuration } from '../domain/duration.ts';
+import { dayMs, formatDuration } from '../domain/duration.ts';
 import { type Failure, withoutDialPrefix } from '../domain/failure.ts';
 import { isClientSideFailure } from '../domain/health.ts';
 import { getLastValue, getLoadError, type Loaded } from '../domain/loaded.ts';
@@ -42,7 +42,7 @@ export function formatLocalDate(at: number | null): string {
 }
 
 /** Times older than this include the year, because a machine may run for years. */
-const halfYearMs = 183 * 86_400_000;
+const halfYearMs = 183 * dayMs;
 
 /**
  * Returns the local time as "11-23 04:58:18", as "2025-11-23 04:58" if it is long ago, or "–" if it was not reported.

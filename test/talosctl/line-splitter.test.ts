@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { parseGoDuration } from '../../source/domain/duration.ts';
 import { createLineSplitter } from '../../source/talosctl/line-splitter.ts';
-import { parseGoDuration } from '../../source/talosctl/parse/table.ts';
 
 describe('lines', () => {
   it('are whole, however the pieces are cut', () => {

@@ -71,7 +71,7 @@ async function confirmAndWriteFiles(
   }
   const writing = conversion.write(copied).catch((error: unknown) => {
     if (error instanceof AppError) throw error;
-    throw new AppError('other', `The files could not be written: ${describeFileError(error).why}.`);
+    throw new AppError('other', `The files could not be written: ${describeFileError(error).reason}.`);
   });
   // On Ctrl+C the program finishes writing all files before it exits.
   shutdown.onCleanUp('files', () => writing);

@@ -1,4 +1,4 @@
-import { formatShortList } from '../../domain/count-text.ts';
+import { joinFirst } from '../../domain/count-text.ts';
 import {
   createContainerLogSource,
   createEarlierBootLogSource,
@@ -94,7 +94,7 @@ async function readContainerLists(
 
 function formatMatchNames(matches: readonly LogSource[]): string {
   const names = [...new Set(matches.map(getShortLogName))];
-  return formatShortList(names, maxListedMatches);
+  return joinFirst(names, maxListedMatches);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { formatShortList, pluralize } from '../../domain/count-text.ts';
+import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
@@ -149,7 +149,7 @@ function nodeChangeLines(before: RunState | null, run: RunProgress): readonly st
     ];
     if (isChanged(reportedFields(old), reportedFields(own))) return nodeVerdictLines(run, index, node, own);
     const isWaiting = own.state === 'working' && own.reasons.length > 0 && isChanged(old?.reasons, own.reasons);
-    return isWaiting ? [`${node.name}: waiting: ${formatShortList(own.reasons, maxReasonsPerLine)}`] : [];
+    return isWaiting ? [`${node.name}: waiting: ${joinFirst(own.reasons, maxReasonsPerLine)}`] : [];
   });
 }
 

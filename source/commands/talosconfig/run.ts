@@ -22,7 +22,7 @@ export async function runTalosconfig(
   if (program.demo !== null) throw createUsageError('talosconfig does not work with --demo');
   const renewed = await recreateTalosconfig(program.flags, request).catch((error: unknown) => {
     if (error instanceof AppError) throw error;
-    const { why: reason, next } = describeFileError(error);
+    const { reason, next } = describeFileError(error);
     throw new AppError('configuration', `the talosconfig could not be written: ${reason}`, next);
   });
   const flags = { ...program.flags, talosconfig: renewed.path, context: renewed.context };

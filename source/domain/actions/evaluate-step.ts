@@ -1,6 +1,6 @@
 import { formatBytes } from '../bytes.ts';
 import { actionKeyLabel } from '../custom-keys.ts';
-import { formatDuration } from '../duration.ts';
+import { formatDuration, minuteMs } from '../duration.ts';
 import { formatLastEvent, hasServiceFailed } from '../health.ts';
 import type { TalosService } from '../node.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
@@ -200,7 +200,7 @@ function evaluateDrain(name: string, { now }: StepEvaluationContext): StepEvalua
 /** After this long, an etcd that is still Preparing has no data, and an etcd that cannot run has exited. */
 const etcdSettleTimeMs = 10_000;
 /** A reset counts as hung if etcd has been stopped for this long and the machine still has not restarted. */
-const resetHangTimeoutMs = 5 * 60_000;
+const resetHangTimeoutMs = 5 * minuteMs;
 
 /** Passes if the node has restarted and etcd has no data. Both are checked, as a failed wipe also restarts the node. */
 function evaluateEtcdWipe(observation: StepEvaluationContext): StepEvaluation {

@@ -30,7 +30,7 @@ interface LeadershipStatus {
 
 function getLeadershipStatus(input: PlanInput, memberId: string): LeadershipStatus {
   const membership = getKnownEtcdMembers(input);
-  const members = 'reason' in membership ? [] : membership.members;
+  const members = 'problem' in membership ? [] : membership.members;
   return {
     leader: members.find(({ id }) => id === input.etcd.leaderId) ?? null,
     others: members.filter(({ id }) => id !== memberId),
@@ -198,7 +198,7 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
   const base = { key, name: `etcd member ${memberId}`, word: memberId };
   const denied = findPermissionBlockers(input, 'etcd remove member');
   const membership = getKnownEtcdMembers(input);
-  if ('reason' in membership) return createActionStep({ ...base, blocked: [...denied, membership.reason] });
+  if ('problem' in membership) return createActionStep({ ...base, blocked: [...denied, membership.problem] });
   const member = membership.members.find(({ id }) => id === memberId);
   if (!member) return createActionStep({ ...base, blocked: [...denied, `etcd has no member ${memberId}`] });
   const node = member.address === null ? null : findNodeByAddress(input, member.address);

@@ -44,7 +44,7 @@ function describeSpaceToFree(status: EtcdStatus | null): string {
 
 function listDefragmentWarnings(input: PlanInput, node: NodeRecord, status: EtcdStatus | null): readonly string[] {
   const membership = getKnownEtcdMembers(input);
-  const voters = 'reason' in membership ? 0 : membership.voters.length;
+  const voters = 'problem' in membership ? 0 : membership.voters.length;
   const usage = getDatabaseUsage(status);
   const isLeader = findLeaderAddress(input.nodes, input.etcd) === node.address;
   return [
@@ -60,7 +60,7 @@ function listDefragmentWarnings(input: PlanInput, node: NodeRecord, status: Etcd
 /** All other voters must be healthy, because defragmenting makes this member unavailable. etcd refuses learners. */
 function findDefragmentBlockers(input: PlanInput, memberId: string | null, name: string): readonly string[] {
   const membership = getKnownEtcdMembers(input);
-  if ('reason' in membership) return [];
+  if ('problem' in membership) return [];
   const own = membership.members.filter(({ id, healthy }) => id === memberId && !healthy);
   const isLearner = membership.members.some(({ id, learner }) => id === memberId && learner);
   if (isLearner) return [`${name} is a learner, which etcd refuses to defragment; wait until it votes`];

@@ -92,11 +92,11 @@ export interface KnownEtcdMembers {
   readonly healthyVoters: number;
 }
 
-/** Returns a reason instead if the state of any member is unknown. */
-export function getKnownEtcdMembers({ etcd }: PlanInput): KnownEtcdMembers | { readonly reason: string } {
+/** Returns a problem instead if the state of any member is unknown. */
+export function getKnownEtcdMembers({ etcd }: PlanInput): KnownEtcdMembers | { readonly problem: string } {
   const { members, list } = etcd;
-  if (list !== 'read') return { reason: `${noMemberListMessage}; run: ${talosctlLine('etcd', 'members')}` };
-  if (members === null) return { reason: `${describeUnknownEtcd(etcd)}; the status of every member is needed first` };
+  if (list !== 'read') return { problem: `${noMemberListMessage}; run: ${talosctlLine('etcd', 'members')}` };
+  if (members === null) return { problem: `${describeUnknownEtcd(etcd)}; the status of every member is needed first` };
   const voters = members.filter(({ learner }) => !learner);
   return { members, voters, healthyVoters: voters.filter(({ healthy }) => healthy).length };
 }
@@ -124,7 +124,7 @@ export function checkNodeEtcdMember(
 ): { readonly own: NodeEtcdMember | null; readonly blocked: readonly string[] } {
   const unreachable = findReachabilityBlockers(input, node);
   const membership = getKnownEtcdMembers(input);
-  if ('reason' in membership) return { own: null, blocked: [...unreachable, membership.reason] };
+  if ('problem' in membership) return { own: null, blocked: [...unreachable, membership.problem] };
   const id = findNodeMemberId(node, input.etcd);
   const member = membership.members.find((one) => one.id === id);
   if (!member) return { own: null, blocked: [...unreachable, `${nodeName(node)} has no etcd member`] };

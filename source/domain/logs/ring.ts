@@ -1,3 +1,4 @@
+import { dayMs } from '../duration.ts';
 import {
   apiRequestLevel,
   canFitLine,
@@ -72,7 +73,7 @@ export interface MutableLogRing extends LogRing {
 
 const markOverheadBytes = 256;
 /** A clock this far ahead is wrong, so its times are not used for sorting. */
-const maxClockAheadMs = 24 * 3_600_000;
+const maxClockAheadMs = dayMs;
 const emptyBytes = new Uint8Array(0);
 
 interface RingState {

@@ -14,7 +14,7 @@ export function formatLogTime(time: number | null, mode: LogTimeMode, now: numbe
 }
 
 const weekdayLabels = ['Su', 'Mo', 'Tu', 'We', 'Th', 'Fr', 'Sa'];
-const maxWeekdayAgeMs = 6 * 24 * 60 * 60_000;
+const maxWeekdayAgeMs = 6 * dayMs;
 
 /** Returns at most 8 columns: `04:58:06` for today, `Mo 04:58` for recent days, and `11-22` before that. */
 export function formatShortLogTime(time: number | null, mode: LogTimeMode, now: number): string {

@@ -1,4 +1,5 @@
 import parse from 'semver/functions/parse.js';
+import { dayMs } from '../duration.ts';
 import { getMinorDistance, getMinorVersion, isFullVersion } from '../minor-versions.ts';
 import { findLatestKubernetesPatch, findLatestStablePatch, isWithdrawn, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
@@ -30,7 +31,7 @@ export interface VersionLag {
 const stripTagVariant = (tag: string | null): string => tag?.replace(/-(?:fat|slim)$/, '') ?? '';
 
 /** A list is dated by day only, so in effect it stays fresh for one to two days. */
-const maxFreshListAgeMs = 2 * 86_400_000;
+const maxFreshListAgeMs = 2 * dayMs;
 
 function getListMetadata({ date, source }: Pick<ReleaseTable, 'date' | 'source'>, now: number) {
   const isAtLeast = source === undefined || now - Date.parse(date) > maxFreshListAgeMs;

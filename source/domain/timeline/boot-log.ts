@@ -1,3 +1,4 @@
+import { minuteMs, parseGoDuration } from '../duration.ts';
 import { parseKernelHead } from '../logs/format-system.ts';
 import type { LogMoment } from '../logs/source.ts';
 
@@ -53,14 +54,11 @@ const isBootStart = (line: KernelLogLine, before: KernelLogLine | undefined): bo
 /** No Talos version that saves its logs is older than this, so an earlier time comes from an unset clock. */
 const minPlausibleTimestampMs = Date.UTC(2025, 0);
 
-const msByUnit: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
-
 /** Returns how far the first time sync moved the clock. Go prints a duration as "-491234h5m6.7s". */
 function parseClockJumpMs({ message }: KernelLogLine): number {
   const [, sign, duration = ''] = /^adjusting time \(jump\) by (-?)([\d.hms]{1,40}) /.exec(message) ?? [];
-  const parts = [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)];
-  const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (msByUnit[unit] ?? 0), 0);
-  return Number.isNaN(ms) ? 0 : sign ? -ms : ms;
+  const ms = parseGoDuration(duration) ?? 0;
+  return sign ? -ms : ms;
 }
 
 /** A clock jump below this size is ignored, because it cannot be told apart from the time that a boot takes. */
@@ -118,7 +116,7 @@ export function splitKernelLogByBoot(text: string): readonly BootLog[] {
 }
 
 /** Two sources may disagree by this much about when a machine booted. */
-const bootTimeToleranceMs = 10 * 60_000;
+const bootTimeToleranceMs = 10 * minuteMs;
 
 /**
  * Finds the boot that was running at `moment.at`. With `isBeforeBoot`, it finds the boot that ended just before that

@@ -1,3 +1,4 @@
+import { dayMs } from '../duration.ts';
 import { getNodeIdentity } from '../machine.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
@@ -100,7 +101,7 @@ export const withoutPartialWatchNotes = (
 ): readonly TimelineNote[] =>
   notes.filter((note) => note.kind !== 'watch' || !note.only || addresses?.every((one) => note.only?.includes(one)));
 
-export const maxTimelineAgeMs = 30 * 24 * 60 * 60_000;
+export const maxTimelineAgeMs = 30 * dayMs;
 
 export const getNoteEndTime = (note: TimelineNote): number => ('until' in note ? note.until : note.at);
 

@@ -1,4 +1,4 @@
-import { formatDuration } from '../duration.ts';
+import { formatDuration, minuteMs } from '../duration.ts';
 import type { NoteOfKind } from './notes.ts';
 import { maxWatchGapMs } from './observe.ts';
 
@@ -87,7 +87,7 @@ export const isPeriodOngoing = ({ sawEnd, until }: MergedPeriod, now: number): b
 
 /** Seconds are shown only for durations below a minute. */
 export const formatRoundedDuration = (ms: number): string =>
-  formatDuration(ms < 60_000 ? Math.max(ms, 1000) : Math.round(ms / 60_000) * 60_000);
+  formatDuration(ms < minuteMs ? Math.max(ms, 1000) : Math.round(ms / minuteMs) * minuteMs);
 
 /** Returns e.g. " for 4 min". It is empty while the period lasts, so that the text does not keep changing. */
 export function formatDurationSuffix(period: MergedPeriod, now: number): string {

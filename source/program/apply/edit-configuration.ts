@@ -145,7 +145,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
         return await edit(...args);
       } catch (error) {
         return createEndedEditResult(
-          `cannot write to ${sanitizeLine(setup.stateFolder)}: ${describeFileError(error).why}`,
+          `cannot write to ${sanitizeLine(setup.stateFolder)}: ${describeFileError(error).reason}`,
         );
       } finally {
         isBusy = false;

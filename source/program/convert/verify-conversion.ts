@@ -29,7 +29,7 @@ async function recordBaseline(engine: Engine, stateFolder: string, node: NodeRec
     return (await saveDerivedState(engine, stateFolder, [node])).get(node.address);
   } catch (error) {
     if (error instanceof AppError) throw error;
-    return `cannot be recorded in ${stateFolder}: ${describeFileError(error).why}`;
+    return `cannot be recorded in ${stateFolder}: ${describeFileError(error).reason}`;
   }
 }
 

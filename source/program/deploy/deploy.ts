@@ -74,7 +74,7 @@ export async function withFolderErrors<T>(folder: string, work: () => Promise<T>
     return await work();
   } catch (error) {
     if (error instanceof AppError) throw error;
-    const { why: reason, next } = describeFileError(error);
+    const { reason, next } = describeFileError(error);
     const failedPath = (error as NodeJS.ErrnoException).path ?? folder;
     throw new AppError('other', `${failedPath}: ${reason}`, `${next} \`--folder DIR\` sets another folder.`, error);
   }

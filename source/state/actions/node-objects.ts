@@ -1,5 +1,5 @@
 import type { ActionCommandOutcome, ActionRequest } from '../../domain/actions/types.ts';
-import { formatShortList, pluralize } from '../../domain/count-text.ts';
+import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import type { FailureKind } from '../../domain/failure.ts';
 import { buildCordonPatch } from '../../domain/kubernetes-nodes.ts';
@@ -115,7 +115,7 @@ function describeRemainingPods(remaining: RemainingPods, released: readonly Oper
   const held = remaining.filter(({ refusal }) => refusal !== null);
   const refused = held.find(({ pod }) => !released.some((one) => one.pod === pod));
   const awaited = released.find(({ pod }) => held.some((one) => one.pod === pod));
-  const names = formatShortList(
+  const names = joinFirst(
     remaining.map(({ pod }) => pod),
     maxListedPods,
   );

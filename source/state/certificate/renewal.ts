@@ -43,7 +43,7 @@ export interface RenewalOptions {
   readonly replaceIn: (text: string, generated: string) => Promise<string>;
   readonly writers: AtomicFileWriters;
   /** Explains why a file could not be written. @throws the error itself if it is not a file system error. */
-  readonly describeFileError: (error: unknown) => { readonly why: string; readonly next: string };
+  readonly describeFileError: (error: unknown) => { readonly reason: string; readonly next: string };
   /** Returns the suffix that is appended to the old file's name for the backup. */
   readonly backupSuffix: () => string;
 }
@@ -84,7 +84,7 @@ export function createCertificateRenewer(options: RenewalOptions): CertificateRe
 
   function toFailedState(error: unknown): RenewalState {
     if (error instanceof AppError) return { kind: 'failed', problem: error.message, hint: error.hint };
-    const { why: reason, next } = options.describeFileError(error);
+    const { reason, next } = options.describeFileError(error);
     return { kind: 'failed', problem: `${talosconfig} could not be replaced: ${reason}`, hint: next };
   }
 

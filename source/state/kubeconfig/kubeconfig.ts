@@ -76,7 +76,7 @@ export interface KubeconfigExporterOptions {
   /** The absolute paths, in order, of the files in KUBECONFIG, which kubectl merges. */
   readonly listed: readonly string[];
   /** Explains why a file could not be read or written, and what to do about it. */
-  readonly describeFileError: (error: unknown) => { readonly why: string; readonly next: string };
+  readonly describeFileError: (error: unknown) => { readonly reason: string; readonly next: string };
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }
@@ -169,7 +169,7 @@ export function createKubeconfigExporter(options: KubeconfigExporterOptions): Ku
   /** @throws the error itself if it is a bug rather than an AppError or a file system error. */
   function describeError(error: unknown): string {
     if (error instanceof AppError) return [error.message, ...(error.hint ? [error.hint] : [])].join(': ');
-    const { why: reason, next } = describeFileError(error);
+    const { reason, next } = describeFileError(error);
     return `${reason}. ${next}`;
   }
 

@@ -1,4 +1,4 @@
-import { formatShortList } from '../../domain/count-text.ts';
+import { joinFirst } from '../../domain/count-text.ts';
 import { nodeName } from '../../domain/node.ts';
 import type { ClusterFeed } from '../feed.ts';
 import { runWithTimeout } from '../pause.ts';
@@ -24,7 +24,7 @@ export async function refreshLiveData(
   const late = (nodes ? selectNodes(nodes) : [])
     .filter(({ address, contact }) => contact.state !== 'answering' || (answeredAt[address] ?? 0) < startedAt)
     .map(nodeName);
-  const waiting = late.length === 0 ? '' : `, waiting for ${formatShortList(late, 3)}`;
+  const waiting = late.length === 0 ? '' : `, waiting for ${joinFirst(late, 3)}`;
   return `reading all nodes again timed out (${liveReadTimeoutMs / 1000} s)${waiting}`;
 }
 

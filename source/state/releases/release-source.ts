@@ -1,6 +1,7 @@
 import path from 'node:path';
 import * as z from 'zod';
 import { createStore } from 'zustand/vanilla';
+import { hourMs } from '../../domain/duration.ts';
 import {
   extractStableVersions,
   withFetchedKubeReleases,
@@ -56,7 +57,7 @@ export interface ReleaseSource {
   refresh(): Promise<string | null>;
 }
 
-const refreshIntervalMs = 6 * 3_600_000;
+const refreshIntervalMs = 6 * hourMs;
 const toIsoDate = (now: number): string => new Date(now).toISOString().slice(0, 10);
 const getUrlHost = (address: string): string => URL.parse(address)?.host ?? 'an invalid address';
 

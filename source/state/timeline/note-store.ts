@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { dayMs } from '../../domain/duration.ts';
 import { getNoteEndTime, getNoteKey, maxTimelineAgeMs, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { explainError } from '../../text/file-text.ts';
 import { type NoteFile, readNoteFiles, writeNotes } from './note-files.ts';
@@ -16,7 +17,7 @@ export interface TimelineNoteStore {
 }
 
 /** If a note is added again and its file is older than this, it is saved anew so as not to expire with that file. */
-const noteRenewalAgeMs = 24 * 60 * 60_000;
+const noteRenewalAgeMs = dayMs;
 
 /** These notes describe a state, so they are retained even when older than the timeline. */
 const stateNoteKinds: readonly TimelineNote['kind'][] = ['boot', 'log', 'kubelet', 'leader', 'members'];

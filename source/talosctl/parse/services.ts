@@ -1,6 +1,7 @@
+import { parseGoDuration } from '../../domain/duration.ts';
 import type { TalosService } from '../../domain/node.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
-import { getFirstCellLine, parseGoDuration, type TalosctlRow } from './table.ts';
+import { getFirstCellLine, type TalosctlRow } from './table.ts';
 
 /**
  * Talos never health-checks these services (internal/app/machined/pkg/system/services), but 1.7.7 and 1.8.0 to 1.8.3

@@ -104,24 +104,3 @@ export function parseTableCells(
     });
   return { columns: columns.map(({ name }) => name), rows };
 }
-
-const msByUnit: Readonly<Record<string, number>> = {
-  h: 3_600_000,
-  m: 60_000,
-  s: 1000,
-  ms: 1,
-  µs: 0.001,
-  us: 0.001,
-  ns: 0.000_001,
-};
-
-/** Parses a duration such as "51h59m46s" or "1.5s" into ms. Returns null for any other text. */
-export function parseGoDuration(text: string): number | null {
-  if (text === '0' || text === '0s') return 0;
-  if (!/^(\d+(\.\d+)?(h|m|s|ms|µs|us|ns))+$/.test(text)) return null;
-  let total = 0;
-  for (const [, amount = '', unit = ''] of text.matchAll(/(\d+(?:\.\d+)?)(h|ms|m|µs|us|ns|s)/g)) {
-    total += Number(amount) * (msByUnit[unit] ?? 0);
-  }
-  return total;
-}

@@ -1,3 +1,4 @@
+import { hourMs, minuteMs } from '../../domain/duration.ts';
 import { diskUsageDepth } from '../../domain/tabs/files.ts';
 import type { Process, ProcessParents } from '../../domain/tabs/processes.ts';
 import { meterParts } from '../meters/meter-parts.ts';
@@ -79,7 +80,7 @@ const diagnosticParts = {
 /** Since this version, disks and their contents are available as resources. */
 const minDiskResourceVersion = '1.8';
 /** Disks rarely change, unlike the usage of the file systems on them. */
-const maxDiskAgeMs = 5 * 60_000;
+const maxDiskAgeMs = 5 * minuteMs;
 const diskPartOptions = { since: minDiskResourceVersion, maxAgeMs: maxDiskAgeMs } as const;
 
 export const diskParts = {
@@ -115,9 +116,9 @@ const eventStreamPart: StreamPart<EventsParserState> = {
 const eventParts = { events: eventStreamPart } as const;
 
 /** Talos visits every file below the folder on disk, which takes minutes for a big /var. */
-const usageTimeoutMs = 15 * 60_000;
+const usageTimeoutMs = 15 * minuteMs;
 /** The scan is expensive for the machine, so it is not repeated automatically while the user browses. */
-const maxUsageAgeMs = 60 * 60_000;
+const maxUsageAgeMs = hourMs;
 
 /**
  * Talos measures depth by counting slashes, so the entries of `/` have the same depth as `/` itself (DiskUsage in
@@ -168,7 +169,7 @@ export const networkParts = {
 } as const;
 
 /** Hardware does not change while the user is viewing it. */
-const hardwarePartOptions = { maxAgeMs: 10 * 60_000 } as const;
+const hardwarePartOptions = { maxAgeMs: 10 * minuteMs } as const;
 
 export const overviewParts = {
   systemInformation: createPolledPart(
@@ -189,7 +190,7 @@ export const overviewParts = {
   timeCheck: createPolledPart(
     ([server]) => createProxiedReader(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck),
     {
-      maxAgeMs: 5 * 60_000,
+      maxAgeMs: 5 * minuteMs,
     },
   ),
   /** Reading a file needs os:admin. */

@@ -1,4 +1,4 @@
-import { formatShortList, pluralize } from '../../domain/count-text.ts';
+import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { actionKeyLabel, formatKey } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
@@ -61,7 +61,7 @@ function listReportFacts(ended: RunReport, path: string): ResultSummary['facts']
     [
       'installer',
       stale.length > 0 &&
-        `still the old image in the configuration of ${formatShortList(stale, 3)}; the report has the patch`,
+        `still the old image in the configuration of ${joinFirst(stale, 3)}; the report has the patch`,
     ],
     ['snapshot', snapshot?.path],
     ['report', path],

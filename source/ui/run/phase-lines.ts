@@ -1,5 +1,5 @@
 import { formatBytes } from '../../domain/bytes.ts';
-import { formatShortList } from '../../domain/count-text.ts';
+import { joinFirst } from '../../domain/count-text.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
@@ -91,7 +91,7 @@ function imagePullLines({ screen, run, columns }: RunLinesInput): readonly Line[
   });
   const pulling = started.filter(({ state }) => state === 'pulling').map(({ name }) => name);
   const failed = started.flatMap((one) => (one.state === 'failed' ? `${one.name}: pull failed: ${one.message}` : []));
-  const busy = pulling.length === 0 ? [] : [`pulling the image on ${formatShortList(pulling, 3)}`];
+  const busy = pulling.length === 0 ? [] : [`pulling the image on ${joinFirst(pulling, 3)}`];
   return [
     ...bulletLines(busy, columns, statusGlyphs.reading, 'reading'),
     ...bulletLines(failed, columns, statusGlyphs.blocked, 'blocked'),

@@ -1,5 +1,5 @@
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
-import { formatCoarseDuration } from '../../domain/duration.ts';
+import { formatCoarseDuration, minuteMs } from '../../domain/duration.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { formatRunHeading, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
@@ -142,7 +142,7 @@ function listHeadingParts({ state, startedAt }: RunProgress, now: number): reado
     phase === 'ended' || plan.nodes.length === 1
       ? []
       : [`${getRunUnit(plan.nodes)} ${Math.min(at + 1, plan.nodes.length)} of ${plan.nodes.length}`];
-  const age = phase === 'ended' || now - startedAt < 60_000 ? '' : `, ${formatCoarseDuration(now - startedAt)}`;
+  const age = phase === 'ended' || now - startedAt < minuteMs ? '' : `, ${formatCoarseDuration(now - startedAt)}`;
   return [formatRunHeading(plan), ...position, `started ${formatClockTime(startedAt)}${age}`];
 }
 

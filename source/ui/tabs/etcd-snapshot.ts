@@ -1,4 +1,5 @@
 import { formatTimeSince } from '../../domain/age.ts';
+import { dayMs } from '../../domain/duration.ts';
 import { type EtcdMemberView, pickMemberToQuery } from '../../domain/etcd-members.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { selectMembers } from '../../state/selectors.ts';
@@ -79,7 +80,7 @@ export function snapshotProgressLines(screen: Screen, columns: number): readonly
 }
 
 /** If the latest snapshot is older than this, it gets a warning, because the backup job may have been failing. */
-const maxSnapshotAgeMs = 7 * 24 * 60 * 60_000;
+const maxSnapshotAgeMs = 7 * dayMs;
 
 export function latestSnapshotLines(screen: Screen, columns: number): readonly Line[] {
   const newest = screen.sources.files.newestSnapshot();

@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { formatShortList, pluralize } from '../../domain/count-text.ts';
+import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { formatAssignments, formatConfigSnippet, type PatchAssignments } from '../../domain/drift/assignment.ts';
 import { type ConfigDifference, formatConfigLocation, type KeyPathSegment } from '../../domain/drift/difference.ts';
@@ -173,8 +173,7 @@ function headerRemarks({ own }: DriftInput): readonly DetailLine[] {
 }
 
 const maxListedFiles = 3;
-const fileListText = (files: readonly string[]): string =>
-  sanitizeLine(formatShortList([...new Set(files)], maxListedFiles));
+const fileListText = (files: readonly string[]): string => sanitizeLine(joinFirst([...new Set(files)], maxListedFiles));
 
 const comparedFilesText = ({ nodes }: DriftState, addresses: readonly string[]): string =>
   fileListText(
@@ -233,7 +232,7 @@ function driftRowDetails(input: DriftInput, { finding, addresses }: DriftRow): r
     // The names are listed here only if the table does not show them all.
     ...(nodesCellText(names) === names.join(', ')
       ? []
-      : [{ label: 'nodes', text: formatShortList(names, maxListedNodeNames) }]),
+      : [{ label: 'nodes', text: joinFirst(names, maxListedNodeNames) }]),
   ];
 }
 
@@ -275,7 +274,7 @@ function toSheetRow(input: DriftInput, row: DriftRow): SheetRow {
 }
 
 const nodeNamesText = ({ cluster }: DriftInput, addresses: readonly string[]): string =>
-  formatShortList(addresses.map(selectNodeNameLookup(cluster)), 30);
+  joinFirst(addresses.map(selectNodeNameLookup(cluster)), 30);
 
 /** Groups the differences under the names of the nodes that share them, for the printed report. */
 function groupedDifferenceRows(input: DriftInput): readonly SheetRow[] {

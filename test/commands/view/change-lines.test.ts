@@ -41,7 +41,7 @@ it('many changes of the same kind are one line', () => {
   const names = Array.from({ length: 40 }, (_, index) => `w${index + 1}`);
   const changes = names.map((name) => ({ before: lookOf(name), now: down(name), since }));
   expect(healthChangeLines(changes)).toEqual([
-    `${names.slice(0, 30).join(', ')} and 10 others: unhealthy since 18:41: not responding`,
+    `${names.slice(0, 30).join(', ')} and 10 more: unhealthy since 18:41: not responding`,
   ]);
 });
 

@@ -75,6 +75,6 @@ describe('choices', () => {
 
   it('name the first nodes only, of many', () => {
     const many = Array.from({ length: 30 }, (_, index) => makeNode(`10.0.0.${index}`, { hostname: `w-${index}` }));
-    expect(() => choose({ nodes: ['x'] }, many)).toThrow(/w-19 \(10\.0\.0\.19\) and 10 others$/);
+    expect(() => choose({ nodes: ['x'] }, many)).toThrow(/w-19 \(10\.0\.0\.19\) and 10 more$/);
   });
 });

@@ -42,7 +42,7 @@ async function setUp(options: Partial<RenewalOptions> = {}) {
     talosconfig,
     replaceIn: async (text, text2) => withNewCertificate(text, 'work', text2),
     writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
-    describeFileError: () => ({ why: 'the disk is full', next: 'Free some space.' }),
+    describeFileError: () => ({ reason: 'the disk is full', next: 'Free some space.' }),
     backupSuffix: () => '.bak-1',
     ...options,
   });

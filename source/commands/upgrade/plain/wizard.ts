@@ -1,3 +1,4 @@
+import { limitLines } from '../../../domain/count-text.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../../../domain/node.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
@@ -93,10 +94,7 @@ function nodeVersionLines({ cluster }: PlainPlanningContext): readonly string[] 
 const maxPrintedNodes = 20;
 
 async function printNodeVersions(options: PlainWizardOptions): Promise<void> {
-  const lines = nodeVersionLines(options);
-  const others = lines.length - maxPrintedNodes;
-  const rest = others > 0 ? [`and ${others} other nodes`] : [];
-  await options.dialogue.say([...lines.slice(0, maxPrintedNodes), ...rest]);
+  await options.dialogue.say(limitLines(nodeVersionLines(options), maxPrintedNodes));
 }
 
 /** A node must fail repeatedly to count as unreachable, because one failure may be a lost packet. */

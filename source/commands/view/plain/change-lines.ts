@@ -1,5 +1,5 @@
 import type { HealthObservation, NoticedChange } from '../../../domain/changes/health-observations.ts';
-import { formatShortList } from '../../../domain/count-text.ts';
+import { joinFirst } from '../../../domain/count-text.ts';
 import { formatClockTime } from '../../../views/format.ts';
 
 interface SubjectMessage {
@@ -14,7 +14,7 @@ const maxNamesPerLine = 30;
 
 /** `since` is a suffix such as " since 18:41". */
 function describeHealth({ health, reasons, short }: HealthObservation, since: string, isShort: boolean): string {
-  const reasonText = isShort ? short : reasons.length === 0 ? null : formatShortList(reasons, maxReasonsPerLine);
+  const reasonText = isShort ? short : reasons.length === 0 ? null : joinFirst(reasons, maxReasonsPerLine);
   return `${health}${since}${reasonText === null ? '' : `: ${reasonText}`}`;
 }
 
@@ -42,7 +42,7 @@ function describeChange({ before, now, since }: NoticedChange, isShort: boolean)
 function mergeIdenticalMessages(lines: readonly SubjectMessage[]): readonly string[] {
   const namesBy = Map.groupBy(lines, ({ words }) => words);
   return [...namesBy].map(([words, own]) => {
-    const names = formatShortList(
+    const names = joinFirst(
       own.map(({ name }) => name),
       maxNamesPerLine,
     );

@@ -1,13 +1,6 @@
 import { parseTimestamp } from '../../age.ts';
+import { parseGoDuration } from '../../duration.ts';
 import { getObjectNames, type ObjectField } from './field.ts';
-
-const msByUnit: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
-
-/** Converts a Go duration, e.g. "1m30s", to ms. An empty string gives 0. */
-function parseGoDurationMs(text: string): number {
-  const parts = [...text.matchAll(/([\d.]+)(ms|[hms])/g)];
-  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (msByUnit[unit] ?? 0), 0);
-}
 
 /** This is `defaultStatusCheckInterval` in Rook. */
 const defaultStatusIntervalMs = 60_000;
@@ -19,7 +12,7 @@ function parseCephCluster(object: ObjectField) {
     ...getObjectNames(object),
     isExternal: object.at('spec.external.enable').flag(),
     isUnwatched: statusCheck.at('disabled').flag(),
-    intervalMs: parseGoDurationMs(statusCheck.at('interval').text()) || defaultStatusIntervalMs,
+    intervalMs: parseGoDuration(statusCheck.at('interval').text()) || defaultStatusIntervalMs,
     managesBudgets: object.at('spec.disruptionManagement.managePodBudgets').flag(true),
     monitors: object.at('spec.mon.count').number(),
     health: status.at('health').oneOf(['HEALTH_OK', 'HEALTH_WARN', 'HEALTH_ERR', ''], ''),

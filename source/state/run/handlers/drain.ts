@@ -1,5 +1,5 @@
-import { formatShortList } from '../../../domain/count-text.ts';
-import { formatDuration } from '../../../domain/duration.ts';
+import { joinFirst } from '../../../domain/count-text.ts';
+import { formatDuration, minuteMs } from '../../../domain/duration.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { isDrainedByTalos } from '../../../domain/run/drain-first.ts';
@@ -14,7 +14,7 @@ import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName, setCordon } from './cordon.ts';
 import { abortedMessage } from './read.ts';
 
-const volumeWaitTimeoutMs = volumeWaitMinutes * 60_000;
+const volumeWaitTimeoutMs = volumeWaitMinutes * minuteMs;
 const maxListedNames = 3;
 
 interface DrainJob extends DrainCallbacks {
@@ -53,7 +53,7 @@ async function waitUntilNoneLeft(
   while (!signal.aborted) {
     const remaining = await listRemaining().catch((error: unknown) => [explainError(error)]);
     if (remaining.length === 0 || signal.aborted) return;
-    const names = formatShortList(remaining, maxListedNames);
+    const names = joinFirst(remaining, maxListedNames);
     if (options.now() >= until) {
       return warnAndContinue(job, `gave up waiting for ${goal} after ${formatDuration(volumeWaitTimeoutMs)}: ${names}`);
     }
