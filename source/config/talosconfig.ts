@@ -1,5 +1,6 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import { parseDocument } from 'yaml';
+import type { PlainObject } from '../domain/plain-object.ts';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
@@ -61,13 +62,11 @@ export interface RequestedContext {
   readonly by: string;
 }
 
-type YamlMapping = Readonly<Record<string, unknown>>;
-
 /** A part of the file does not have the shape of a talosconfig. The message is the path of that part. */
 class TalosconfigShapeError extends Error {}
 
-function expectMapping(value: unknown, keyPath: string): YamlMapping {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as YamlMapping;
+function expectMapping(value: unknown, keyPath: string): PlainObject {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as PlainObject;
   throw new TalosconfigShapeError(keyPath);
 }
 

@@ -1,5 +1,5 @@
 import { getConfigurationFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import type { ConfigDocuments } from '../domain/drift/difference.ts';
 import type { FolderNote } from '../domain/drift/drift-state.ts';
 import type { ValuesLeftToNode } from '../domain/drift/left-to-node.ts';
 import { parseImage } from '../domain/image-reference.ts';
@@ -8,18 +8,16 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import type { PatchFolder } from './cluster-values.ts';
 import type { ClusterValues, GenConfigInputs, NodeConfigReport } from './running-cluster.ts';
 
-type Documents = readonly ConfigurationDocument[];
-
 const createFeatureTest =
   (...path: readonly string[]) =>
-  (documents: Documents): boolean =>
+  (documents: ConfigDocuments): boolean =>
     getDocumentValue(documents, 'v1alpha1', 'machine', 'features', ...path) !== undefined;
 
 /**
  * Each entry is the first Talos 1.x minor for which `gen config` writes a setting, newest first
  * (pkg/machinery/config/contract.go). The minors between two entries have the same defaults.
  */
-const contractMarkers: readonly (readonly [minor: number, isWritten: (documents: Documents) => boolean])[] = [
+const contractMarkers: readonly (readonly [minor: number, isWritten: (documents: ConfigDocuments) => boolean])[] = [
   [14, (documents) => documents.some(({ kind }) => kind === 'KubeClusterConfig')],
   [12, (documents) => !createFeatureTest('rbac')(documents)],
   [8, createFeatureTest('hostDNS', 'forwardKubeDNSToHost')],
@@ -36,7 +34,7 @@ const oldestContractMinor = 1;
  * does not change this version.
  * @param running - the node's version, which is returned if it has the same defaults
  */
-export function detectContractVersion(documents: Documents, running: string | null): string {
+export function detectContractVersion(documents: ConfigDocuments, running: string | null): string {
   const at = contractMarkers.findIndex(([, isWritten]) => isWritten(documents));
   const first = contractMarkers[at]?.[0] ?? oldestContractMinor;
   const next = (at === -1 ? contractMarkers.at(-1) : contractMarkers[at - 1])?.[0] ?? Number.POSITIVE_INFINITY;
@@ -48,7 +46,7 @@ export function detectContractVersion(documents: Documents, running: string | nu
 /** Warns if the version in `cluster.yaml` is newer than the cluster's, as `gen config` would use other defaults. */
 export function listNewerContractNotes(
   { written: { talosVersion }, valuesFile }: Pick<PatchFolder, 'written' | 'valuesFile'>,
-  onNode: Documents,
+  onNode: ConfigDocuments,
 ): readonly FolderNote[] {
   if (!talosVersion || !valuesFile) return [];
   const contract = detectContractVersion(onNode, null);
@@ -64,15 +62,18 @@ export function listNewerContractNotes(
   ];
 }
 
-function findFirstString(documents: Documents, ...paths: readonly (readonly [string, ...string[]])[]): string | null {
+function findFirstString(
+  documents: ConfigDocuments,
+  ...paths: readonly (readonly [string, ...string[]])[]
+): string | null {
   const values = paths.map(([kind, ...path]) => getDocumentValue(documents, kind, ...path));
   return values.find((value): value is string => typeof value === 'string' && value !== '') ?? null;
 }
 
-const getClusterName = (documents: Documents): string | null =>
+const getClusterName = (documents: ConfigDocuments): string | null =>
   findFirstString(documents, ['v1alpha1', 'cluster', 'clusterName'], ['KubeClusterConfig', 'clusterName']);
 
-const getClusterEndpoint = (documents: Documents): string | null =>
+const getClusterEndpoint = (documents: ConfigDocuments): string | null =>
   findFirstString(documents, ['v1alpha1', 'cluster', 'controlPlane', 'endpoint'], ['KubeClusterConfig', 'endpoint']);
 
 /** Returns a `missing` message instead if the node does not report one of the values. */
@@ -124,10 +125,10 @@ export function withFolderValues(
 export function describeInferredInputs(
   given: GenConfigInputs,
   written: ClusterValues,
-  patches: readonly Documents[],
+  patches: readonly ConfigDocuments[],
   left: readonly ValuesLeftToNode[],
 ): { readonly ofCluster: readonly string[]; readonly ofNodes: readonly string[] } {
-  const isSet = (getValue: (documents: Documents) => string | null): boolean =>
+  const isSet = (getValue: (documents: ConfigDocuments) => string | null): boolean =>
     patches.some((documents) => getValue(documents) !== null);
   const listMissing = (lines: readonly (readonly [isSaid: boolean, words: string])[]): readonly string[] =>
     lines.flatMap(([isThere, text]) => (isThere ? [] : [sanitizeLine(text)]));

@@ -4,6 +4,7 @@ import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { FolderConfiguration } from '../domain/drift/drift-state.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
+import type { ValidationTools } from '../talosctl/validate-configuration.ts';
 import { AppError } from '../text/errors.ts';
 import { formatAllowKeys } from './complete-configs.ts';
 import { getGenConfigInputs } from './gen-config-inputs.ts';
@@ -13,7 +14,6 @@ import {
   generateSecrets,
   generateTalosconfig,
   type MachineToRender,
-  type RenderTools,
   withValidatedConfigFile,
 } from './render-machine.ts';
 import type { RunningNode } from './running-cluster.ts';
@@ -22,9 +22,9 @@ import type { RunningNode } from './running-cluster.ts';
 export interface CompleteConfigFolder {
   readonly machines: readonly PreparedMachine[];
   /** Keeps a machine's configuration in a private file while `use` runs. Throws an AppError if it is missing or invalid. */
-  withConfiguration<T>(machine: MachineToRender, tools: RenderTools, use: (file: string) => Promise<T>): Promise<T>;
+  withConfiguration<T>(machine: MachineToRender, tools: ValidationTools, use: (file: string) => Promise<T>): Promise<T>;
   /** Returns the cluster's name and talosconfig. Throws an AppError on failure. */
-  talosconfig(tools: RenderTools): Promise<{ readonly name: string; readonly text: string }>;
+  talosconfig(tools: ValidationTools): Promise<{ readonly name: string; readonly text: string }>;
 }
 
 const noClusterResponse = { problem: 'the cluster is not running yet' };

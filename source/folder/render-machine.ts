@@ -1,11 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { formatConfigLocation } from '../domain/drift/difference.ts';
 import { resolvePlaceholders } from '../domain/drift/placeholder-values.ts';
-import type { ProgramRunner } from '../talosctl/child-process.ts';
-import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
-import { isUnknownKindError } from '../talosctl/validate-configuration.ts';
+import { isUnknownKindError, type ValidationTools } from '../talosctl/validate-configuration.ts';
 import { AppError } from '../text/errors.ts';
 import type { PatchFolder } from './cluster-values.ts';
 import { fillSecretsPlaceholders, withClusterSecrets } from './joining-secrets.ts';
@@ -24,17 +22,11 @@ export interface MachineToRender extends RunningNode {
   readonly role: 'controlplane' | 'worker';
 }
 
-export interface RenderTools {
-  readonly talosctl: TalosctlExecutable;
-  readonly run: ProgramRunner;
-  readonly signal: AbortSignal;
-}
-
 /** Runs talosctl in "/", so file arguments must be absolute. Returns stdout, or throws an AppError with its message. */
 async function runTalosctl(
   args: readonly string[],
   errorPrefix: string,
-  { talosctl, run, signal }: RenderTools,
+  { talosctl, run, signal }: ValidationTools,
 ): Promise<string> {
   const result = await run({
     file: talosctl.file,
@@ -57,7 +49,7 @@ async function runTalosctl(
  */
 async function withDecryptedFolder<T>(
   folder: string,
-  tools: RenderTools,
+  tools: ValidationTools,
   use: (plain: PatchFolder) => Promise<T>,
   selectPatches: (all: readonly PatchFile[]) => readonly PatchFile[] = () => [],
 ): Promise<T> {
@@ -94,7 +86,7 @@ function requireClusterValues({ written }: PatchFolder) {
 export const withValidatedConfigFile = <T>(
   hostname: string,
   text: string,
-  tools: RenderTools,
+  tools: ValidationTools,
   use: (file: string) => Promise<T>,
 ): Promise<T> =>
   withPrivateFile(`${hostname}.yaml`, text, async (file) => {
@@ -114,7 +106,11 @@ export const withValidatedConfigFile = <T>(
   });
 
 /** Generates new secrets, or extracts them from a control plane's configuration. Throws an AppError on failure. */
-export function generateSecrets(contract: string, controlPlane: string | null, tools: RenderTools): Promise<string> {
+export function generateSecrets(
+  contract: string,
+  controlPlane: string | null,
+  tools: ValidationTools,
+): Promise<string> {
   const baseArgs = ['gen', 'secrets', '--output-file', '-', '--talos-version', contract];
   const make = (extraArgs: readonly string[]): Promise<string> =>
     runTalosctl([...baseArgs, ...extraArgs], 'the secrets cannot be generated', tools);
@@ -126,7 +122,7 @@ export function generateSecrets(contract: string, controlPlane: string | null, t
 export function generateTalosconfig(
   secrets: string,
   { clusterName, endpoint }: Pick<GenConfigInputs, 'clusterName' | 'endpoint'>,
-  tools: RenderTools,
+  tools: ValidationTools,
 ): Promise<string> {
   const baseArgs = ['gen', 'config', '--with-secrets', secrets, '--output-types', 'talosconfig'];
   const args = [...baseArgs, '--output', '-', '--', clusterName, endpoint];
@@ -142,7 +138,7 @@ export function generateTalosconfig(
 export async function withRenderedConfig<T>(
   folder: string,
   machine: MachineToRender,
-  tools: RenderTools,
+  tools: ValidationTools,
   use: (file: string) => Promise<T>,
   running: string | null = null,
 ): Promise<T> {
@@ -167,7 +163,7 @@ export async function withRenderedConfig<T>(
 }
 
 /** Generates a single-context talosconfig for the folder's cluster. Throws an AppError on failure. */
-export const renderTalosconfig = (folder: string, tools: RenderTools): Promise<string> =>
+export const renderTalosconfig = (folder: string, tools: ValidationTools): Promise<string> =>
   withDecryptedFolder(folder, tools, (plain) =>
     generateTalosconfig(plain.secrets.path, requireClusterValues(plain), tools),
   );

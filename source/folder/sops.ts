@@ -1,17 +1,15 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import type { ConfigDocuments } from '../domain/drift/difference.ts';
 import type { ProgramRunner } from '../talosctl/child-process.ts';
 import { AppError } from '../text/errors.ts';
 import { listFoldersUpToRepoRoot } from './find-folder.ts';
 import { getRendererError, isPassphraseError } from './renderer.ts';
 
-type Documents = readonly ConfigurationDocument[];
-
-export const hasSopsMetadata = (documents: Documents): boolean => documents.some(({ value }) => 'sops' in value);
+export const hasSopsMetadata = (documents: ConfigDocuments): boolean => documents.some(({ value }) => 'sops' in value);
 
 /** The values in the returned documents may still be encrypted. */
-export const withoutSopsMetadata = (documents: Documents): Documents =>
+export const withoutSopsMetadata = (documents: ConfigDocuments): ConfigDocuments =>
   documents.map(({ value: { sops: _sops, ...value }, ...rest }) => ({ ...rest, value }));
 
 /** The timeout is long because a key may be stored in a cloud service. */

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, isAlias, isMap, isSeq, Pair, type ToStringOptions, type YAMLMap, type YAMLSeq } from 'yaml';
 import type { AdminKubeconfig, EntryPlan, KubeconfigPlan } from '../domain/kubeconfig/types.ts';
+import type { PlainObject } from '../domain/plain-object.ts';
 import {
   type ClusterKubeconfig,
-  type KubeconfigFields,
   parseKubeconfigYaml,
   readClusterKubeconfig,
   readKubeconfigContent,
@@ -65,7 +65,7 @@ function getOrCreateList(document: Document, kind: EntryPlan['kind']): YAMLSeq {
 }
 
 /** The name comes first, as in the entries that Talos writes. */
-function createEntry(document: Document, { kind, name }: EntryPlan, values: KubeconfigFields): YAMLMap {
+function createEntry(document: Document, { kind, name }: EntryPlan, values: PlainObject): YAMLMap {
   const entry = document.createNode({}) as YAMLMap;
   entry.items.push(new Pair(document.createNode('name'), document.createNode(name)));
   entry.items.push(new Pair(document.createNode(kind), document.createNode(values)));
@@ -73,14 +73,14 @@ function createEntry(document: Document, { kind, name }: EntryPlan, values: Kube
 }
 
 /** The user's own fields, such as a proxy or a namespace, are kept. */
-function renewEntry(content: YAMLMap, kind: EntryPlan['kind'], values: KubeconfigFields): void {
+function renewEntry(content: YAMLMap, kind: EntryPlan['kind'], values: PlainObject): void {
   for (const field of conflictingFieldsByKind[kind]) if (!Object.hasOwn(values, field)) content.delete(field);
   for (const [field, value] of Object.entries(values)) {
     if (conflictingFieldsByKind[kind].includes(field) || !content.has(field)) content.set(field, value);
   }
 }
 
-function writeEntry(document: Document, entry: EntryPlan, values: KubeconfigFields): void {
+function writeEntry(document: Document, entry: EntryPlan, values: PlainObject): void {
   const { kind, name, change } = entry;
   if (change === 'unchanged') return;
   const list = getOrCreateList(document, kind);

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Document, parseDocument } from 'yaml';
 import * as z from 'zod';
 import type { AdminKubeconfigInfo, KubeconfigSummary } from '../domain/kubeconfig/types.ts';
+import type { PlainObject } from '../domain/plain-object.ts';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { parseApiConnection } from './kubeconfig.ts';
@@ -9,12 +10,10 @@ import { parseApiConnection } from './kubeconfig.ts';
 /** Only `offered` may be shown to the user. The other fields contain secrets. */
 export interface ClusterKubeconfig {
   readonly offered: AdminKubeconfigInfo;
-  readonly cluster: KubeconfigFields;
-  readonly user: KubeconfigFields;
-  readonly context: KubeconfigFields;
+  readonly cluster: PlainObject;
+  readonly user: PlainObject;
+  readonly context: PlainObject;
 }
-
-export type KubeconfigFields = Readonly<Record<string, unknown>>;
 
 const fieldsSchema = z.record(z.string(), z.unknown());
 const namedEntrySchema = z.looseObject({ name: z.string() });

@@ -25,17 +25,21 @@ export interface ProgramOptions {
   readonly createsTalosconfig?: true;
 }
 
-/** Holds the upgrade options as typed. Nodes are given by name or address. */
-export interface UpgradeArguments {
-  /** This is a full version, or a minor version that stands for its latest patch. */
-  readonly to: string | null;
-  readonly image: string | null;
+/** Holds the command-line options that select nodes, by name or address. */
+export interface NodeArguments {
   /** Lists the nodes to upgrade. An empty list means all nodes. */
   readonly nodes: readonly string[];
   readonly leaveOut: readonly string[];
   readonly canary: string | null;
   /** If this is null, the configured order is used. */
   readonly order: UpgradeOrder | null;
+}
+
+/** Holds the upgrade options as typed. Nodes are given by name or address. */
+export interface UpgradeArguments extends NodeArguments {
+  /** This is a full version, or a minor version that stands for its latest patch. */
+  readonly to: string | null;
+  readonly image: string | null;
 }
 
 export interface DeployArguments {

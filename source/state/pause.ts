@@ -1,3 +1,5 @@
+import type { DataSource } from './data-source.ts';
+
 export function abortableDelay(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
@@ -44,17 +46,8 @@ export async function runWithTimeout<T extends object>(
   }
 }
 
-interface ObservableStore<T> {
-  readonly getState: () => T;
-  readonly subscribe: (listener: () => void) => () => void;
-}
-
 /** Resolves with the first state that passes the test, or with the current state when the signal is aborted. */
-export function waitForState<T>(
-  store: ObservableStore<T>,
-  test: (state: T) => boolean,
-  signal?: AbortSignal,
-): Promise<T> {
+export function waitForState<T>(store: DataSource<T>, test: (state: T) => boolean, signal?: AbortSignal): Promise<T> {
   const { promise, resolve } = Promise.withResolvers<T>();
   const check = (): void => {
     const state = store.getState();

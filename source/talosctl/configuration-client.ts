@@ -7,8 +7,7 @@ import { unquoteConfigSpec } from './parse/configuration-text.ts';
 import { normalizeLineEndings } from './parse/editable-configuration.ts';
 import { groupByNode, type OutputParser } from './parsers.ts';
 import { privateFileChildPath } from './private-file.ts';
-import type { Reader, Reading, RequestOptions } from './reading.ts';
-import type { CallResult, TalosctlRunner } from './runner.ts';
+import type { ClientOptions, Reader, Reading, RequestOptions } from './reading.ts';
 
 /** Turns Talos's error list ("2 errors occurred:" and a bullet line for each) into "one; two". */
 export function joinErrorList(text: string): string {
@@ -96,20 +95,13 @@ export interface ConfigurationClient {
   checkConfiguration(node: string, text: string, via: RequestOptions): Promise<string | null>;
 }
 
-interface ConfigurationClientOptions {
-  readonly runner: TalosctlRunner;
-  readonly read: <T>(reader: Reader<T>, requested: readonly string[], via: RequestOptions) => Promise<Reading<T>>;
-  /** Builds the response for a call that was refused before it started. */
-  refusal(error: unknown): CallResult;
-}
-
 /** The dry run uses try mode, because any other mode would interrupt a change that someone else is trying. */
 const dryRunCommand = ['apply-config', '--file', privateFileChildPath, '--mode', 'try', '--dry-run'] as const;
 
 /** Up to Talos 1.13, try mode is refused if a reboot is needed. The configuration itself is still valid. */
 const needsRebootPattern = /can't be applied in immediate mode/;
 
-export function createConfigurationClient({ runner, read, refusal }: ConfigurationClientOptions): ConfigurationClient {
+export function createConfigurationClient({ runner, read, refusal }: ClientOptions): ConfigurationClient {
   return {
     readConfigurations: (nodes, via) => read(configurationsReader, nodes, via),
     async checkConfiguration(node, input, via) {

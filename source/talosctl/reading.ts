@@ -1,6 +1,7 @@
 import type { Failure } from '../domain/failure.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import { createResourceParser, type OutputParser } from './parsers.ts';
+import type { CallResult, TalosctlRunner } from './runner.ts';
 
 export interface NodeFailure extends Failure {
   /** This is true if the node could not be reached. */
@@ -69,4 +70,11 @@ export function createResourceReader<T>(
 
 export function createProxiedReader<T>(command: readonly string[], parse: OutputParser<T>): Reader<T> {
   return { command, fanOut: 'proxied', parse };
+}
+
+export interface ClientOptions {
+  readonly runner: TalosctlRunner;
+  read<T>(reader: Reader<T>, requested: readonly string[], via: RequestOptions): Promise<Reading<T>>;
+  /** Builds the response for a call that was refused before it started. */
+  refusal(error: unknown): CallResult;
 }

@@ -3,8 +3,8 @@ import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { splitResponseByNode } from './attribute-response.ts';
 import { quoteOutput } from './parse/quote-output.ts';
 import { createWholeTextParser, type OutputParser } from './parsers.ts';
-import type { Reader, Reading, RequestOptions } from './reading.ts';
-import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
+import type { ClientOptions, Reader, Reading, RequestOptions } from './reading.ts';
+import type { CallResult, RunnerCall } from './runner.ts';
 
 /** The details that `talosctl etcd snapshot` prints about its file. A field is null if it was not printed. */
 export interface SavedSnapshot {
@@ -119,13 +119,6 @@ export interface RunClient {
   ): Promise<Reading<SupportReport>>;
 }
 
-interface RunClientOptions {
-  readonly runner: TalosctlRunner;
-  read<T>(reader: Reader<T>, requested: readonly string[], via: RequestOptions): Promise<Reading<T>>;
-  /** Builds the response for a call that was refused before it started. */
-  refusal(error: unknown): CallResult;
-}
-
 function requireValidBootId(text: string): string {
   const id = text.trim();
   if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(id)) throw new Error('no boot id');
@@ -166,7 +159,7 @@ export function buildSupportCommand(path: string, isUnencrypted: boolean): reado
   return ['support', '-O', path, '-w', '4', ...(isUnencrypted ? ['--no-encryption'] : [])];
 }
 
-export function createRunClient({ runner, read, refusal }: RunClientOptions): RunClient {
+export function createRunClient({ runner, read, refusal }: ClientOptions): RunClient {
   async function runOnNode<T>(
     node: string,
     command: RunnerCall['command'],

@@ -17,6 +17,7 @@ import {
 } from './parsers.ts';
 import { privateFileChildPath } from './private-file.ts';
 import {
+  type ClientOptions,
   createProxiedReader,
   createResourceReader,
   mergeReadings,
@@ -24,7 +25,7 @@ import {
   type Reading,
   type RequestOptions,
 } from './reading.ts';
-import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
+import type { CallResult, RunnerCall } from './runner.ts';
 
 export type SurveyValues = {
   readonly [K in NodeSurveyKey]: NodeSurvey[K] extends Loaded<infer T> ? T : never;
@@ -145,13 +146,9 @@ export interface SurveyClient {
   pullImage(node: string, image: string, via: RequestOptions, namespace?: 'system' | 'cri'): Promise<Reading<true>>;
 }
 
-interface SurveyClientOptions {
-  readonly runner: TalosctlRunner;
-  read<T>(reader: Reader<T>, requested: readonly string[], via: RequestOptions): Promise<Reading<T>>;
+interface SurveyClientOptions extends ClientOptions {
   /** Reads each node with a separate call, a few at a time. */
   readIndividually<T>(nodes: readonly string[], read: (node: string) => Promise<Reading<T>>): Promise<Reading<T>>;
-  /** Builds the response for a call that was refused before it started. */
-  refusal(error: unknown): CallResult;
 }
 
 /** Lists the nodes whose Talos lacks the request. The same error from talosctl itself means that talosctl is too old. */

@@ -3,14 +3,20 @@ import { render } from 'ink';
 import type { CustomKeysByAction } from '../domain/custom-keys.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
+import type { DataSource } from '../state/data-source.ts';
 import type { InkTerminal } from '../terminal/ink-terminal.ts';
 import { type TerminalOutput, watchResize } from '../terminal/output.ts';
 import { guardUnterminatedPaste } from '../terminal/paste-guard.ts';
 import { unmountInk } from '../terminal/restore.ts';
-import { createSuspension, createSuspensionEffects, type Suspension } from '../terminal/suspend.ts';
+import {
+  createSuspension,
+  createSuspensionEffects,
+  type SuspendTerminal,
+  type Suspension,
+} from '../terminal/suspend.ts';
 import { createThrottledStore } from '../terminal/throttled-store.ts';
 import { App } from './app.tsx';
-import type { DataSource, PageSources } from './core/data-sources.ts';
+import type { PageSources } from './core/data-sources.ts';
 import type {
   ContainerReader,
   DeploySession,
@@ -40,9 +46,6 @@ const resizeRetryIntervalMs = 100;
 /** The first frame has reached the terminal after this delay. */
 const firstFrameDelayMs = 50;
 
-/** Hands the terminal to another program until the callback has finished. */
-type TerminalHandOver = (callback: () => Promise<void>) => Promise<void>;
-
 export interface StartScreenOptions {
   /** This is the engine's store, without a rate limit. */
   readonly cluster: ClusterSource;
@@ -52,7 +55,7 @@ export interface StartScreenOptions {
   readonly onShowLogs: (sources: readonly LogSource[]) => void;
   readonly readContainers: ContainerReader;
   /** Creates the exporter, which uses `handOver` to lend the terminal to another program. */
-  readonly exporter: (handOver: TerminalHandOver) => LineExporter;
+  readonly exporter: (handOver: SuspendTerminal) => LineExporter;
   /** This is null on a real cluster. */
   readonly faults: PracticeFaults | null;
   /** This provides the wizard's plans. Its survey has no rate limit. */

@@ -12,6 +12,7 @@ import { getReleaseCatalogue } from '../../program/releases/releases.ts';
 import { buildUpgradeChoices, nodeDiscoveryTimeoutMs } from '../../program/upgrade/choices.ts';
 import { resolveUpgradeTarget } from '../../program/upgrade/target.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import type { DataSource } from '../../state/data-source.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { waitForCompleteSurvey } from '../../state/preflight/survey.ts';
 import { withOwnCordons } from '../../state/run/own-cordons.ts';
@@ -25,10 +26,7 @@ import { buildUpgradePlanText, type DryRunOutcome, type PlanClusterInfo } from '
 /** A notice is printed after this long, because `talosctl health` waits up to a minute on an unhealthy cluster. */
 const slowNoticeDelayMs = 3000;
 
-interface SurveySource {
-  getState(): PlanSurvey;
-  subscribe(listener: () => void): () => void;
-}
+type SurveySource = DataSource<PlanSurvey>;
 
 /** Returns what `talosctl health` is waiting for, e.g. "etcd to be healthy", or null. */
 function getAwaitedHealthStep({ cluster }: PlanSurvey): string | null {

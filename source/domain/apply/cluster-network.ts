@@ -1,8 +1,6 @@
 import { getTalosDefault } from '../drift/compare.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../drift/difference.ts';
-
-type ConfigurationDocuments = readonly ConfigurationDocument[];
+import type { ConfigDocuments } from '../drift/difference.ts';
 
 /** Kubernetes has already assigned addresses or names from these settings, and they remain after a change. */
 const changeWarningByField = {
@@ -12,7 +10,7 @@ const changeWarningByField = {
 } as const;
 
 /** Reads the field from the new or the old configuration format, and falls back to the Talos default. */
-function getNetworkFieldValues(documents: ConfigurationDocuments, field: string): readonly unknown[] {
+function getNetworkFieldValues(documents: ConfigDocuments, field: string): readonly unknown[] {
   const candidates = [
     getDocumentValue(documents, 'KubeNetworkConfig', field),
     getDocumentValue(documents, 'v1alpha1', 'cluster', 'network', field),
@@ -25,10 +23,7 @@ function getNetworkFieldValues(documents: ConfigurationDocuments, field: string)
  * Warns if the cluster network loses a subnet or its domain. Talos accepts that, and the harm shows only when pods
  * restart. Adding a subnet, e.g. for IPv6, removes nothing and gives no warning.
  */
-export function listClusterNetworkWarnings(
-  before: ConfigurationDocuments,
-  after: ConfigurationDocuments,
-): readonly string[] {
+export function listClusterNetworkWarnings(before: ConfigDocuments, after: ConfigDocuments): readonly string[] {
   return Object.entries(changeWarningByField).flatMap(([field, leftoverText]) => {
     const newValues = getNetworkFieldValues(after, field);
     const isRetained = getNetworkFieldValues(before, field).every((value) => newValues.includes(value));

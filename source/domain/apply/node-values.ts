@@ -1,13 +1,9 @@
 import { getDocumentValue } from '../drift/configuration-facts.ts';
-import type { ConfigDeletion, ConfigurationDocument } from '../drift/difference.ts';
+import type { ConfigDeletion, ConfigDocuments, ConfigurationDocument } from '../drift/difference.ts';
+import type { DocumentPath } from '../drift/left-to-node.ts';
 import { getListEntryName, isReplacedWhole, pairListEntries } from '../drift/merge-patches.ts';
 import { isSameTalosValue, type PublicKeyGetter } from '../drift/placeholder-values.ts';
 import { isPlainObject, type PlainObject } from '../plain-object.ts';
-
-type Documents = readonly ConfigurationDocument[];
-
-/** A document kind and the field names that lead to a value, without list indexes. */
-type DocumentFieldPath = readonly [kind: string, ...path: string[]];
 
 /** These lists have no order, and their entries are independent of each other. */
 const unorderedListFields: readonly unknown[] = ['certSANs', 'acceptedCAs', 'extraManifests', 'manifests'];
@@ -48,7 +44,7 @@ function withoutDeleted(
 }
 
 /** Looks for a static host name in both the new and the old configuration form. */
-const getStaticHostname = (documents: Documents): unknown =>
+const getStaticHostname = (documents: ConfigDocuments): unknown =>
   getDocumentValue(documents, 'HostnameConfig', 'hostname') ??
   getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'hostname');
 
@@ -56,7 +52,7 @@ const getStaticHostname = (documents: Documents): unknown =>
  * Adds the node's host name if the folder sets none. In that case `gen config` writes `auto: stable`, which would
  * rename the machine.
  */
-export function withNodeHostname(folder: Documents, node: Documents): Documents {
+export function withNodeHostname(folder: ConfigDocuments, node: ConfigDocuments): ConfigDocuments {
   const isAuto = getDocumentValue(folder, 'HostnameConfig', 'auto') === 'stable';
   if (!isAuto || !getStaticHostname(node) || getStaticHostname(folder)) return folder;
   const own = node.find(({ kind }) => kind === 'HostnameConfig');
@@ -71,12 +67,12 @@ export function withNodeHostname(folder: Documents, node: Documents): Documents 
 }
 
 /** A folder may omit these cluster secrets, but every machine needs them. */
-const secretPaths: readonly DocumentFieldPath[] = [
-  ...['token', 'ca'].map((field): DocumentFieldPath => ['v1alpha1', 'machine', field]),
+const secretPaths: readonly DocumentPath[] = [
+  ...['token', 'ca'].map((field): DocumentPath => ['v1alpha1', 'machine', field]),
   ...[
     ...['id', 'secret', 'token', 'ca', 'aggregatorCA', 'serviceAccount'],
     ...['secretboxEncryptionSecret', 'aescbcEncryptionSecret'],
-  ].map((field): DocumentFieldPath => ['v1alpha1', 'cluster', field]),
+  ].map((field): DocumentPath => ['v1alpha1', 'cluster', field]),
   ['v1alpha1', 'cluster', 'etcd', 'ca'],
   ...[
     'DiscoveryIdentity',
@@ -85,7 +81,7 @@ const secretPaths: readonly DocumentFieldPath[] = [
     'KubeAggregatorCA',
     'KubeServiceAccount',
     'KubeEtcdEncryption',
-  ].map((kind): DocumentFieldPath => [`${kind}Config`]),
+  ].map((kind): DocumentPath => [`${kind}Config`]),
 ];
 
 function withValueAt(fields: PlainObject, [key = '', ...path]: readonly string[], value: unknown): PlainObject {
@@ -94,10 +90,10 @@ function withValueAt(fields: PlainObject, [key = '', ...path]: readonly string[]
 
 /** Copies the node's values at these locations into the documents, and removes those that the node lacks. */
 export function withNodeValuesAt(
-  documents: Documents,
-  node: Documents,
+  documents: ConfigDocuments,
+  node: ConfigDocuments,
   locations: readonly Pick<ConfigDeletion, 'kind' | 'name' | 'path'>[],
-): Documents {
+): ConfigDocuments {
   const all = [...documents];
   for (const { kind, name, path } of locations) {
     const own = node.find((one) => isSameDocument({ kind, name }, one));
@@ -113,7 +109,7 @@ export function withNodeValuesAt(
 }
 
 /** Fills in the node's secrets where the folder has none, or replaces all secrets if `isAll` is set. */
-export const withNodeSecrets = (folder: Documents, node: Documents, isAll = false): Documents =>
+export const withNodeSecrets = (folder: ConfigDocuments, node: ConfigDocuments, isAll = false): ConfigDocuments =>
   withNodeValuesAt(
     folder,
     node,
@@ -127,11 +123,11 @@ export const withNodeSecrets = (folder: Documents, node: Documents, isAll = fals
 
 /** Adds the values that only the node has to the folder's configuration, unless the folder deletes them. */
 export function withNodeValues(
-  folder: Documents,
-  node: Documents,
+  folder: ConfigDocuments,
+  node: ConfigDocuments,
   deletions: readonly ConfigDeletion[],
   publicKeyOf: PublicKeyGetter,
-): Documents {
+): ConfigDocuments {
   function isSame(one: unknown, other: unknown): boolean {
     if (Array.isArray(one) && Array.isArray(other))
       return one.length === other.length && one.every((entry, at) => isSame(entry, other[at]));
@@ -150,11 +146,7 @@ export function withNodeValues(
     );
   }
 
-  function mergeLists(
-    here: readonly unknown[],
-    there: readonly unknown[],
-    location: DocumentFieldPath,
-  ): readonly unknown[] {
+  function mergeLists(here: readonly unknown[], there: readonly unknown[], location: DocumentPath): readonly unknown[] {
     const field = location.at(-1);
     const { pairs } = pairListEntries(here, there, field, isSame);
     const partners = new Map(
@@ -180,7 +172,7 @@ export function withNodeValues(
     ];
   }
 
-  function mergeValues(value: unknown, own: unknown, location: DocumentFieldPath): unknown {
+  function mergeValues(value: unknown, own: unknown, location: DocumentPath): unknown {
     const isUnset = value === undefined || value === null || (Array.isArray(value) && value.length === 0);
     if (isUnset) return own ?? value;
     const [kind, ...path] = location;

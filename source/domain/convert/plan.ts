@@ -1,14 +1,15 @@
 import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
+import type { NodeRole } from '../node.ts';
 import { findUnsupportedKinds } from '../preflight/documents.ts';
 import { type ConversionAttempt, type ConvertibleFile, tryConvertFile } from './convert-file.ts';
 import { type DocumentContent, MovedValue } from './old-form.ts';
 import { conflictingPathsByKind, requiredFieldsByKind, requiredKindsByKind } from './rules.ts';
-import type { ConvertedRole, NewDocument } from './subsystem.ts';
+import type { NewDocument } from './subsystem.ts';
 import { isAffectedBy, isPathWithin, listAffectedSubsystems, type UnanalysableSettings } from './uncertainties.ts';
 
 export interface MachineToConvert {
   readonly name: string;
-  readonly role: ConvertedRole | null;
+  readonly role: NodeRole | null;
   /** The Talos version that the machine runs, or null if unknown. */
   readonly version: string | null;
   /** This is true for systemd-boot, false for GRUB, and undefined if the machine did not report it. */
@@ -75,7 +76,7 @@ function findUncertaintyBlocker(one: ConversionAttempt, files: readonly FileToCo
 }
 
 /** Returns null if the machines have different roles or a role is unknown. */
-function getCommonRole(users: readonly MachineToConvert[]): ConvertedRole | null {
+function getCommonRole(users: readonly MachineToConvert[]): NodeRole | null {
   const roles = new Set(users.map(({ role }) => role));
   return roles.size === 1 ? ([...roles][0] ?? null) : null;
 }

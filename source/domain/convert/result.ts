@@ -1,5 +1,10 @@
 import { compareConfigurations } from '../drift/compare.ts';
-import { type ConfigDifference, type ConfigurationDocument, formatConfigLocation } from '../drift/difference.ts';
+import {
+  type ConfigDifference,
+  type ConfigDocuments,
+  type ConfigurationDocument,
+  formatConfigLocation,
+} from '../drift/difference.ts';
 import { withPatchLayers } from '../drift/merge-patches.ts';
 import type { PublicKeyGetter } from '../drift/placeholder-values.ts';
 import { isPlainObject, type PlainObject } from '../plain-object.ts';
@@ -7,8 +12,6 @@ import { type DocumentContent, getValueAtPath, MovedValue, parseFieldPath } from
 import { type FileConversionPlan, type MachineToConvert, type MovedSubsystem, planConversion } from './plan.ts';
 import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
 import type { NewDocument } from './subsystem.ts';
-
-type Documents = readonly ConfigurationDocument[];
 
 const isMainDocument = ({ kind }: ConfigurationDocument): boolean => kind === 'v1alpha1';
 
@@ -33,7 +36,10 @@ function withoutPath(value: unknown, [step = '', ...more]: readonly (string | nu
     : { ...value, [step]: left };
 }
 
-export function applyConversionPlan(documents: Documents, { moves }: Pick<FileConversionPlan, 'moves'>): Documents {
+export function applyConversionPlan(
+  documents: ConfigDocuments,
+  { moves }: Pick<FileConversionPlan, 'moves'>,
+): ConfigDocuments {
   const places = moves.flatMap((move) => move.places.map(parseFieldPath));
   const result = documents.map((one) =>
     isMainDocument(one) ? { ...one, value: places.reduce<unknown>(withoutPath, one.value) as PlainObject } : one,
@@ -47,11 +53,11 @@ export function applyConversionPlan(documents: Documents, { moves }: Pick<FileCo
   return result.filter((one) => !isMainDocument(one) || Object.keys(one.value).length > 0);
 }
 
-export const mergeFileDocuments = ([first = [], ...patches]: readonly Documents[]): Documents =>
+export const mergeFileDocuments = ([first = [], ...patches]: readonly ConfigDocuments[]): ConfigDocuments =>
   withPatchLayers(first, patches);
 
 /** If both forms of a setting are present, Talos rejects the configuration or ignores the old form. */
-const hasBothForms = (documents: Documents): boolean => {
+const hasBothForms = (documents: ConfigDocuments): boolean => {
   const main = documents.find(isMainDocument)?.value ?? {};
   return documents.some(({ kind }) =>
     conflictingPathsByKind[kind]?.some((place) => getValueAtPath(main, parseFieldPath(place)) !== undefined),
@@ -61,17 +67,17 @@ const hasBothForms = (documents: Documents): boolean => {
 /** Converts the named subsystems in a machine's complete configuration, as far as possible. */
 export function convertWholeConfiguration(
   machine: MachineToConvert,
-  documents: Documents,
+  documents: ConfigDocuments,
   only: readonly string[],
-): Documents {
+): ConfigDocuments {
   const file = machine.name;
   const [plan] = planConversion([{ file, documents }], [{ ...machine, files: [file] }], only);
   return plan ? applyConversionPlan(documents, plan) : documents;
 }
 
 export interface ConversionVerification {
-  readonly before: Documents;
-  readonly after: Documents;
+  readonly before: ConfigDocuments;
+  readonly after: ConfigDocuments;
   /** How the result differs from converting the merged original. Empty if the original has a setting in both forms. */
   readonly differences: readonly ConfigDifference[];
   /** This maps each subsystem that causes a difference to the path of one such difference. */
@@ -85,8 +91,8 @@ export interface ConversionVerification {
  */
 export function verifyConversion(
   machine: MachineToConvert,
-  before: readonly Documents[],
-  after: readonly Documents[],
+  before: readonly ConfigDocuments[],
+  after: readonly ConfigDocuments[],
   plans: readonly FileConversionPlan[],
   publicKeyOf: PublicKeyGetter,
 ): ConversionVerification {
@@ -118,8 +124,8 @@ const newestTalosVersion = 'v1.14.0';
  * there are none.
  */
 export function planToMatchFolder(
-  folder: Documents,
-  node: Documents,
+  folder: ConfigDocuments,
+  node: ConfigDocuments,
   machine: Omit<MachineToConvert, 'files'>,
 ): FileConversionPlan | null {
   const file = { file: machine.name, documents: node };
@@ -141,10 +147,10 @@ export function planToMatchFolder(
  * document kinds. Returns null if the forms already match.
  */
 export function convertToFolderForm(
-  folder: Documents,
-  node: Documents,
+  folder: ConfigDocuments,
+  node: ConfigDocuments,
   machine: Omit<MachineToConvert, 'files' | 'version'>,
-): { readonly documents: Documents; readonly kinds: readonly string[] } | null {
+): { readonly documents: ConfigDocuments; readonly kinds: readonly string[] } | null {
   const plan = planToMatchFolder(folder, node, { ...machine, version: newestTalosVersion });
   if (!plan) return null;
   const kinds = plan.moves.flatMap((move) => move.documents.map(({ kind }) => kind));

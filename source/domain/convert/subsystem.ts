@@ -1,3 +1,4 @@
+import type { NodeRole } from '../node.ts';
 import { isPlainObject } from '../plain-object.ts';
 import {
   type DocumentContent,
@@ -6,8 +7,6 @@ import {
   type OldFormReader,
   type OldFormSection,
 } from './old-form.ts';
-
-export type ConvertedRole = 'controlplane' | 'worker';
 
 /** A document in the new form. It may be partial, because merged files can each set some of its fields. */
 export interface NewDocument {
@@ -26,7 +25,7 @@ export interface MergedFilesLookup {
 
 export interface ConversionContext {
   /** The role of the machines that use the file, or null if both roles use it. */
-  readonly role: ConvertedRole | null;
+  readonly role: NodeRole | null;
   /** This is true if all of those machines boot with systemd-boot, and null if one did not report it. */
   readonly bootsWithUki: boolean | null;
   /**

@@ -1,4 +1,5 @@
 import { getMinorVersion } from '../minor-versions.ts';
+import type { NodeRole } from '../node.ts';
 import { findLatestStablePatch, findRelease, isWithdrawn, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { getDefaultExtensions } from './extensions.ts';
@@ -11,11 +12,9 @@ import {
   type UsedHostnames,
 } from './machine.ts';
 
-export type MachineRole = 'controlplane' | 'worker';
-
 export interface MachineChoices {
   readonly address: string;
-  readonly role: MachineRole;
+  readonly role: NodeRole;
   readonly hostname: string;
   /** The ID of the install disk, or null if no disk is suitable. */
   readonly disk: string | null;
@@ -105,7 +104,7 @@ export const getDefaultKubernetes = (talos: string, releases: ReleaseTable): str
 /** Uses one control plane or three, never two: with two, the failure of either one stops the cluster. */
 const getControlPlaneCount = (machines: number): number => (machines < maxControlPlanes ? 1 : maxControlPlanes);
 
-function buildMachineDefaults(machine: BareMachine, role: MachineRole, hostname: string): MachineChoices {
+function buildMachineDefaults(machine: BareMachine, role: NodeRole, hostname: string): MachineChoices {
   return {
     address: machine.address,
     role,
@@ -181,7 +180,7 @@ export function buildDefaultChoices(
   };
 }
 
-const hostnamePrefixByRole: Readonly<Record<MachineRole, string>> = { controlplane: 'control', worker: 'worker' };
+const hostnamePrefixByRole: Readonly<Record<NodeRole, string>> = { controlplane: 'control', worker: 'worker' };
 
 /** Switches a machine's role. A numbered host name such as "worker-1" is changed to match. */
 export function withOtherRole(
@@ -224,7 +223,7 @@ export function describeFaultTolerance(count: number): string {
 /** A machine that already has a configuration in the folder. */
 export interface PreparedMachine {
   readonly name: string;
-  readonly role: MachineRole;
+  readonly role: NodeRole;
   readonly addresses: readonly string[];
   /** The configured install disk, e.g. "/dev/nvme0n1", or null if a selector chooses it. */
   readonly disk: string | null;

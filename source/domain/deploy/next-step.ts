@@ -1,5 +1,5 @@
 import type { InsecureProbeResult } from '../machine.ts';
-import type { MachineRole } from './choices.ts';
+import type { NodeRole } from '../node.ts';
 
 /** The result of a request with the talosconfig. `unknown` means a different CA, or no talosconfig. */
 export type TalosconfigProbeResult = 'answers' | 'expired' | 'unknown' | 'refused' | 'silent';
@@ -113,7 +113,7 @@ export type EtcdJoinState = 'waiting' | 'timed out' | 'learner' | 'running' | nu
 export interface DeployedMachine {
   readonly address: string;
   readonly hostname: string;
-  readonly role: MachineRole;
+  readonly role: NodeRole;
   readonly situation: MachineDeployState;
   /** Talos reports that everything on the machine is running. */
   readonly isReady: boolean;

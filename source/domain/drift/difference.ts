@@ -6,6 +6,8 @@ export interface ConfigurationDocument {
   readonly value: Readonly<Record<string, unknown>>;
 }
 
+export type ConfigDocuments = readonly ConfigurationDocument[];
+
 export type KeyPathSegment = string | ListEntrySegment;
 
 interface ListEntrySegment {

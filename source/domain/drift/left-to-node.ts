@@ -11,7 +11,7 @@ export interface ValuesLeftToNode {
   readonly secrets?: boolean;
 }
 
-type DocumentPath = readonly [kind: string, ...path: string[]];
+export type DocumentPath = readonly [kind: string, ...path: string[]];
 
 const pathsBySetting: Readonly<Record<'installer' | 'disk', readonly DocumentPath[]>> = {
   installer: [

@@ -1,5 +1,5 @@
 import { isPlainObject, type PlainObject } from '../plain-object.ts';
-import type { ConfigDeletion, ConfigurationDocument, KeyPathSegment } from './difference.ts';
+import type { ConfigDeletion, ConfigDocuments, ConfigurationDocument, KeyPathSegment } from './difference.ts';
 import { hasPlaceholder, isLooselyEqual, isValuePlaceholder, placeholderMarker } from './placeholder-values.ts';
 
 interface IndexedEntry {
@@ -110,8 +110,6 @@ export function pairListEntries(
     isReordered: false,
   };
 }
-
-type ConfigDocuments = readonly ConfigurationDocument[];
 
 /** The document kind followed by the field names, without list entries. */
 type FieldPath = readonly string[];

@@ -1,7 +1,7 @@
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import type { EtcdMemberCondition, EtcdSummary } from '../etcd.ts';
 import type { NodeRole } from '../node.ts';
-import { computeQuorum } from '../quorum.ts';
+import { computeQuorum, type Quorum } from '../quorum.ts';
 
 export const etcdUnknownFindingKey = 'etcd-unknown';
 
@@ -20,12 +20,9 @@ export interface EtcdNodeOutage {
   readonly left: readonly string[];
 }
 
-export interface RemainingQuorum {
+export interface RemainingQuorum extends Quorum {
   readonly voters: number;
   readonly healthy: number;
-  readonly needed: number;
-  readonly held: boolean;
-  readonly tolerates: number;
 }
 
 /** These are the etcd-related reasons not to take a node down, one sentence each. */

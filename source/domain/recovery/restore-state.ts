@@ -3,6 +3,7 @@ import { minuteMs } from '../duration.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
 import type { PendingConfiguration } from '../preflight/pending.ts';
+import type { DatedSnapshot } from '../snapshot-order.ts';
 import type { RestoreCommandHistory } from './restore-history.ts';
 
 /** A restore reads these from each control plane. A field is null if it could not be read. */
@@ -18,13 +19,6 @@ export interface ControlPlaneDetails {
   readonly crashLine: string | null;
   /** This shows whether the node boots with another configuration. It is read only if a wipe may follow. */
   readonly configuration: PendingConfiguration;
-}
-
-export interface PreWipeSnapshot {
-  readonly file: string;
-  readonly revision: number;
-  /** The time is in ms since the epoch. */
-  readonly at: number;
 }
 
 /** This is everything that a restore knows about the cluster at one moment. */
@@ -44,7 +38,7 @@ export interface RestoreObservation {
     readonly nodes: readonly string[];
   };
   /** This is the pre-wipe snapshot with the highest revision, or null if there is none. */
-  readonly newestSaved: PreWipeSnapshot | null;
+  readonly newestSaved: DatedSnapshot | null;
 }
 
 /** Only the user can assess these risks. The values are stored on disk. */
@@ -112,7 +106,7 @@ export type RestoreOutcome =
 export type RestoreQuestion =
   | SingleNodeStep<'give up'>
   | (MultiNodeStep<'accept'> & { readonly risk: RestoreRisk })
-  | { readonly kind: 'choose'; readonly saved: PreWipeSnapshot };
+  | { readonly kind: 'choose'; readonly saved: DatedSnapshot };
 
 export interface WipeStep extends SingleNodeStep<'wipe'> {
   /** These control planes are still to be wiped, starting with `plane`. */
@@ -131,7 +125,7 @@ export type RestoreStep =
   | MultiNodeStep<'measure'>
   | WipeStep
   /** If `saved` is set, it is restored instead of the user's snapshot. */
-  | (SingleNodeStep<'recover'> & { readonly saved: PreWipeSnapshot | null })
+  | (SingleNodeStep<'recover'> & { readonly saved: DatedSnapshot | null })
   | (SingleNodeStep<'advise'> & { readonly problem: JoinProblem })
   /** `left` counts the kubelets that still need a restart, including this one. */
   | (SingleNodeStep<'restart kubelet'> & { readonly left: number });

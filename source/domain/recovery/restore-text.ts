@@ -35,7 +35,7 @@ export const talosTuiCommandLine = (...args: readonly string[]): MessageLine => 
   command: talosTuiLine(...args),
 });
 
-type RestoreStepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
+export type RestoreStepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 
 export const listEtcdServiceMessages = (planes: readonly NodeRecord[]): readonly string[] =>
   planes.map((node) => `${nodeName(node)}: ${getEtcdService(node)?.message ?? 'etcd is not listed yet'}`);

@@ -23,10 +23,7 @@ export interface PodReport {
   readonly containers: readonly ContainerReport[];
 }
 
-export interface PodUsage {
-  readonly id: string;
-  readonly memoryBytes: number;
-  readonly cpuSeconds: number;
+export interface PodUsage extends ContainerUsage {
   /** This is in percent of one core, and null until there are two readings. */
   readonly cpuPercent: number | null;
 }

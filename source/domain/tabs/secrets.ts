@@ -1,3 +1,4 @@
+import type { PlainObject } from '../plain-object.ts';
 import { getFieldsForKind, type KnownConfigField } from './known-fields.ts';
 import { containsSecret, isSecretFieldName, isSecretFlag } from './resources.ts';
 
@@ -31,9 +32,7 @@ function isPublicCertificate(encoded: string): boolean {
 export const isLikelySecret = (text: string): boolean =>
   containsSecret(text) || (longBase64Pattern.test(text) && !isPublicCertificate(text.trimStart()));
 
-type FieldMap = Readonly<Record<string, unknown>>;
-
-const isFieldMap = (value: unknown): value is FieldMap =>
+const isFieldMap = (value: unknown): value is PlainObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Date);
 
 /** Hides every value except booleans and empty ones. */
@@ -44,7 +43,7 @@ function hideAllValues(value: unknown, placeholder = hiddenSecretText): unknown 
 }
 
 /** Applies `change` to the value of each field, and hides any field name that looks like a secret. */
-function mapFields(fields: FieldMap, change: (key: string, value: unknown) => unknown): FieldMap {
+function mapFields(fields: PlainObject, change: (key: string, value: unknown) => unknown): PlainObject {
   return Object.fromEntries(
     Object.entries(fields).map(([key, value]) => [isLikelySecret(key) ? hiddenSecretText : key, change(key, value)]),
   );
@@ -53,7 +52,7 @@ function mapFields(fields: FieldMap, change: (key: string, value: unknown) => un
 /** Keeps the name visible, both in `NAME=value` and in a container's `{name: NAME, value: …}`. */
 function hideEnvVariableValue(variable: unknown): unknown {
   if (isFieldMap(variable) && typeof variable.name === 'string')
-    return { ...(hideAllValues(variable) as FieldMap), name: variable.name };
+    return { ...(hideAllValues(variable) as PlainObject), name: variable.name };
   // The `=` must be followed by a value. A text that ends with `=` is a base64 key, not a variable name.
   const name = typeof variable === 'string' ? /^[A-Z_]\w{0,200}=(?!=|$)/i.exec(variable)?.[0] : undefined;
   return name === undefined ? hideAllValues(variable) : `${name}${hiddenSecretText}`;
@@ -63,7 +62,7 @@ const isEnvVariableList = (key: string, value: unknown): value is readonly unkno
   /^env(ironment)?$/.test(key) && Array.isArray(value);
 
 /** Detects pairs such as `{name: X-Api-Key, value: …}`, at any level. */
-const isNamedSecret = ({ name }: FieldMap, key: string): boolean =>
+const isNamedSecret = ({ name }: PlainObject, key: string): boolean =>
   key === 'value' && typeof name === 'string' && isSecretFieldName(name);
 
 /** Hides secrets in free-form data, e.g. a Kubernetes component's configuration, judging by field names and values. */

@@ -87,7 +87,7 @@ export const listChangedServices = ({ node, boot }: MachineHistoryContext, since
     .filter(({ changedAt }) => changedAt !== null && changedAt > Math.max(since, boot.at + startupDurationMs))
     .map(({ id }) => id);
 
-interface PastServiceEvent {
+export interface PastServiceEvent {
   readonly state: string;
   readonly message: string;
   readonly at: number | null;

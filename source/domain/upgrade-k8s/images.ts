@@ -2,7 +2,7 @@ import type { ManifestsCommandResult } from '../apply/change.ts';
 import type { DocumentValueChange } from '../apply/differences.ts';
 import { formatNameList } from '../count-text.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
-import type { ConfigDifference, ConfigurationDocument } from '../drift/difference.ts';
+import type { ConfigDifference, ConfigDocuments } from '../drift/difference.ts';
 import { extractVersion, listChangedFields } from '../drift/meaning.ts';
 import { formatImage, parseImage } from '../image-reference.ts';
 import { getMinorDistance, getMinorVersion, getNextMinor, isFullVersion } from '../minor-versions.ts';
@@ -74,8 +74,6 @@ const imageLocationByPart: Readonly<Record<KubernetesPart | 'kube-proxy', ImageL
     standard: 'registry.k8s.io/kube-proxy',
   },
 };
-
-type ConfigDocuments = readonly ConfigurationDocument[];
 
 function resolveImageLocation(
   documents: ConfigDocuments,

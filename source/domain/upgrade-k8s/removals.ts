@@ -1,5 +1,5 @@
 import { getDocumentValue } from '../drift/configuration-facts.ts';
-import { type ConfigDifference, type ConfigurationDocument, formatConfigLocation } from '../drift/difference.ts';
+import { type ConfigDifference, type ConfigDocuments, formatConfigLocation } from '../drift/difference.ts';
 import { compareMinors } from '../minor-versions.ts';
 import { isPlainObject } from '../plain-object.ts';
 import { type KubernetesComponent as Component, removedFeaturesByMinor } from './removed-by-minor.ts';
@@ -29,8 +29,6 @@ export interface RemovedFeatureUse {
   /** This minor removes the feature. */
   readonly minor: string;
 }
-
-type ConfigDocuments = readonly ConfigurationDocument[];
 
 /** A list flag may be written as one comma-separated text, or given several times. */
 const splitFlagValues = (value: unknown): readonly string[] =>

@@ -1,14 +1,12 @@
 import { talosTuiLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
-import type { ConfigurationDocument } from '../drift/difference.ts';
+import type { ConfigDocuments } from '../drift/difference.ts';
 import { parseImage } from '../image-reference.ts';
 import { compareMinors, getMinorVersion, isFullVersion } from '../minor-versions.ts';
 import type { NodeRole } from '../node.ts';
 import { getConfiguredImage, listImageLocations, withoutTagVariant } from './images.ts';
 import { type KubernetesPart, kubernetesParts } from './pods.ts';
 import { describeRemovedFeatureUse, listRemovedFeatureUses } from './removals.ts';
-
-type ConfigDocuments = readonly ConfigurationDocument[];
 
 /** Returns null if the tag of the image is not a version. */
 function parseImageVersion(image: string | null): string | null {

@@ -1,16 +1,16 @@
-import type { ConvertedRole } from '../../domain/convert/subsystem.ts';
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import type { NodeRole } from '../../domain/node.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../../talosctl/private-file.ts';
+import type { ValidationTools } from '../../talosctl/validate-configuration.ts';
 import { AppError } from '../../text/errors.ts';
-import type { RenderTools } from '../render-machine.ts';
 import { getRendererError } from '../renderer.ts';
 import type { SourceFile } from './source-folder.ts';
 
 /** Generating keys takes a few seconds, and much longer on a busy machine. */
 const generateTimeoutMs = 180_000;
 
-export type BaseConfigsByRole = Readonly<Record<ConvertedRole, readonly ConfigurationDocument[]>>;
+export type BaseConfigsByRole = Readonly<Record<NodeRole, readonly ConfigurationDocument[]>>;
 
 /**
  * Generates the base configurations that patches are merged into. The cluster is made up, as only the form matters.
@@ -21,7 +21,7 @@ export type BaseConfigsByRole = Readonly<Record<ConvertedRole, readonly Configur
 export async function generateBaseConfigs(
   contract: string,
   secrets: string | null,
-  { talosctl, run, signal }: RenderTools,
+  { talosctl, run, signal }: ValidationTools,
 ): Promise<BaseConfigsByRole> {
   async function runGen(...args: readonly string[]): Promise<string> {
     const result = await run({
@@ -37,7 +37,7 @@ export async function generateBaseConfigs(
     throw new AppError('other', `talosctl cannot generate a configuration: ${failure}`);
   }
 
-  async function baseFor(role: ConvertedRole, file: string): Promise<readonly ConfigurationDocument[]> {
+  async function baseFor(role: NodeRole, file: string): Promise<readonly ConfigurationDocument[]> {
     const version = ['--with-secrets', file, '--talos-version', contract];
     const plain = ['--with-docs=false', '--with-examples=false', '--output-types', role, '--output', '-'];
     const read = parseConfigDocuments(
@@ -63,10 +63,10 @@ export const lastLegacyContract = 'v1.13';
 export async function generateBaseSources(
   contract: string,
   secrets: string | null,
-  tools: RenderTools,
-): Promise<Readonly<Record<ConvertedRole, SourceFile>>> {
+  tools: ValidationTools,
+): Promise<Readonly<Record<NodeRole, SourceFile>>> {
   const bases = await generateBaseConfigs(contract, secrets, tools);
-  const sourceFor = (role: ConvertedRole): SourceFile => ({
+  const sourceFor = (role: NodeRole): SourceFile => ({
     ...{ file: `the generated ${role} configuration of ${contract}`, path: null, text: null },
     documents: bases[role],
     isByHand: false,

@@ -8,6 +8,7 @@ import { matchConfigsToNodes, type NodeToMatch } from '../../domain/drift/match-
 import { compareVersions } from '../../domain/versions.ts';
 import { findRewriteBlocker } from '../../talosctl/parse/converted-text.ts';
 import { normalizeLineEndings } from '../../talosctl/parse/editable-configuration.ts';
+import type { ValidationTools } from '../../talosctl/validate-configuration.ts';
 import { AppError } from '../../text/errors.ts';
 import type { PatchFolder } from '../cluster-values.ts';
 import { explainNoConfigs, findCompleteConfigs, isTalosDocument } from '../complete-configs.ts';
@@ -20,7 +21,6 @@ import { readPatchFolder, widenGuessedAssignment } from '../loose-files/read-loo
 import { hasEncryptedSecrets } from '../patch-folder.ts';
 import { guessPatchTarget, listPatchesForNode } from '../patches.ts';
 import { createFileReader, type FileReadResult, isParsedFile } from '../read-files.ts';
-import type { RenderTools } from '../render-machine.ts';
 import { matchesNodeNameOrAddress, type RunningCluster, type RunningNode } from '../running-cluster.ts';
 import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
 import { generateBaseSources } from './generated-base.ts';
@@ -31,7 +31,7 @@ import { buildJsonPatchSourceFields, readToolFolderSources } from './tool-folder
 export interface SourceFolderOptions extends Pick<RunningCluster, 'ask' | 'readFromNodes'> {
   /** This lists the running machines. With only a version, just the folder is read and all are assumed to run it. */
   readonly nodes: readonly ConvertedNode[] | { readonly version: string };
-  readonly tools: RenderTools;
+  readonly tools: ValidationTools;
   /** These are the assignments of patches to nodes from config.json. */
   readonly answers?: NodesByPatch | undefined;
 }

@@ -5,25 +5,23 @@ import {
   type UnanalysableSettings,
 } from '../../domain/convert/uncertainties.ts';
 import { getDocumentValue } from '../../domain/drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import type { ConfigDocuments } from '../../domain/drift/difference.ts';
 import { placeholderMarker } from '../../domain/drift/placeholder-values.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
+import type { ValidationTools } from '../../talosctl/validate-configuration.ts';
 import { AppError } from '../../text/errors.ts';
 import { isTalosDocument } from '../complete-configs.ts';
 import type { FileTextsByPath, ParsedToolFolder, ToolFolderNode } from '../forms/form.ts';
 import type { PatchLayer, ToolSetting } from '../forms/layer.ts';
-import type { RenderTools } from '../render-machine.ts';
 import { withoutSopsMetadata } from '../sops.ts';
 import { withoutConditions } from './conditions.ts';
 import { generateBaseSources, lastLegacyContract } from './generated-base.ts';
 import { maskTemplate } from './masked.ts';
 import type { ReportedMachineInfo, SourceFile, SourceFolder } from './source-folder.ts';
 
-type Documents = readonly ConfigurationDocument[];
-
 const dependsOnTemplateText = 'a condition, loop or variable in the template decides what it contains';
 
-const listMainDocumentValues = (documents: Documents) =>
+const listMainDocumentValues = (documents: ConfigDocuments) =>
   listLeafValues(documents.find(({ kind }) => kind === 'v1alpha1')?.value);
 
 /** Parses a file that is a single patch, as written. Returns null for other files, such as the tool's main file. */
@@ -153,7 +151,7 @@ export async function readToolFolderSources(
   form: ParsedToolFolder,
   files: FileTextsByPath,
   getReported: (node: ToolFolderNode) => ReportedMachineInfo,
-  tools: RenderTools,
+  tools: ValidationTools,
 ): Promise<SourceFolder> {
   const program = getProgramName(form);
   const sources = new Map<string, SourceFile>();

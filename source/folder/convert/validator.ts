@@ -1,7 +1,7 @@
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
 import { convertWholeConfiguration } from '../../domain/convert/result.ts';
 import { isPathWithin } from '../../domain/convert/uncertainties.ts';
-import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import type { ConfigDocuments } from '../../domain/drift/difference.ts';
 import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
 import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import { isPlainObject, type PlainObject } from '../../domain/plain-object.ts';
@@ -9,8 +9,6 @@ import { stringifyDocuments } from '../../talosctl/parse/configuration-documents
 import { type ValidationTools, validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { type BaseConfigsByRole, generateBaseConfigs, lastLegacyContract } from './generated-base.ts';
 import { isMasked } from './masked.ts';
-
-type Documents = readonly ConfigurationDocument[];
 
 export interface ConversionValidatorTools extends Omit<ValidationTools, 'talosctl'> {
   readonly talosctlFor: (version: string | null) => ValidationTools['talosctl'];
@@ -20,14 +18,14 @@ export interface ConversionValidatorTools extends Omit<ValidationTools, 'talosct
 
 interface MachineConversion {
   readonly machine: MachineToConvert;
-  readonly before: Documents;
-  readonly after: Documents;
+  readonly before: ConfigDocuments;
+  readonly after: ConfigDocuments;
   readonly moved: readonly string[];
   /** These are the paths that the machine's files may set in a way that cannot be read. */
   readonly unread: readonly string[];
   /** This is false if the user changes the files by hand. */
   readonly isWritten: boolean;
-  afterOnly(subsystems: readonly string[]): Documents;
+  afterOnly(subsystems: readonly string[]): ConfigDocuments;
 }
 
 /** Either `unchecked` says why talosctl could not validate the result (null if valid), or `blamed` lists what to skip. */
@@ -75,7 +73,7 @@ async function findFirstRefusedSubsystem(
 }
 
 /** Only talosctl 1.14 and newer know this kind. */
-const versionProbeDocuments: Documents = [
+const versionProbeDocuments: ConfigDocuments = [
   { kind: 'KubeletConfig', name: null, value: { apiVersion: 'v1alpha1', kind: 'KubeletConfig' } },
 ];
 
@@ -89,7 +87,7 @@ export function createConversionValidator({
   const resultsByText = new Map<string, ReturnType<typeof validateConfiguration>>();
   let bases: Promise<BaseConfigsByRole | null> | undefined;
 
-  async function validate(documents: Documents, { version }: MachineToConvert) {
+  async function validate(documents: ConfigDocuments, { version }: MachineToConvert) {
     const talosctl = talosctlFor(version);
     const text = stringifyDocuments(documents.map(({ value }) => value));
     const key = `${talosctl.file}\n${text}`;
@@ -102,7 +100,7 @@ export function createConversionValidator({
       : errors.map((one) => ({ ...one, reason: one.reason.replace(/;? ?\(?line \d+.*/, '') }));
   }
 
-  async function listErrors(documents: Documents, machine: MachineToConvert) {
+  async function listErrors(documents: ConfigDocuments, machine: MachineToConvert) {
     const result = await validate(documents, machine);
     return 'problem' in result ? [] : result;
   }
@@ -117,7 +115,7 @@ export function createConversionValidator({
     // If no stand-in values can be generated, talosctl also refuses the old configuration, and the verdict says so.
     bases ??= generateBaseConfigs(lastLegacyContract, null, tools).catch(() => null);
     const baseConfigs = await bases;
-    const findMain = (documents: Documents = []) => documents.find(({ kind }) => kind === 'v1alpha1');
+    const findMain = (documents: ConfigDocuments = []) => documents.find(({ kind }) => kind === 'v1alpha1');
     const before = one.before.map((own) => {
       if (own !== findMain(one.before)) return own;
       const value = withStandInValues(
@@ -128,7 +126,7 @@ export function createConversionValidator({
       // Stand-ins for control plane values are added too, because some folders give control plane secrets to workers.
       return { ...own, value: withStandInValues(value, findMain(baseConfigs?.controlplane)?.value, []) as PlainObject };
     });
-    const afterOnly = (only: readonly string[]): Documents => convertWholeConfiguration(machine, before, only);
+    const afterOnly = (only: readonly string[]): ConfigDocuments => convertWholeConfiguration(machine, before, only);
     return { ...one, before, after: afterOnly(moved), afterOnly };
   }
 

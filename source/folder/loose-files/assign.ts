@@ -5,6 +5,7 @@ import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts
 import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
 import { getShortHostname } from '../../domain/drift/match-nodes.ts';
 import { withPatchLayers } from '../../domain/drift/merge-patches.ts';
+import type { NodeRole } from '../../domain/node.ts';
 import type { ParsedFile } from '../list-files.ts';
 import { parsePatchTarget } from '../patches.ts';
 import { getShortNodeName, matchesNodeNameOrAddress, type RunningNode } from '../running-cluster.ts';
@@ -13,7 +14,6 @@ import type { ScriptPatchCommand } from './recipes.ts';
 
 type LoosePatch = Pick<ParsedFile, 'file' | 'path' | 'documents'>;
 type PatchMatch = Omit<PatchAssignment, 'file'>;
-type Role = 'controlplane' | 'worker';
 
 export interface AssignmentEvidence {
   readonly answers: NodesByPatch;
@@ -36,7 +36,7 @@ const splitPatchPath = (file: string): readonly string[] =>
     .split(/[\\/]/)
     .map((step) => step.replace(/^patch(?:es)?[-_.]|[-_.]patch(?:es)?$/, ''));
 
-function parseGroupName(word: string): Role | 'all' | null {
+function parseGroupName(word: string): NodeRole | 'all' | null {
   if (/^(?:control[-_]?planes?|cp|masters?)$/.test(word)) return 'controlplane';
   if (/^workers?$/.test(word)) return 'worker';
   return /^(?:all|common|global|shared)$/.test(word) ? 'all' : null;
@@ -138,7 +138,7 @@ const isForOneMachine = ({ file, documents }: LoosePatch): boolean =>
   );
 
 /** Recognises paths such as controlplane.yaml, workers/a.yaml and cp1.yaml. */
-export const findRoleInPath = (file: string): Role | null =>
+export const findRoleInPath = (file: string): NodeRole | null =>
   splitPatchPath(file)
     .map((step) => parseGroupName(step.replace(/[-_]?\d+$/, '')))
     .findLast((group) => group === 'controlplane' || group === 'worker') ?? null;

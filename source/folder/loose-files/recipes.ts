@@ -1,16 +1,15 @@
 import path from 'node:path';
 import { readTextFile } from '../../config/read-file.ts';
+import type { NodeRole } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { listFoldersUpToRepoRoot } from '../find-folder.ts';
 import { type ListedFile, listFiles } from '../list-files.ts';
-
-type Role = 'controlplane' | 'worker';
 
 export interface PatchArgument {
   /** This is the end of the patch's path, and may contain `*`. */
   readonly pattern: string;
   /** The role comes from `--config-patch-control-plane` or `--config-patch-worker`. */
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
 }
 
 /** Describes a command with patches that was found in a script, Makefile, Taskfile, justfile or README. It is never run. */
@@ -19,7 +18,7 @@ export interface ScriptPatchCommand {
   readonly line: number;
   readonly isGenerate: boolean;
   /** This is the role of the configuration that the command generates or patches, if it names only one. */
-  readonly role: Role | null;
+  readonly role: NodeRole | null;
   /** These are the values of `--nodes`, except variables. */
   readonly nodes: readonly string[];
   readonly patches: readonly PatchArgument[];
@@ -88,7 +87,7 @@ function toPathGlob(argument: string): string | null {
   return known.length === 0 || known[0]?.startsWith('*') ? null : known.join('/');
 }
 
-function findCommandRole(rest: string, isGenerate: boolean): Role | null {
+function findCommandRole(rest: string, isGenerate: boolean): NodeRole | null {
   const named = isGenerate ? (/(?:--output-types|-t)[= ]+(\S+)/.exec(rest)?.[1] ?? '') : rest;
   const [isControlPlane, isWorker] = [/control-?plane/.test(named), /worker/.test(named)];
   if (isControlPlane === isWorker) return null;

@@ -6,7 +6,7 @@ import { type DiscoveredCluster, findCluster } from '../../folder/find-cluster.t
 import { findDefaultFolder } from '../../folder/find-folder.ts';
 import { openConfigFolder } from '../../folder/open-folder.ts';
 import { type CompleteConfigFolder, openCompleteConfigFolder } from '../../folder/prepared-folder.ts';
-import { type RenderTools, withRenderedConfig } from '../../folder/render-machine.ts';
+import { withRenderedConfig } from '../../folder/render-machine.ts';
 import { dialViaJumpHost, openConnectProxy } from '../../jump/dial.ts';
 import { openAuditLog } from '../../state/audit.ts';
 import { createDeployment, type DeployDependencies } from '../../state/deploy/deployment.ts';
@@ -21,6 +21,7 @@ import type { TalosctlExecutable, TalosctlIdentity } from '../../talosctl/comman
 import { createMaintenanceClient, fetchCertFingerprint } from '../../talosctl/maintenance.ts';
 import { createProcessRunner } from '../../talosctl/process-runner.ts';
 import type { TalosctlRunner } from '../../talosctl/runner.ts';
+import type { ValidationTools } from '../../talosctl/validate-configuration.ts';
 import { AppError } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-text.ts';
 import type { DeploySource } from '../../ui/core/screen.ts';
@@ -184,7 +185,7 @@ export async function openDeployment(
   const audit = openAuditLog(stateFolder);
   const factoryUrl = settings.upgrade.imageFactory;
   const factory = new URL(factoryUrl).host;
-  const createTools = (signal: AbortSignal): RenderTools => ({ talosctl: program, run: runLocalProgram, signal });
+  const createTools = (signal: AbortSignal): ValidationTools => ({ talosctl: program, run: runLocalProgram, signal });
   // The lookup is not awaited: if the cluster is gone, it takes a while to fail, and the screen would stay empty.
   let running: DiscoveredCluster | null | undefined;
   const joining = findJoinableCluster(setup, program, folder).catch(() => null);

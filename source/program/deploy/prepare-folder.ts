@@ -13,10 +13,11 @@ import type { DeployFile } from '../../domain/deploy/patches.ts';
 import { readNodePatches, writePlannedFiles } from '../../folder/deploy-files.ts';
 import type { DiscoveredCluster } from '../../folder/find-cluster.ts';
 import type { CompleteConfigFolder } from '../../folder/prepared-folder.ts';
-import { generateSecrets, type RenderTools, renderTalosconfig } from '../../folder/render-machine.ts';
+import { generateSecrets, renderTalosconfig } from '../../folder/render-machine.ts';
 import { encryptIfSopsConfigured } from '../../folder/sops.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
 import { readKubeconfigTarget, writeKubeconfigTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
+import type { ValidationTools } from '../../talosctl/validate-configuration.ts';
 import { formatFileTimestamp } from '../../text/file-text.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 
@@ -57,11 +58,11 @@ export interface PrepareFolderOptions {
   readonly choices: DeployChoices;
   readonly machines: readonly BareMachine[];
   readonly files: readonly DeployFile[];
-  readonly tools: RenderTools;
+  readonly tools: ValidationTools;
 }
 
 /** Encrypts secrets.yaml if SOPS is set up. It is then safe to commit, so it is removed from .gitignore. */
-async function encryptAndUnignoreSecrets(folder: string, tools: RenderTools): Promise<void> {
+async function encryptAndUnignoreSecrets(folder: string, tools: ValidationTools): Promise<void> {
   if (!(await encryptIfSopsConfigured(path.join(folder, 'secrets.yaml'), tools))) return;
   const file = path.join(folder, '.gitignore');
   const lines = readFileSync(file, 'utf8').split('\n');

@@ -15,6 +15,7 @@ import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
 import type { FolderSourceLocator } from '../../folder/cluster-values.ts';
 import type { ConfigFolder } from '../../folder/open-folder.ts';
 import { buildPatchForFolder, buildPatchForNode } from '../../folder/patches.ts';
+import type { VersionUpdate } from '../../folder/version-edits.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -28,11 +29,8 @@ interface ComparedMachine {
 }
 
 /** Describes a line whose version is outdated after an upgrade, and the machines that show this. */
-interface OutdatedLine {
-  readonly place: FolderLocation;
+interface OutdatedLine extends VersionUpdate {
   readonly difference: ConfigDifference;
-  readonly from: string;
-  readonly to: string;
   readonly machines: Set<string>;
 }
 

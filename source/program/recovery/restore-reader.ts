@@ -13,14 +13,10 @@ import {
   isServiceCrashing,
 } from '../../domain/recovery/control-plane-state.ts';
 import { buildRestoreHistory, type RestoreCommandHistory } from '../../domain/recovery/restore-history.ts';
-import type {
-  ControlPlaneDetails,
-  PreWipeSnapshot,
-  RestoreObservation,
-  RestoreProgress,
-} from '../../domain/recovery/restore-state.ts';
+import type { ControlPlaneDetails, RestoreObservation, RestoreProgress } from '../../domain/recovery/restore-state.ts';
 import { findNewerBackup, listClusterBackups } from '../../domain/recovery/snapshots.ts';
 import { listFoldersLostInWipe } from '../../domain/recovery/wipe-loss.ts';
+import type { DatedSnapshot } from '../../domain/snapshot-order.ts';
 import { openRestoreAnswerStore, type RestoreAnswerStore } from '../../state/recovery/restore-answers.ts';
 import { selectEtcd, selectIncompleteListReason, selectNodes } from '../../state/selectors.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
@@ -71,7 +67,7 @@ async function findNewestSavedSnapshot(
   store: Engine['store'],
   snapshotFolder: string,
   { wipes }: RestoreCommandHistory,
-): Promise<PreWipeSnapshot | null> {
+): Promise<DatedSnapshot | null> {
   const all = listClusterBackups(await readdir(snapshotFolder).catch(() => []), getSnapshotOwner(store));
   const newest = findNewerBackup(all, null, Math.min(Date.now(), ...wipes.values()));
   return newest && { file: path.join(snapshotFolder, newest.file), revision: newest.revision, at: newest.at };

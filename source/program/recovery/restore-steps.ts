@@ -21,6 +21,7 @@ import {
   explainWipe,
   findRestoreRetryReason,
   formatJoinAdvice,
+  type RestoreStepOfKind,
 } from '../../domain/recovery/restore-text.ts';
 import { describeWipeLosses } from '../../domain/recovery/wipe-loss.ts';
 import { abortableDelay } from '../../state/pause.ts';
@@ -42,12 +43,11 @@ export interface RestoreStepContext {
   readonly signal: AbortSignal;
 }
 
-type StepOfKind<Kind extends RestoreStep['kind']> = Extract<RestoreStep, { readonly kind: Kind }>;
 type StepResult = Promise<RestoreProgress | null>;
 
 const pollIntervalMs = 3000;
 
-async function askWhichSnapshot(context: RestoreStepContext, question: StepOfKind<'choose'>): StepResult {
+async function askWhichSnapshot(context: RestoreStepContext, question: RestoreStepOfKind<'choose'>): StepResult {
   const { work, memory } = context;
   if ((await work.guide.chooseData()) === 'mine') return withAnswer(memory, question);
   return (await openSavedSnapshot(context, question.saved.file)) && withAnswer(memory, question, true);
@@ -70,7 +70,7 @@ async function askRestoreQuestion(context: RestoreStepContext, question: Restore
   return withAnswer(context.memory, question);
 }
 
-async function saveEtcdData(context: RestoreStepContext, { plane, canAsk }: StepOfKind<'save'>): StepResult {
+async function saveEtcdData(context: RestoreStepContext, { plane, canAsk }: RestoreStepOfKind<'save'>): StepResult {
   const { work, memory } = context;
   const name = nodeName(plane);
   const recordResult = async (isSaved: boolean, lines: readonly MessageLine[]): StepResult => {
@@ -134,7 +134,7 @@ async function wipeControlPlane(context: RestoreStepContext, step: WipeStep): St
   return null;
 }
 
-async function recoverEtcd(context: RestoreStepContext, { plane, saved }: StepOfKind<'recover'>): StepResult {
+async function recoverEtcd(context: RestoreStepContext, { plane, saved }: RestoreStepOfKind<'recover'>): StepResult {
   const { work, observation, memory, reader } = context;
   const snapshot = saved ? await openSavedSnapshot(context, saved.file) : context.snapshot;
   if (!snapshot) return null;

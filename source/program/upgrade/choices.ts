@@ -1,12 +1,13 @@
 import type { Settings } from '../../config/settings.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
-import type { UpgradeChoices, UpgradeOrder } from '../../domain/preflight/plan.ts';
+import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Engine, waitForAllNodesRead } from '../engine.ts';
 import { findClosestName, formatNodeList, hasNameOrAddress, pickNodeByName } from '../node-names.ts';
+import type { NodeArguments } from '../program-options.ts';
 
 function createUnknownNodeError(name: string, nodes: readonly NodeRecord[]): AppError {
   const suggestion = findClosestName(name, nodes.map(nodeName));
@@ -20,16 +21,6 @@ export function resolveNodeAddress(name: string, nodes: readonly NodeRecord[]): 
   const node = pickNodeByName(name, matches);
   if (!node) throw createUnknownNodeError(name, nodes);
   return node.address;
-}
-
-/** Holds the command-line options that select nodes, by name or address. */
-export interface NodeArguments {
-  /** Lists the nodes to upgrade. An empty list means all nodes. */
-  readonly nodes: readonly string[];
-  readonly leaveOut: readonly string[];
-  readonly canary: string | null;
-  /** If this is null, the configured order is used. */
-  readonly order: UpgradeOrder | null;
 }
 
 /**

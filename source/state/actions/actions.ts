@@ -9,13 +9,12 @@ import type {
   ActionTransition,
 } from '../../domain/actions/types.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
+import type { DataSource } from '../data-source.ts';
 import { type ActionEffects, createActionEffects } from './effects.ts';
 import type { ActionDependencies } from './options.ts';
 
 /** Handles one request at a time: plans, checks, confirms, runs and verifies it. */
-export interface ActionRunner {
-  readonly getState: () => ActionState | null;
-  readonly subscribe: (listener: () => void) => () => void;
+export interface ActionRunner extends DataSource<ActionState | null> {
   readonly plan: (request: ActionRequest) => ActionPlan;
   readonly begin: (request: ActionRequest) => string | null;
   readonly confirm: (ticket: number, typed: string) => boolean;

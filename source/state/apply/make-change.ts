@@ -8,6 +8,7 @@ import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import {
   type ConfigDifference,
+  type ConfigDocuments,
   type ConfigurationDocument,
   formatConfigLocation,
 } from '../../domain/drift/difference.ts';
@@ -124,8 +125,6 @@ function formatDifference(difference: ConfigDifference): string {
           : `${location}: ${formatShortValue(node)} → ${formatShortValue(folder)}`;
   return sanitizeLine(text);
 }
-
-type ConfigDocuments = readonly ConfigurationDocument[];
 
 /** A new configuration that can be sent to its node. */
 export interface PreparedChange {

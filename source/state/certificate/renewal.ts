@@ -6,6 +6,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import { withPrivateFolder } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
 import type { FailoverChannel } from '../channel.ts';
+import type { DataSource } from '../data-source.ts';
 import {
   type AtomicFileWriters,
   readKubeconfigTarget,
@@ -22,9 +23,7 @@ export type RenewalState =
   /** The talosconfig is unchanged. */
   | { readonly kind: 'failed'; readonly problem: string; readonly hint: string | null };
 
-export interface CertificateRenewer {
-  getState(): RenewalState;
-  subscribe(listener: () => void): () => void;
+export interface CertificateRenewer extends DataSource<RenewalState> {
   /** Returns the control plane that will issue the new certificate, or null if none responds. */
   controlPlane(): string | null;
   start(): void;

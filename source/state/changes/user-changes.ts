@@ -2,19 +2,15 @@ import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState } from '../../domain/actions/types.ts';
 import { isDownAfterTask } from '../../domain/run/kinds.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
+import type { DataSource } from '../data-source.ts';
 import type { RunView } from '../run/run-view.ts';
 import type { ReportDecision } from './report-changes.ts';
 
-interface Subscribable<S> {
-  getState(): S;
-  subscribe(listener: () => void): () => void;
-}
-
 export interface UserChangeTrackerOptions {
   /** This is null if runs are not available. */
-  readonly run: Subscribable<RunView> | null;
+  readonly run: DataSource<RunView> | null;
   /** This is null if actions are not available. */
-  readonly actions: Subscribable<ActionState | null> | null;
+  readonly actions: DataSource<ActionState | null> | null;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }

@@ -4,6 +4,7 @@ import { assessContext } from '../../domain/contexts/assess-context.ts';
 import type { ContextCheck, ContextEntry } from '../../domain/contexts/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
+import type { DataSource } from '../data-source.ts';
 import { abortableDelay } from '../pause.ts';
 
 /** A machine that is switched off is detected after about 3 s, well within this timeout. */
@@ -70,9 +71,7 @@ export interface ContextListState {
 }
 
 /** Holds all contexts of the talosconfig. Reads happen only between `start` and `stop`. */
-interface ContextListStore {
-  getState(): ContextListState;
-  subscribe(listener: () => void): () => void;
+interface ContextListStore extends DataSource<ContextListState> {
   /** Reads the talosconfig, and checks the clusters now and every minute. */
   start(): void;
   stop(): void;

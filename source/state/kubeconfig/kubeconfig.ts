@@ -11,6 +11,7 @@ import type {
 import { AppError } from '../../text/errors.ts';
 import { formatFileTimestamp } from '../../text/file-text.ts';
 import type { ClusterState } from '../cluster.ts';
+import type { DataSource } from '../data-source.ts';
 import { waitForState } from '../pause.ts';
 import { explainNoControlPlane, selectControlPlanesToTry } from '../preflight/cluster-sources.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
@@ -53,9 +54,7 @@ export type KubeconfigWriteResult =
   | { readonly problem: string };
 
 /** Holds the cluster's kubeconfig in memory until it is written. */
-export interface KubeconfigExporter {
-  getState(): KubeconfigState;
-  subscribe(listener: () => void): () => void;
+export interface KubeconfigExporter extends DataSource<KubeconfigState> {
   open(): Promise<void>;
   /** Checks what a request would do. */
   look(request: KubeconfigRequest): Promise<void>;

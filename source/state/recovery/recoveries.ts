@@ -7,6 +7,7 @@ import {
   type RecoverySession,
   recoveryNounByTask,
 } from '../../domain/recovery/session.ts';
+import type { DataSource } from '../data-source.ts';
 import { createRecoveryPageUi, type RecoveryPageUi } from './page-guide.ts';
 
 export interface RecoveryManagerState {
@@ -16,9 +17,7 @@ export interface RecoveryManagerState {
 }
 
 /** Runs one backup, restore or replacement at a time for the UI. */
-export interface RecoveryManager {
-  getState(): RecoveryManagerState;
-  subscribe(listener: () => void): () => void;
+export interface RecoveryManager extends DataSource<RecoveryManagerState> {
   setDraft(draft: RecoveryManagerState['draft']): void;
   /** Returns the reason it cannot start, or null if it started. Nothing changes until the user confirms. */
   begin(request: RecoveryRequest): string | null;

@@ -10,6 +10,7 @@ import {
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { explainError } from '../../text/file-text.ts';
+import type { DataSource } from '../data-source.ts';
 import { type Downloader, fetchKubernetesReleases, fetchTalosReleases } from './read-lists.ts';
 
 const isoDateSchema = z.iso.date();
@@ -48,9 +49,7 @@ export interface ReleaseSourceOptions {
 }
 
 /** Holds the release table. Its update methods never throw, and return their result as a sentence. */
-export interface ReleaseSource {
-  getState(): ReleaseTable;
-  subscribe(listener: () => void): () => void;
+export interface ReleaseSource extends DataSource<ReleaseTable> {
   /** Fetches the lists now, at the user's request. This also counts as consent to `refresh`. */
   update(): Promise<string>;
   /** Fetches the lists if the user has agreed and six hours have passed. Otherwise it returns null. */

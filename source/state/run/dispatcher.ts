@@ -1,8 +1,8 @@
+import type { TimedEvent } from '../../domain/run/report-history.ts';
 import { advanceRun } from '../../domain/run/state-machine.ts';
 import type { RunEvent, RunState, RunTransition } from '../../domain/run/types.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
-import type { JournalEntry } from './journal.ts';
 
 /**
  * The dispatcher is the only way to advance a run: it records the event, updates the state and then starts the effects.
@@ -22,17 +22,17 @@ export interface Dispatcher {
 
 export interface DispatcherOptions {
   /** Throws if the entry cannot be recorded. */
-  readonly append: (entry: JournalEntry) => void;
+  readonly append: (entry: TimedEvent) => void;
   readonly state: () => RunState;
   /** This is called after recording, to apply the new state and start the effects. */
-  readonly onAdvance: (entry: JournalEntry, next: RunTransition) => void;
+  readonly onAdvance: (entry: TimedEvent, next: RunTransition) => void;
   readonly onFailure: () => void;
   readonly now: () => number;
   readonly retryMs: number;
 }
 
 interface QueuedEvent {
-  readonly entry: JournalEntry;
+  readonly entry: TimedEvent;
   /** This is called once the event is recorded. It is null for events that are not the user's choice. */
   readonly onTaken: (() => void) | null;
 }

@@ -1,11 +1,10 @@
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { CordonedNode } from '../../domain/run/leftovers.ts';
-import type { RunCheck } from '../../domain/run/recheck-power.ts';
+import type { RecheckResult } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
 import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
 import type {
-  PendingConfirmation,
   RunAction,
   RunNodeObservation,
   RunOverride,
@@ -38,10 +37,7 @@ export interface DrainCallbacks {
   readonly blocker: () => Promise<string | null>;
 }
 
-export interface StepCheckResult {
-  readonly blocked: readonly string[];
-  readonly found: PendingConfirmation | null;
-  readonly checks: readonly RunCheck[];
+export interface StepCheckResult extends RecheckResult {
   /** These overrides are no longer needed because their blocker has gone. It is absent if there are none. */
   readonly endedOverrides?: readonly RunOverride[];
 }

@@ -12,7 +12,8 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import type { z } from 'zod';
-import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
+import type { TimedEvent } from '../../domain/run/report-history.ts';
+import type { RunPlan } from '../../domain/run/types.ts';
 import { makePrivateFolderSync, syncFolder, writeAll } from '../../run-step/durable-files.ts';
 import { AppError } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -24,17 +25,11 @@ import {
   supportedJournalVersions,
 } from './journal-schema.ts';
 
-/** An entry records an event of a run and its time, in ms since the epoch. */
-export interface JournalEntry {
-  readonly at: number;
-  readonly event: RunEvent;
-}
-
 export interface RunRecord {
   readonly plan: RunPlan;
   /** This is the run's start time, in ms since the epoch. */
   readonly begunAt: number;
-  readonly entries: readonly JournalEntry[];
+  readonly entries: readonly TimedEvent[];
   /** This is the length of all complete lines, in bytes. An incomplete last line does not count. */
   readonly length: number;
 }
@@ -46,7 +41,7 @@ const encodeLine = (value: unknown): Buffer => Buffer.from(`${JSON.stringify(val
 const encodeHeader = (plan: RunPlan, at: number): Buffer =>
   encodeLine({ version: journalVersion, at: toIsoString(at), plan });
 
-const encodeEntry = ({ at, event }: JournalEntry): Buffer => encodeLine({ at: toIsoString(at), event });
+const encodeEntry = ({ at, event }: TimedEvent): Buffer => encodeLine({ at: toIsoString(at), event });
 
 function createInvalidLineError(name: string, line: number, cause: unknown): AppError {
   const hint = 'The file was not changed. Check the nodes, then move the file away to start a new run.';
@@ -94,7 +89,7 @@ export interface Journal {
    * Writes the entry durably. Nothing may act on the event before this returns.
    * @throws AppError on a file system error; the entry is then absent and all earlier entries are intact
    */
-  readonly append: (entry: JournalEntry) => void;
+  readonly append: (entry: TimedEvent) => void;
   readonly close: () => void;
 }
 

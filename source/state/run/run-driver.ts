@@ -2,6 +2,7 @@ import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunPlan, RunUserChoice } from '../../domain/run/types.ts';
 import type { AuditLog } from '../audit.ts';
+import type { DataSource } from '../data-source.ts';
 import {
   type CurrentRun,
   type CurrentRunContext,
@@ -66,9 +67,7 @@ interface RunDriverOptions {
   readonly steps?: StepSupervisorApi;
 }
 
-export interface RunDriver {
-  getState(): RunView;
-  subscribe(listener: () => void): () => void;
+export interface RunDriver extends DataSource<RunView> {
   /** Resumes the unfinished run of this cluster, or only shows it if another talos-tui holds the lock. */
   open(clusterId: string): void;
   /** Returns the reason the run cannot start, or null if it started. */

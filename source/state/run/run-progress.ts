@@ -1,13 +1,14 @@
 import { hasRebooted } from '../../domain/run/health.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
+import type { TimedEvent } from '../../domain/run/report-history.ts';
 import { advanceRun, initRunState } from '../../domain/run/state-machine.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import { getTrialDeadline } from '../../domain/run/trial.ts';
 import type { RunNodeObservation, RunNodeState, RunPlan, RunState } from '../../domain/run/types.ts';
 import { describeChangesWhileAway } from '../../domain/run/while-away.ts';
 import type { StatusReporter } from './effect-handlers.ts';
-import type { JournalEntry, RunRecord } from './journal.ts';
+import type { RunRecord } from './journal.ts';
 import type { FollowedStep, NodeTurnTimes, RunActivity, RunProgress, StepMilestones } from './run-view.ts';
 
 /** Holds a run's state and its timestamps, both derived from the journal. */
@@ -34,7 +35,7 @@ function createTracker(plan: RunPlan): RunTracker {
 }
 
 /** `state` is the state of the run after the entry. */
-export function advanceTracker(track: RunTracker, { at, event }: JournalEntry, state: RunState): RunTracker {
+export function advanceTracker(track: RunTracker, { at, event }: TimedEvent, state: RunState): RunTracker {
   const before = track.state;
   const isStep = state.step !== null && state.step.ticket > (before.step?.ticket ?? 0) && event.type === 'confirmed';
   return {
@@ -54,13 +55,13 @@ export function advanceTracker(track: RunTracker, { at, event }: JournalEntry, s
   };
 }
 
-function getNextAppliedAt(track: RunTracker, { at, event }: JournalEntry, { step }: RunState): number | null {
+function getNextAppliedAt(track: RunTracker, { at, event }: TimedEvent, { step }: RunState): number | null {
   if (step?.action !== 'apply') return track.appliedAt;
   if (event.type === 'confirmed') return null;
   return event.type === 'step ended' ? (track.appliedAt ?? at - (event.ago ?? 0)) : track.appliedAt;
 }
 
-export function replayJournal(plan: RunPlan, entries: readonly JournalEntry[]): RunTracker {
+export function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): RunTracker {
   return entries.reduce(
     (track, entry) => advanceTracker(track, entry, advanceRun(track.state, entry.event).state),
     createTracker(plan),
@@ -113,7 +114,7 @@ function createStepMilestones(state: RunState): StepMilestones | null {
 function withObservedEvent(
   sightings: StepMilestones | null,
   before: RunState,
-  { at, event }: JournalEntry,
+  { at, event }: TimedEvent,
 ): StepMilestones | null {
   const isForCurrentStep = event.type === 'observed' && event.ticket === before.step?.ticket;
   return isForCurrentStep ? withObservation(sightings, before, event.observation, at) : sightings;
@@ -139,7 +140,7 @@ export interface LiveRun {
   readonly journal: string;
   readonly begunAt: number;
   track: RunTracker;
-  entries: readonly JournalEntry[];
+  entries: readonly TimedEvent[];
   activity: RunActivity | null;
   checks: readonly RunCheck[];
   /** The state before the run was resumed. It is null for a new run, and is reset to null once `meanwhile` is filled. */

@@ -3,6 +3,7 @@ import type { ReportedProgress } from '../../domain/run/progress.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
 import type { RunState } from '../../domain/run/types.ts';
+import type { DataSource } from '../data-source.ts';
 
 /** These times mark when the run worked on a node, in ms since the epoch. */
 export interface NodeTurnTimes {
@@ -72,9 +73,7 @@ export type RunView =
   /** No run can start, because a journal is unreadable or the lock cannot be written. */
   | { readonly kind: 'broken'; readonly words: string };
 
-export interface RunViewPublisher {
-  readonly getState: () => RunView;
-  readonly subscribe: (listener: () => void) => () => void;
+export interface RunViewPublisher extends DataSource<RunView> {
   readonly now: () => void;
   /** Publishes after a short delay, so that frequent updates are combined. */
   readonly soon: () => void;

@@ -1,4 +1,5 @@
 import { getAutoConfirmation } from '../../domain/run/choices.ts';
+import type { TimedEvent } from '../../domain/run/report-history.ts';
 import { initRunState } from '../../domain/run/state-machine.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import { getTrialDeadline } from '../../domain/run/trial.ts';
@@ -8,7 +9,7 @@ import { abortableDelay } from '../pause.ts';
 import { createDispatcher, type Dispatcher } from './dispatcher.ts';
 import { createBackgroundTasks, type EffectContext } from './effect-context.ts';
 import { createEffectRunner, type EffectRunner } from './effects.ts';
-import type { Journal, JournalEntry } from './journal.ts';
+import type { Journal } from './journal.ts';
 import { finishRunReport } from './report-files.ts';
 import {
   advanceTracker,
@@ -84,7 +85,7 @@ export function startRunSession(options: RunSessionOptions): RunSession {
 }
 
 /** Resumes a run that an earlier talos-tui started. It checks the current state and starts nothing. */
-export function resumeRunSession(options: RunSessionOptions, entries: readonly JournalEntry[]): RunSession {
+export function resumeRunSession(options: RunSessionOptions, entries: readonly TimedEvent[]): RunSession {
   const { session, live, stepHandler, dispatcher } = createSession(options, entries);
   const { state, stepAt } = live.track;
   live.before = state;
@@ -105,7 +106,7 @@ interface SessionInternals {
   readonly startEffects: (first: RunTransition) => void;
 }
 
-function createSession(options: RunSessionOptions, entries: readonly JournalEntry[]): SessionInternals {
+function createSession(options: RunSessionOptions, entries: readonly TimedEvent[]): SessionInternals {
   const { tools, journal, plan, onAdvance, onChange } = options;
   const live = createLiveRun(journal.path, { plan, begunAt: options.begunAt, entries });
   const state = (): RunState => live.track.state;
@@ -159,7 +160,7 @@ function createSession(options: RunSessionOptions, entries: readonly JournalEntr
   const followTrial = createTrialTimer({ tasks, answer: dispatcher.answer }, tools.now);
   const endWatch = tools.handlers.watchCluster(state, (reasons) => dispatcher.answer({ type: 'disturbed', reasons }));
 
-  function applyAdvance(entry: JournalEntry, next: RunTransition): void {
+  function applyAdvance(entry: TimedEvent, next: RunTransition): void {
     const before = state();
     live.entries = [...live.entries, entry];
     live.track = advanceTracker(live.track, entry, next.state);

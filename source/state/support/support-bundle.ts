@@ -9,6 +9,7 @@ import type { SupportProblem } from '../../talosctl/run-client.ts';
 import { explainError, formatFileTimestamp, toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { FailoverChannel } from '../channel.ts';
+import type { DataSource } from '../data-source.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import { readZipEntries, type ZipEntry } from './zip-entries.ts';
 
@@ -209,9 +210,7 @@ export interface BundleCollectorState {
   readonly isRunning: boolean;
 }
 
-export interface BundleCollector {
-  getState(): BundleCollectorState;
-  subscribe(listener: () => void): () => void;
+export interface BundleCollector extends DataSource<BundleCollectorState> {
   /** Reads the talosctl version. */
   open(): Promise<void>;
   /** Resolves when all bundles are collected or collection is stopped. Does nothing if already collecting. */

@@ -5,10 +5,9 @@ import type {
   ManifestsPrompter,
 } from '../../domain/upgrade-k8s/manifests-prompter.ts';
 import { AppError } from '../../text/errors.ts';
+import type { DataSource } from '../data-source.ts';
 
-export interface ManifestsUpdateSource {
-  getState(): ManifestsProgress;
-  subscribe(listener: () => void): () => void;
+export interface ManifestsUpdateSource extends DataSource<ManifestsProgress> {
   /** Checks whether an update is due and asks the user, unless an update is already in progress. */
   start(): void;
   answer(isAgreed: boolean): void;

@@ -1,5 +1,6 @@
 import { parseGoDuration } from '../../domain/duration.ts';
 import type { TalosService } from '../../domain/node.ts';
+import type { PastServiceEvent } from '../../domain/timeline/machine-history.ts';
 import { sanitizeLine, sanitizeMessage } from '../../text/sanitize.ts';
 import { getFirstCellLine, type TalosctlRow } from './table.ts';
 
@@ -60,21 +61,13 @@ export function joinMultilineMessages(text: string): string {
   return [...whole.map((parts) => parts.join(' ')), last].join('\n');
 }
 
-export interface ServiceEvent {
-  /** Examples are Running, Preparing and Waiting. */
-  readonly state: string;
-  readonly message: string;
-  /** This is in ms since the epoch, accurate to about a second, or null if it is not reported. */
-  readonly at: number | null;
-}
-
 const eventLinePattern = /^(?:EVENTS)?\s+\[([^\]]*)\]: (.*?)(?: \(([^()]*) ago\))?$/;
 
 /**
  * Parses the EVENTS rows of `talosctl service ID`, newest first. Other lines are skipped, because a message may contain
  * line breaks. Events have ages, so `now` must be the time of reading, in ms since the epoch.
  */
-export function parseServiceEventLines(stdout: string, now: number): readonly ServiceEvent[] {
+export function parseServiceEventLines(stdout: string, now: number): readonly PastServiceEvent[] {
   return stdout.split('\n').flatMap((line) => {
     const [, state, message, age] = eventLinePattern.exec(line) ?? [];
     if (state === undefined || message === undefined) return [];

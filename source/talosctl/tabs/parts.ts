@@ -1,6 +1,7 @@
 import { hourMs, minuteMs } from '../../domain/duration.ts';
 import { diskUsageDepth } from '../../domain/tabs/files.ts';
 import type { Process, ProcessParents } from '../../domain/tabs/processes.ts';
+import type { PastServiceEvent } from '../../domain/timeline/machine-history.ts';
 import { meterParts } from '../meters/meter-parts.ts';
 import {
   initialWatchParserState,
@@ -28,7 +29,7 @@ import {
 import { parseParentPid } from '../parse/processes.ts';
 import { readDiagnostics } from '../parse/resources.ts';
 import * as security from '../parse/security.ts';
-import { parseServiceEventLines, type ServiceEvent } from '../parse/services.ts';
+import { parseServiceEventLines } from '../parse/services.ts';
 import {
   createWholeTextParser,
   type OutputParser,
@@ -271,7 +272,7 @@ const securityParts = {
   }),
 } as const;
 
-const parseServiceEvents: OutputParser<readonly ServiceEvent[]> = (stdout, requested, answered, now) => {
+const parseServiceEvents: OutputParser<readonly PastServiceEvent[]> = (stdout, requested, answered, now) => {
   const [node] = requested;
   const events = parseServiceEventLines(stdout, now);
   const isParsed = /^EVENTS\b/m.test(stdout) ? events.length > 0 : /^ID\b/m.test(stdout);

@@ -11,6 +11,7 @@ import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
 import type { RenewalState } from '../../state/certificate/renewal.ts';
 import type { ContextListState } from '../../state/contexts/context-list.ts';
+import type { DataSource } from '../../state/data-source.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import type { ExtensionsDraft } from '../../state/extensions/draft.ts';
 import type { KubeconfigState, KubeconfigWriteResult } from '../../state/kubeconfig/kubeconfig.ts';
@@ -21,12 +22,6 @@ import type { NodeFileResult } from '../../state/tabs/node-file.ts';
 import type { TabReadRequest } from '../../state/tabs/tab-reader.ts';
 import type { TabsState } from '../../state/tabs/tab-store.ts';
 import type { ManifestsUpdateSource } from '../../state/upgrade-k8s/manifests-source.ts';
-
-/** A store whose values are ready to draw. */
-export interface DataSource<S> {
-  getState(): S;
-  subscribe(listener: () => void): () => void;
-}
 
 export interface TimelineSource extends DataSource<Timeline> {
   /** Reads new out-of-memory kills and configuration changes from the machines, because these are not polled. */

@@ -2,6 +2,7 @@ import type { LogArchive } from '../../domain/logs/archive.ts';
 import { type LogLevel, noLevel } from '../../domain/logs/level.ts';
 import type { LogLinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
+import type { ListedContainer } from '../../domain/logs/successor.ts';
 import type { LogTimeMode } from '../../domain/logs/times.ts';
 import { createTextFieldState, type TextFieldState } from '../input/text-field.ts';
 import type { FieldState } from './page-states.ts';
@@ -85,14 +86,9 @@ export function isSameLinePosition(a: LogLinePosition | null, b: LogLinePosition
   return a === b || (a !== null && b !== null && a.ring === b.ring && a.line === b.line);
 }
 
-export interface ContainerChoice {
-  readonly id: string;
-  readonly isRunning: boolean;
-}
-
 export type ContainerListState =
   | { readonly state: 'reading' }
-  | { readonly state: 'read'; readonly found: readonly ContainerChoice[] }
+  | { readonly state: 'read'; readonly found: readonly ListedContainer[] }
   | { readonly state: 'failed'; readonly message: string };
 
 export interface LogPickerState {

@@ -1,12 +1,14 @@
 import type { ClusterToJoin, PreparedMachine } from '../../domain/deploy/choices.ts';
 import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
 import { getLastValue } from '../../domain/loaded.ts';
+import type { ListedContainer } from '../../domain/logs/successor.ts';
 import type { TalosService } from '../../domain/node.ts';
 import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { RunUserChoice } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import type { DataSource } from '../../state/data-source.ts';
 import type { DeploymentController } from '../../state/deploy/deployment.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { RunView } from '../../state/run/run-view.ts';
@@ -14,7 +16,7 @@ import { productionBadgeText } from '../format/header.ts';
 import type { LayoutWithInput } from '../format/layout.ts';
 import type { KeyName } from '../input/keys.ts';
 import type { PageSources } from './data-sources.ts';
-import type { ContainerChoice, LogPickerEntry, LogReader, LogWindowSize } from './log-view.ts';
+import type { LogPickerEntry, LogReader, LogWindowSize } from './log-view.ts';
 import type { PageName } from './page-names.ts';
 import type { FaultListItem } from './page-states.ts';
 import type { KeyboardFocus, ViewStore } from './view-state.ts';
@@ -53,13 +55,10 @@ export interface LineExporter {
 }
 
 /** Resolves to the Kubernetes containers of a node, or to the reason why they are unknown. */
-export type ContainerReader = (address: string) => Promise<readonly ContainerChoice[] | { readonly message: string }>;
+export type ContainerReader = (address: string) => Promise<readonly ListedContainer[] | { readonly message: string }>;
 
 /** Gives read-only access to the survey, which holds the data read for a plan. */
-export interface SurveySource {
-  getState(): PlanSurvey;
-  subscribe(listener: () => void): () => void;
-}
+export type SurveySource = DataSource<PlanSurvey>;
 
 export interface ReleaseListUpdater {
   /**
@@ -98,9 +97,7 @@ export interface UpgradeSource {
 }
 
 /** Provides the state of the run and takes the user's decisions. */
-export interface RunSource {
-  getState(): RunView;
-  subscribe(listener: () => void): () => void;
+export interface RunSource extends DataSource<RunView> {
   /**
    * Describes an unfinished run from the journal of a cluster with this name, before the cluster has responded. Returns
    * null if there is none.
@@ -266,4 +263,11 @@ export function clusterTitle(screen: Pick<Screen, 'cluster' | 'faults'>): string
     ...(screen.cluster().production ? [productionBadgeText] : []),
     getClusterDisplayName(screen),
   ].join(' ');
+}
+
+/** A page or dialog draws the screen's data into an area of this size. */
+export interface PageProps {
+  readonly screen: Screen;
+  readonly columns: number;
+  readonly rows: number;
 }

@@ -2,6 +2,7 @@ import { createContext, type ReactElement, type ReactNode, useContext, useSyncEx
 import type { NodeRecord } from '../../domain/node.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import type { DataSource } from '../../state/data-source.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import { selectNodeAddresses, selectVisibleNodes } from '../format/node-rows.ts';
 import type { LogReader } from './log-view.ts';
@@ -9,15 +10,9 @@ import type { Screen } from './screen.ts';
 import { getCursorIndex, type ViewState, type ViewStore } from './view-state.ts';
 
 /** Gives read-only, rate-limited access to the engine's store (source/terminal/throttled-store.ts). */
-export interface ClusterSource {
-  getState(): ClusterState;
-  subscribe(listener: () => void): () => void;
-}
+export type ClusterSource = DataSource<ClusterState>;
 
-export interface LogsSource {
-  getState(): LogState;
-  subscribe(listener: () => void): () => void;
-}
+export type LogsSource = DataSource<LogState>;
 
 interface Stores {
   readonly cluster: ClusterSource;

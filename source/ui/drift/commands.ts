@@ -1,7 +1,7 @@
 import { pluralize } from '../../domain/count-text.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
-import type { NodeComparison } from '../../domain/drift/drift-state.ts';
+import type { FolderLocation, NodeComparison } from '../../domain/drift/drift-state.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
@@ -111,17 +111,12 @@ export const openNodeConfigAction = defineKeyAction((screen) => {
   return address === null ? 'this row has no node' : () => openNodeScreen(screen, address, 'configuration');
 });
 
-interface FileLocation {
-  readonly file: string;
-  readonly line: number;
-}
-
 /** Returns null if the row refers to no file, or to several. */
-async function findSelectedRowLocation(screen: Screen): Promise<FileLocation | null> {
+async function findSelectedRowLocation(screen: Screen): Promise<FolderLocation | null> {
   const { folder } = screen.sources.drift.getState();
   const finding = getSelectedRow(screen)?.finding;
   if (!finding || folder.kind !== 'read') return null;
-  const inFolder = (file: string, line: number | null): FileLocation => ({
+  const inFolder = (file: string, line: number | null): FolderLocation => ({
     file: `${folder.path}/${file}`,
     line: line ?? 1,
   });

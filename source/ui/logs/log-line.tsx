@@ -5,7 +5,7 @@ import { formatLogDateTime } from '../../domain/logs/times.ts';
 import { fitToWidth, wrapWords } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { LineText } from '../components/lines.tsx';
-import type { Screen } from '../core/screen.ts';
+import type { PageProps, Screen } from '../core/screen.ts';
 import { useView } from '../core/stores.tsx';
 import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 import { describeLogMark, parseLogLineAt } from './format.ts';
@@ -78,13 +78,7 @@ export function selectedLineDetailLines(screen: Screen, columns: number): readon
   return detailLines(pause.cursor, screen.nodeName(pause.cursor.ring.source.address), columns);
 }
 
-export interface LogLinePageProps {
-  readonly screen: Screen;
-  readonly columns: number;
-  readonly rows: number;
-}
-
-export function LogLinePage({ screen, columns, rows }: LogLinePageProps): ReactElement {
+export function LogLinePage({ screen, columns, rows }: PageProps): ReactElement {
   const top = useView((view) => view.dialogTop);
   const lines = selectedLineDetailLines(screen, columns).map((line, index) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: lines of one text have no other identity.

@@ -6,16 +6,13 @@ import { LineText, TitleRule } from '../components/lines.tsx';
 import { ClickableRows } from '../components/mouse-areas.tsx';
 import { TextField } from '../components/text-field.tsx';
 import type { LogPickerEntry } from '../core/log-view.ts';
-import type { Screen } from '../core/screen.ts';
+import type { PageProps } from '../core/screen.ts';
 import { useCluster, useView } from '../core/stores.tsx';
 import { getRowsAroundCursor } from '../format/layout.ts';
 import { type Line, span } from '../text/lines.ts';
 import { getChoiceCheckState } from './picker.ts';
 
-export interface LogPickerPageProps {
-  readonly screen: Screen;
-  readonly columns: number;
-  readonly rows: number;
+export interface LogPickerPageProps extends PageProps {
   readonly colours: boolean;
 }
 

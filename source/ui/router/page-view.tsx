@@ -3,7 +3,7 @@ import { ListPage } from '../components/list-page.tsx';
 import type { PageSources } from '../core/data-sources.ts';
 import type { PageName } from '../core/page-names.ts';
 import { initialPageViewState } from '../core/page-states.ts';
-import type { Screen } from '../core/screen.ts';
+import type { PageProps } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { RunPage } from '../run/run-page.tsx';
 import { useNow, useRun } from '../run/use-run.ts';
@@ -34,14 +34,11 @@ export function usePageSources({
   useSyncExternalStore(files.support.subscribe, files.support.getState);
 }
 
-interface PageProps {
+interface PageViewProps extends PageProps {
   readonly name: PageName;
-  readonly screen: Screen;
-  readonly columns: number;
-  readonly rows: number;
 }
 
-export function Page({ name, screen, columns, rows }: PageProps): ReactElement {
+export function Page({ name, screen, columns, rows }: PageViewProps): ReactElement {
   // Subscribes to everything that the page depends on.
   useCluster((state) => state);
   useSurvey(screen);

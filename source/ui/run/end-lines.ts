@@ -113,14 +113,14 @@ function markdownReportLines(report: string, columns: number): readonly Line[] {
     .map(dimFlagsAndHashes);
 }
 
-interface EndedRunInput {
+export interface RunLinesInput {
   readonly screen: Screen;
   readonly run: RunProgress;
   readonly columns: number;
 }
 
 /** Shows the summary of an ended run, or its full report if the user has opened it. */
-export function endedRunLines({ screen, run, columns }: EndedRunInput): readonly Line[] {
+export function endedRunLines({ screen, run, columns }: RunLinesInput): readonly Line[] {
   const { state, report, ended, alsoLeft, journal } = run;
   if (report !== null && getPageViewState(screen, 'report').isWhole) return markdownReportLines(report, columns);
   // The report lists the undo hints as remaining work. They need no action, so the summary shows them separately.

@@ -16,7 +16,7 @@ import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/stora
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase } from '../../domain/run/types.ts';
 import { summarizeStorageBlockers } from '../../domain/storage/blockers.ts';
-import type { FollowedStep, RunProgress } from '../../state/run/run-view.ts';
+import type { FollowedStep } from '../../state/run/run-view.ts';
 import { formatClockTime } from '../../views/format.ts';
 import type { Screen } from '../core/screen.ts';
 import { defaultKeysByChoice, getChoiceBindingName } from '../pages/run-view.ts';
@@ -34,13 +34,10 @@ import {
 } from '../text/lines.ts';
 import { nextKeyLines } from '../text/summary.ts';
 import { findRunControlBlocker } from './commands.ts';
-import { endedRunLines } from './end-lines.ts';
+import { endedRunLines, type RunLinesInput } from './end-lines.ts';
 
-export interface RunBodyInput {
-  readonly screen: Screen;
-  readonly run: RunProgress;
+export interface RunBodyInput extends RunLinesInput {
   readonly now: number;
-  readonly columns: number;
 }
 
 export const bulletLines = (
@@ -62,12 +59,6 @@ function availableChoiceLines({ screen, run, columns }: RunBodyInput): readonly 
     };
   });
   return nextKeyLines(choices, columns);
-}
-
-interface RunLinesInput {
-  readonly screen: Screen;
-  readonly run: RunProgress;
-  readonly columns: number;
 }
 
 /** The path and checksum are left out because the summary and the report show them. */

@@ -9,7 +9,7 @@ import { LineList, LineText, TitleRule } from '../components/lines.tsx';
 import { findTextTarget, getScrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
 import { initialLogView } from '../core/log-view.ts';
 import type { RunLogName } from '../core/page-states.ts';
-import type { Screen } from '../core/screen.ts';
+import type { PageProps } from '../core/screen.ts';
 import { useCluster, useLogReader, useLogState, useView } from '../core/stores.tsx';
 import { createLineRenderer, LogRow } from '../logs/log-row.tsx';
 import { buildLogPaneLayout } from '../logs/window.ts';
@@ -98,19 +98,13 @@ function RunLogPanes({ node, output, shown, columns, rows }: RunLogPanesProps): 
   );
 }
 
-interface RunPageProps {
-  readonly screen: Screen;
-  readonly columns: number;
-  readonly rows: number;
-}
-
 /** Returns e.g. "before intel goes down · lines 1–7 of 12". */
 function withLineRange(title: string, from: number, shown: number, all: number): string {
   return shown >= all ? title : `${title} · lines ${from + 1}–${Math.min(all, from + shown)} of ${all}`;
 }
 
 /** Shows the run's nodes, the current step or prompt, and the logs of talosctl and the node. */
-export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
+export function RunPage({ screen, columns, rows }: PageProps): ReactElement {
   const view = useRun(screen.upgrade.run);
   const run = getRunProgress(view);
   const now = useNow(screen, run?.state.phase === 'working' || (run?.trialEndsAt ?? null) !== null);
@@ -150,7 +144,7 @@ export function RunPage({ screen, columns, rows }: RunPageProps): ReactElement {
 }
 
 /** Explains what quitting would leave behind while a run or an action is in progress. */
-export function QuitDialog({ screen, columns, rows }: RunPageProps): ReactElement {
+export function QuitDialog({ screen, columns, rows }: PageProps): ReactElement {
   useRun(screen.upgrade.run);
   return <Dialog title="quit?" columns={columns} rows={rows} lines={quitDialogLines(screen, columns)} top={0} />;
 }

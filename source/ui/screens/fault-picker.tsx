@@ -6,7 +6,7 @@ import { Dialog } from '../components/dialog.tsx';
 import { ListRow } from '../components/lines.tsx';
 import { ListPage } from '../components/list-page.tsx';
 import type { FaultListItem, FaultPickerRow, FaultPickerState } from '../core/page-states.ts';
-import type { Screen } from '../core/screen.ts';
+import type { PageProps, Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { getDialogTextHeight, getRowsAroundCursor } from '../format/layout.ts';
 import { getDefaultFaultTarget } from '../rehearsal/bindings.ts';
@@ -45,12 +45,6 @@ export function PracticeFaultsPage({ columns, rows }: PracticeFaultsPageProps): 
   return <ListPage content={content} first={null} scrolled={0} columns={columns} rows={rows} />;
 }
 
-interface FaultPickerProps {
-  readonly screen: Screen;
-  readonly columns: number;
-  readonly rows: number;
-}
-
 function describeFaultTarget(screen: Screen, view: FaultPickerState, row: FaultPickerRow): string {
   if (row.fault === null) return '';
   if (!row.isOfNode) return 'everywhere';
@@ -62,7 +56,7 @@ const isFaultMarked = ({ marked }: FaultPickerState, { fault }: FaultPickerRow):
   fault === null ? marked.length === 0 : marked.includes(fault);
 
 /** Lets the user choose several faults for a practice upgrade, each on its own node. */
-export function FaultPickerDialog({ screen, columns, rows }: FaultPickerProps): ReactElement {
+export function FaultPickerDialog({ screen, columns, rows }: PageProps): ReactElement {
   // Subscribes to the stores that the order of the nodes depends on.
   useCluster((state) => state);
   useSurvey(screen);

@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { Dialog } from '../components/dialog.tsx';
 import { LineText } from '../components/lines.tsx';
-import type { Screen } from '../core/screen.ts';
+import type { PageProps, Screen } from '../core/screen.ts';
 import { useView } from '../core/stores.tsx';
 import { getDialogTextHeight } from '../format/layout.ts';
 import { allKeysHelpLines } from '../help/all-keys.ts';
@@ -15,13 +15,7 @@ export function helpDialogLines(screen: Screen, columns: number): readonly Line[
     : pageKeysHelpLines(screen, columns, getDialogTextHeight(screen.layout().page));
 }
 
-export interface HelpDialogProps {
-  readonly screen: Screen;
-  readonly columns: number;
-  readonly rows: number;
-}
-
-export function HelpDialog({ screen, columns, rows }: HelpDialogProps): ReactElement {
+export function HelpDialog({ screen, columns, rows }: PageProps): ReactElement {
   const top = useView((view) => view.dialogTop);
   const search = useView((view) => view.helpSearch);
   const scopeTitle = useView((view) => view.helpShowsAll) ? 'all keys' : 'keys of this page';

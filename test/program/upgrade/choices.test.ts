@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { buildUpgradeChoices, type NodeArguments } from '../../../source/program/upgrade/choices.ts';
+import type { NodeArguments } from '../../../source/program/program-options.ts';
+import { buildUpgradeChoices } from '../../../source/program/upgrade/choices.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
 

@@ -3,11 +3,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { vi } from 'vitest';
 import { getConfirmationWord, listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import type { TimedEvent } from '../../../source/domain/run/report-history.ts';
 import { getCurrentStep } from '../../../source/domain/run/transitions.ts';
 import type { RunPlanNode, RunState } from '../../../source/domain/run/types.ts';
 import { openAuditLog } from '../../../source/state/audit.ts';
 import type { EffectHandlers } from '../../../source/state/run/effect-handlers.ts';
-import { type JournalEntry, listJournalFiles, readJournal } from '../../../source/state/run/journal.ts';
+import { listJournalFiles, readJournal } from '../../../source/state/run/journal.ts';
 import { createRunDriver, type RunDriver } from '../../../source/state/run/run-driver.ts';
 import type { RunProgress } from '../../../source/state/run/run-view.ts';
 import { foundAt, runPlan } from '../../domain/run/run-lab.ts';
@@ -31,7 +32,7 @@ export interface Lab {
   readonly disturb: (reasons: readonly string[]) => void;
   /** A talos-tui, as yet without a run. */
   readonly open: (isReadOnly?: boolean) => RunDriver;
-  readonly entries: () => readonly JournalEntry[];
+  readonly entries: () => readonly TimedEvent[];
   readonly journal: () => string;
   readonly audit: () => readonly { readonly node: string; readonly outcome: string }[];
   readonly remove: () => Promise<void>;

@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { planConversion } from '../../../source/domain/convert/plan.ts';
 import { convertibleSubsystems } from '../../../source/domain/convert/rules.ts';
-import type { ConvertedRole } from '../../../source/domain/convert/subsystem.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../../source/domain/drift/difference.ts';
+import type { NodeRole } from '../../../source/domain/node.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { findRewriteBlocker, moveFieldsToDocuments } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
-function converted(text: string, role: ConvertedRole = 'worker', only: readonly string[] | null = null): string {
+function converted(text: string, role: NodeRole = 'worker', only: readonly string[] | null = null): string {
   const read = parseConfigDocuments(text);
   if (!('documents' in read)) throw new Error(read.reason);
   const machine = { name: 'ryzen', role, version: 'v1.14.2', files: ['a.yaml'] };
@@ -194,7 +194,7 @@ describe('any part of a configuration', () => {
   });
 });
 
-it.each<readonly [ConvertedRole, readonly string[]]>([
+it.each<readonly [NodeRole, readonly string[]]>([
   [
     'controlplane',
     [
