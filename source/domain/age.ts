@@ -91,3 +91,7 @@ export function formatTimeSince(at: number | null, now: number): string {
   if (age < hourMs) return `${roundedMinuteSteps.findLast((step) => step * minuteMs <= age)} min`;
   return formatWholeUnit(age);
 }
+
+export function formatUtcDateTime(at: number): string {
+  return `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}

@@ -184,7 +184,7 @@ function canMatchNode(node: NodeRecord | undefined, { source }: ListedMachine): 
   return source !== 'kubernetes' || (node?.sources.includes('kubernetes') ?? false);
 }
 
-function isNamedByUser({ sources }: NodeRecord): boolean {
+export function isNamedByUser({ sources }: NodeRecord): boolean {
   return sources.includes('configuration') || sources.includes('talosconfig');
 }
 

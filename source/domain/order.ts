@@ -23,3 +23,5 @@ export function sortByKey<T, K>(
   known.sort((a, b) => (descending ? compare(b.key, a.key) : compare(a.key, b.key)));
   return [...known.map(({ item }) => item), ...unknown];
 }
+
+export const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

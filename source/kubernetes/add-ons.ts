@@ -4,7 +4,7 @@ import { tupprSuspendAnnotation } from '../domain/preflight/upgraders.ts';
 import type { VirtualMachineInstance } from '../domain/preflight/virtual-machines.ts';
 import type { CsiDriver } from '../domain/storage/drivers.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { conditionsSchema, nullableListSchema } from './schemas.ts';
+import { conditionsSchema, nullableListSchema, optionalLineSchema } from './schemas.ts';
 import { getMessageOrRethrow, isAppErrorOfKind, type VersionsByApiGroup } from './storage-systems.ts';
 
 /** Lists the other software in the cluster that affects a plan. */
@@ -25,20 +25,15 @@ type ListReader = <T extends z.ZodType>(list: {
 /** @param api - "v1" or GROUP/VERSION */
 type ResourceReader = <T extends z.ZodType>(api: string, resource: string, item: T) => Promise<readonly z.output<T>[]>;
 
-const textSchema = z
-  .string()
-  .nullish()
-  .transform((value) => sanitizeLine(value ?? ''));
-
 const metadataSchema = z.object({
-  namespace: textSchema,
-  name: textSchema,
-  uid: textSchema,
+  namespace: optionalLineSchema,
+  name: optionalLineSchema,
+  uid: optionalLineSchema,
   annotations: z.record(z.string(), z.string()).nullish(),
 });
 
 const persistentVolumeSchema = z.object({
-  spec: z.object({ csi: z.object({ driver: textSchema }).nullish() }).nullish(),
+  spec: z.object({ csi: z.object({ driver: optionalLineSchema }).nullish() }).nullish(),
 });
 
 /** A CSI driver can work without a CSIDriver object, so driver names are also collected from the volumes. */
@@ -56,11 +51,11 @@ async function readCsiDrivers(read: ResourceReader): Promise<readonly CsiDriver[
 }
 
 /** These fields come from KubeVirt's api/core/v1. */
-const evictionStrategySchema = z.object({ evictionStrategy: textSchema }).nullish();
+const evictionStrategySchema = z.object({ evictionStrategy: optionalLineSchema }).nullish();
 const vmInstanceSchema = z.object({
   metadata: metadataSchema,
   spec: evictionStrategySchema,
-  status: z.object({ phase: textSchema, nodeName: textSchema, conditions: conditionsSchema }).nullish(),
+  status: z.object({ phase: optionalLineSchema, nodeName: optionalLineSchema, conditions: conditionsSchema }).nullish(),
 });
 const kubevirtSchema = z.object({ spec: z.object({ configuration: evictionStrategySchema }).nullish() });
 
@@ -79,7 +74,7 @@ async function readVmInstances(read: ResourceReader): Promise<readonly VirtualMa
   }));
 }
 
-const versionFieldSchema = z.object({ version: textSchema }).nullish();
+const versionFieldSchema = z.object({ version: optionalLineSchema }).nullish();
 
 /** These fields come from tuppr's api/v1alpha1. */
 const createTupprSchema = (product: UpgradeControllerObject['product']) =>
@@ -107,10 +102,14 @@ const upgradePlanSchema = z
   .object({
     metadata: metadataSchema,
     spec: z.object({
-      version: textSchema,
-      secrets: nullableListSchema(z.object({ name: textSchema, path: textSchema })),
+      version: optionalLineSchema,
+      secrets: nullableListSchema(z.object({ name: optionalLineSchema, path: optionalLineSchema })),
       upgrade: z
-        .object({ image: textSchema, command: nullableListSchema(textSchema), args: nullableListSchema(textSchema) })
+        .object({
+          image: optionalLineSchema,
+          command: nullableListSchema(optionalLineSchema),
+          args: nullableListSchema(optionalLineSchema),
+        })
         .nullish(),
     }),
   })

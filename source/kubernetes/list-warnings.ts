@@ -2,15 +2,16 @@ import * as z from 'zod';
 import { parseTimestamp } from '../domain/age.ts';
 import type { PodWarning } from '../domain/doctor/kubernetes.ts';
 import { summarizeContainerStates } from '../domain/tabs/container-status.ts';
-import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
+import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { readResourceList } from './read-kubernetes.ts';
-import { conditionsSchema, getReadyTransitionTime, nullableListSchema, ownerReferencesSchema } from './schemas.ts';
-
-const oneLineSchema = z
-  .string()
-  .nullish()
-  .transform((text) => sanitizeLine(text ?? ''));
+import {
+  conditionsSchema,
+  getReadyTransitionTime,
+  nullableListSchema,
+  optionalLineSchema,
+  ownerReferencesSchema,
+} from './schemas.ts';
 
 const messageSchema = z
   .string()
@@ -22,9 +23,9 @@ const timestampSchema = z.string().nullish().transform(parseTimestamp);
 /** Parses one item of `GET /api/v1/events`. Newer clients set only `eventTime` and `series`. */
 const eventSchema = z
   .object({
-    involvedObject: z.object({ kind: oneLineSchema, namespace: oneLineSchema, name: oneLineSchema }),
-    type: oneLineSchema,
-    reason: oneLineSchema,
+    involvedObject: z.object({ kind: optionalLineSchema, namespace: optionalLineSchema, name: optionalLineSchema }),
+    type: optionalLineSchema,
+    reason: optionalLineSchema,
     message: messageSchema,
     firstTimestamp: timestampSchema,
     lastTimestamp: timestampSchema,
@@ -41,16 +42,16 @@ const eventSchema = z
 
 const containerStateSchema = z
   .object({
-    waiting: z.object({ reason: oneLineSchema, message: messageSchema }).nullish(),
-    running: z.object({ startedAt: oneLineSchema }).nullish(),
+    waiting: z.object({ reason: optionalLineSchema, message: messageSchema }).nullish(),
+    running: z.object({ startedAt: optionalLineSchema }).nullish(),
     terminated: z
       .object({
-        containerID: oneLineSchema,
+        containerID: optionalLineSchema,
         exitCode: z.number(),
-        reason: oneLineSchema,
+        reason: optionalLineSchema,
         message: messageSchema,
-        startedAt: oneLineSchema,
-        finishedAt: oneLineSchema,
+        startedAt: optionalLineSchema,
+        finishedAt: optionalLineSchema,
       })
       .nullish(),
   })
@@ -58,7 +59,7 @@ const containerStateSchema = z
 
 const containerStatusesSchema = nullableListSchema(
   z.object({
-    name: oneLineSchema,
+    name: optionalLineSchema,
     ready: z.boolean().default(false),
     restartCount: z.number().default(0),
     state: containerStateSchema,
@@ -70,12 +71,12 @@ const containerStatusesSchema = nullableListSchema(
 export const podWarningsSchema = z
   .object({
     metadata: z.object({
-      namespace: oneLineSchema,
-      name: oneLineSchema,
+      namespace: optionalLineSchema,
+      name: optionalLineSchema,
       deletionTimestamp: timestampSchema,
       ownerReferences: ownerReferencesSchema,
     }),
-    spec: z.object({ nodeName: oneLineSchema, runtimeClassName: oneLineSchema }).nullish(),
+    spec: z.object({ nodeName: optionalLineSchema, runtimeClassName: optionalLineSchema }).nullish(),
     status: z
       .object({
         conditions: conditionsSchema,

@@ -15,6 +15,11 @@ import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 /** Names and other short strings are sanitised because they are displayed. */
 export const oneLineSchema = z.string().transform(sanitizeLine);
 
+export const optionalLineSchema = z
+  .string()
+  .nullish()
+  .transform((text) => sanitizeLine(text ?? ''));
+
 /** Go omits an empty list or writes it as null. */
 export const nullableListSchema = <T extends z.ZodType>(item: T) =>
   z

@@ -1,5 +1,6 @@
 import pLimit from 'p-limit';
 import { findEtcdMemberId } from '../domain/etcd.ts';
+import { isNamedByUser } from '../domain/inventory.ts';
 import type { MembershipLists } from '../domain/kubernetes-nodes.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { getNodeIdentity } from '../domain/machine.ts';
@@ -56,16 +57,13 @@ function canChangeAddress(node: NodeRecord): boolean {
   return !node.sources.includes('configuration') || getLastValue(node.facts.identity) !== null;
 }
 
-const isUserConfiguredAddress = ({ sources }: NodeRecord): boolean =>
-  sources.includes('configuration') || sources.includes('talosconfig');
-
 /** Returns the addresses to try for a machine that responds at an address which may not be its own. */
 function listPreferredAddresses(
   node: NodeRecord,
   { addresses, own, isDoubtful, isVirtual }: AlternateAddresses,
 ): readonly string[] {
   // An address that the user entered may be the only reachable one, so it is replaced only if it is a virtual IP.
-  if (isUserConfiguredAddress(node) ? !isVirtual : !isDoubtful) return [];
+  if (isNamedByUser(node) ? !isVirtual : !isDoubtful) return [];
   return isVirtual && own !== null ? [...new Set([own, ...addresses])] : addresses;
 }
 

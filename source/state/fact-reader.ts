@@ -2,7 +2,7 @@ import pLimit from 'p-limit';
 import { getEtcdService, isEtcdNotRunning } from '../domain/bootstrap.ts';
 import { type FactName, type FactValues, getNodeRole, hasBootMarkerChanged, type NodeRecord } from '../domain/node.ts';
 import { getFactFanOutMode } from '../talosctl/client.ts';
-import type { NodeFailure, Reading } from '../talosctl/reading.ts';
+import { isConnectionTimeout, type Reading } from '../talosctl/reading.ts';
 import { maxNodesPerCall, planBatches, splitIntoChunks } from './batches.ts';
 import { defaultCallTimeoutMs, type FailoverChannel } from './channel.ts';
 import { type ContactTracker, isNoResponseError, isUnreachableError } from './contact-tracker.ts';
@@ -26,10 +26,6 @@ interface BatchResult {
 
 /** A hanging batch is repeatedly split into this many parts until the hanging node is found. */
 const hungBatchSplitCount = 4;
-
-function isConnectionTimeout(error: NodeFailure): boolean {
-  return error.kind === 'timeout' && error.connection;
-}
 
 export interface FactReaderOptions {
   readonly store: ClusterStore;

@@ -1,11 +1,9 @@
 import * as z from 'zod';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Mount } from '../domain/file-systems.ts';
-import type { EtcdStatus, MemoryUsage, TalosService, VersionInfo } from '../domain/node.ts';
-import type { EphemeralSpace } from '../domain/preflight/survey.ts';
+import type { MemoryUsage, TalosService, VersionInfo } from '../domain/node.ts';
 import type { Connection } from '../domain/tabs/connections.ts';
 import type { Container, ContainerUsage, ImageListRow } from '../domain/tabs/containers.ts';
-import type { ClockOffset } from '../domain/tabs/overview.ts';
 import type { Process } from '../domain/tabs/processes.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import {
@@ -48,6 +46,9 @@ export type OutputParser<T> = (
   hasResponded: (node: string) => boolean,
   now: number,
 ) => ParsedOutput<T>;
+
+/** Returns null for an invalid row. */
+type RowReader<R> = (row: TalosctlRow, now: number) => R | null;
 
 /**
  * If only one node was requested, all output is assigned to it, whatever node the output names. This is needed because
@@ -150,7 +151,7 @@ function findNodesWithBadRows(
 /** A node with an unreadable row gets no value, because an incomplete list would look complete. */
 function createTableParser<R, T>(
   firstColumns: readonly string[],
-  readRow: (row: TalosctlRow, now: number) => R | null,
+  readRow: RowReader<R>,
   combine: (rows: readonly R[]) => T,
 ): OutputParser<T> {
   return (stdout, requested, _answered, now) => {
@@ -184,7 +185,7 @@ function createTableParser<R, T>(
  */
 function createListParser<R, T>(
   firstColumns: readonly string[],
-  readRow: (row: TalosctlRow, now: number) => R | null,
+  readRow: RowReader<R>,
   combine: (rows: readonly R[]) => T,
 ): OutputParser<T> {
   const parse = createTableParser(firstColumns, readRow, combine);
@@ -201,6 +202,11 @@ function createListParser<R, T>(
   };
 }
 
+/** Parses a table that may be empty into the list of its rows. */
+function createRowsParser<R>(firstColumns: readonly string[], readRow: RowReader<R>): OutputParser<readonly R[]> {
+  return createListParser(firstColumns, readRow, (rows) => rows);
+}
+
 function requireFirstRow<R>(rows: readonly R[]): R {
   const [row] = rows;
   if (row === undefined) throw new Error('no row');
@@ -210,11 +216,7 @@ function requireFirstRow<R>(rows: readonly R[]): R {
 const parseServiceTable = createTableParser(['SERVICE'], parseServiceRow, (rows) => rows);
 export const parseServices: OutputParser<readonly TalosService[]> = (stdout, ...rest) =>
   parseServiceTable(joinMultilineMessages(stdout), ...rest);
-export const parseEtcdStatus: OutputParser<EtcdStatus> = createTableParser(
-  ['MEMBER'],
-  parseEtcdStatusRow,
-  requireFirstRow,
-);
+export const parseEtcdStatus = createTableParser(['MEMBER'], parseEtcdStatusRow, requireFirstRow);
 export const parseEtcdMembers: OutputParser<readonly EtcdMember[]> = createTableParser(
   ['ID'],
   parseEtcdMemberRow,
@@ -222,11 +224,7 @@ export const parseEtcdMembers: OutputParser<readonly EtcdMember[]> = createTable
 );
 export const parseMemory: OutputParser<MemoryUsage> = createTableParser(['TOTAL'], parseMemoryRow, requireFirstRow);
 
-export const parseTimeCheck: OutputParser<ClockOffset> = createTableParser(
-  ['NTP-SERVER'],
-  parseTimeCheckRow,
-  requireFirstRow,
-);
+export const parseTimeCheck = createTableParser(['NTP-SERVER'], parseTimeCheckRow, requireFirstRow);
 
 /** Parses `containers -k` for one node, leaving out the sandboxes (pods). */
 export const parseContainerLogSources: OutputParser<readonly ContainerLogSource[]> = createListParser(
@@ -236,56 +234,28 @@ export const parseContainerLogSources: OutputParser<readonly ContainerLogSource[
 );
 
 /** Parses `processes` for one node. It is the only talosctl table with columns just two spaces apart. */
-export const parseProcesses: OutputParser<readonly Process[]> = createListParser(
-  ['PID'],
-  parseProcessRow,
-  (rows) => rows,
-);
+export const parseProcesses = createRowsParser<Process>(['PID'], parseProcessRow);
 
 /** Parses `netstat`, with or without `--programs`. */
-export const parseConnections: OutputParser<readonly Connection[]> = createListParser(
-  ['Proto'],
-  parseNetstatRow,
-  (rows) => rows,
-);
+export const parseConnections = createRowsParser<Connection>(['Proto'], parseNetstatRow);
 
 /** Parses every row of `containers [-k]`, including the pods. */
-export const parseContainerRows: OutputParser<readonly Container[]> = createListParser(
-  ['NAMESPACE'],
-  parseContainerRow,
-  (rows) => rows,
-);
+export const parseContainerRows = createRowsParser<Container>(['NAMESPACE'], parseContainerRow);
 
-export const parseContainerStats: OutputParser<readonly ContainerUsage[]> = createListParser(
-  ['NAMESPACE'],
-  parseContainerStatsRow,
-  (rows) => rows,
-);
+export const parseContainerStats = createRowsParser<ContainerUsage>(['NAMESPACE'], parseContainerStatsRow);
 
 /** Parses `image list`, with or without the LABELS column. */
-export const parseImages: OutputParser<readonly ImageListRow[]> = createListParser(
-  ['IMAGE'],
-  parseImageRow,
-  (rows) => rows,
-);
+export const parseImages = createRowsParser<ImageListRow>(['IMAGE'], parseImageRow);
 
 /** Returns only the names from `image list`, such as "ghcr.io/siderolabs/installer:v1.9.5". */
 export const parseImageNames: OutputParser<readonly string[]> = createListParser(['IMAGE'], parseImageRow, (rows) =>
   rows.map(({ name }) => name),
 );
 
-export const parseMounts: OutputParser<readonly Mount[]> = createListParser(
-  ['FILESYSTEM'],
-  parseMountRow,
-  (rows) => rows,
-);
+export const parseMounts = createRowsParser<Mount>(['FILESYSTEM'], parseMountRow);
 
 /** Parses the space on /var from `mounts`. The value is null if it is not mounted. */
-export const parseEphemeralSpace: OutputParser<EphemeralSpace | null> = createTableParser(
-  ['FILESYSTEM'],
-  parseMountRow,
-  findEphemeralSpace,
-);
+export const parseEphemeralSpace = createTableParser(['FILESYSTEM'], parseMountRow, findEphemeralSpace);
 
 /** Parses `disks`, which exists in talosctl before 1.9. */
 export const parseDisks: OutputParser<DiskTable> = createListParser(['DEV'], parseDiskRow, (rows) => ({

@@ -78,3 +78,7 @@ export interface ClientOptions {
   /** Builds the response for a call that was refused before it started. */
   refusal(error: unknown): CallResult;
 }
+
+export function isConnectionTimeout(error: NodeFailure): boolean {
+  return error.kind === 'timeout' && error.connection;
+}

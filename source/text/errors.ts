@@ -27,3 +27,8 @@ export function formatAppError({ message, hint }: AppError): string {
 
 /** The shutdown also uses 128+n for signal n. 74 is EX_IOERR in sysexits.h. */
 export const exitCodes = { healthy: 0, notHealthy: 1, nothingRead: 2, usage: 64, outputLost: 74 } as const;
+
+export function asAppErrorOrRethrow(error: unknown): AppError {
+  if (error instanceof AppError) return error;
+  throw error;
+}

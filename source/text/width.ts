@@ -178,3 +178,6 @@ export function formatPlainTable(
       .trimEnd(),
   );
 }
+
+/** Returns the display width of the widest text, or 0 if there is none. */
+export const maxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));

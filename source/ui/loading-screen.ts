@@ -1,5 +1,5 @@
 import type { CachedNodeInfo, InitialMachineStatus } from '../domain/node.ts';
-import { displayWidth, fitToWidth, truncate } from '../text/width.ts';
+import { displayWidth, fitToWidth, maxWidth, truncate } from '../text/width.ts';
 import {
   type ColumnName,
   columnHeadingsLine,
@@ -39,7 +39,6 @@ export function renderLoadingScreen(options: LoadingScreenOptions): string {
   const { context, nodes, remembered, states, columns, rows, colours } = options;
   const dim = (text: string): string => (colours ? `\u001b[2m${text}\u001b[22m` : text);
   const getName = (address: string): string => remembered[address]?.hostname ?? address;
-  const maxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const shape = { columns, nodes: nodes.length, name: maxWidth(nodes.map(getName)), address: maxWidth(nodes) };
   const placed = layoutNodeColumns({ ...shape, urgent: [] }).filter(({ name }) => name !== 'config');
   const left = placed.slice(

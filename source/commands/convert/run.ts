@@ -1,5 +1,4 @@
 import path from 'node:path';
-import { createInterface } from 'node:readline';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import {
   type ConversionReport,
@@ -20,6 +19,7 @@ import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-text.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
+import { promptForLine } from '../shared/dialogue.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
 import { loadSetupForCommand, openStdoutPrinter, printWarning, runAndExit } from '../shared/print.ts';
 import { findNodesByName, readClusterOnce } from '../shared/read-cluster.ts';
@@ -27,19 +27,6 @@ import type { ConvertRequest } from './command.ts';
 import { formatConversionJson } from './text.ts';
 
 const confirmationWord = 'convert';
-
-/** Reads one line from standard input. Returns an empty string if the input ends first. */
-function promptForLine(question: string): Promise<string> {
-  process.stdout.write(question);
-  const lines = createInterface({ input: process.stdin, terminal: false });
-  return new Promise<string>((resolve) => {
-    lines.once('line', resolve);
-    lines.once('close', () => resolve(''));
-  }).then((line) => {
-    lines.close();
-    return line.trim();
-  });
-}
 
 type PrintLines = (lines: readonly string[]) => Promise<unknown>;
 

@@ -1,4 +1,3 @@
-import { createInterface } from 'node:readline';
 import { getHostEnvironment } from '../../config/paths.ts';
 import { trustWorkingDirectory } from '../../config/resolve-config-file.ts';
 import type { SettingsFlags } from '../../config/settings.ts';
@@ -6,19 +5,7 @@ import { quoteForShell } from '../../domain/shell-quote.ts';
 import { findFolderCommand } from '../../program/folder-command.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
-
-/** Reads one line from standard input. Returns an empty string if the input ends first. */
-function promptForLine(question: string): Promise<string> {
-  process.stdout.write(question);
-  const lines = createInterface({ input: process.stdin, terminal: false });
-  return new Promise((resolve) => {
-    lines.once('line', resolve);
-    lines.once('close', () => resolve(''));
-  }).then((line) => {
-    lines.close();
-    return String(line).trim().toLowerCase();
-  });
-}
+import { promptForLine } from '../shared/dialogue.ts';
 
 /** Says how often a folder's command runs, and what it does. */
 export function describeFolderCommand(command: readonly string[]): { readonly when: string; readonly does: string } {
@@ -42,7 +29,7 @@ export async function runTrustFolder(flags: SettingsFlags, isTerminal: boolean):
     process.stdout.write('It is already allowed.\n');
     return exitCodes.healthy;
   }
-  if (isTerminal && !['y', 'yes'].includes(await promptForLine('Allow it to run? Type yes: '))) {
+  if (isTerminal && !['y', 'yes'].includes((await promptForLine('Allow it to run? Type yes: ')).toLowerCase())) {
     process.stdout.write('Not allowed.\n');
     return exitCodes.notHealthy;
   }

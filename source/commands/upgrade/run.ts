@@ -1,6 +1,6 @@
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
+import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { builtInReleases, parseVersionInput, type ReleaseTable } from '../../domain/releases.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
@@ -78,8 +78,6 @@ function resolveChoices({ upgrade, setup, target }: DryRunContext, state: Cluste
     buildUpgradeChoices(target, upgrade, setup.settings.upgrade, selectNodes(state.nodes)),
   );
 }
-
-const isTargetSet = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
 
 /** As in the wizard, the default target is the newest release that the cluster can reach. */
 function withDefaultTarget(job: DryRunContext, state: ClusterState): DryRunContext {

@@ -220,3 +220,5 @@ export interface UpgradePlan {
   /** The verdict is `reading` until the result is known. */
   readonly verdict: 'reading' | 'ready' | 'blocked' | 'nothing to do';
 }
+
+export const isTargetSet = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;

@@ -1,3 +1,5 @@
+import { compareStrings } from '../order.ts';
+
 export interface SocketEndpoint {
   readonly address: string;
   /** A null port means any port. */
@@ -47,8 +49,6 @@ export function sortConnections(connections: readonly Connection[]): readonly Co
     ...others.toSorted((a, b) => compareStrings(a.remote.address, b.remote.address) || port(a.remote) - port(b.remote)),
   ];
 }
-
-const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /**
  * These are the default ports of Talos and Kubernetes. See "Ingress Firewall" and "Network connectivity" in the Talos

@@ -1,4 +1,5 @@
 import type { Mount } from '../file-systems.ts';
+import { compareStrings } from '../order.ts';
 
 export type FileKind = 'folder' | 'file' | 'link' | 'device' | 'pipe' | 'socket' | 'other';
 
@@ -121,8 +122,6 @@ export interface SizedEntry {
   /** This is the total size. It is null for special files, and for directories whose usage is unknown. */
   readonly bytes: number | null;
 }
-
-const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Sorts by name, size (largest first) or modification time (latest first). Unknown values come last. */
 export function sortFileEntries(entries: readonly SizedEntry[], sort: FileSortKey): readonly SizedEntry[] {

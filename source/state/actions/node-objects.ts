@@ -5,7 +5,7 @@ import type { FailureKind } from '../../domain/failure.ts';
 import { buildCordonPatch } from '../../domain/kubernetes-nodes.ts';
 import type { OperatorHeldPod } from '../../domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
-import { AppError } from '../../text/errors.ts';
+import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
 import { abortableDelay } from '../pause.ts';
 import { fetchAdminKubeconfig } from '../preflight/survey.ts';
 import type { ActionDependencies, ApiCallLimits } from './options.ts';
@@ -14,11 +14,6 @@ type KubernetesNodeList = KubernetesReport['nodes'];
 
 /** After these failures, it is unknown whether the change was made. */
 const inconclusiveFailureKinds: readonly FailureKind[] = ['timeout', 'unavailable', 'cancelled'];
-
-function asAppErrorOrRethrow(error: unknown): AppError {
-  if (error instanceof AppError) return error;
-  throw error;
-}
 
 /** @throws AppError if no control plane returns a kubeconfig. */
 async function fetchKubeconfigOrThrow(

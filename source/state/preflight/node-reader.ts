@@ -5,7 +5,7 @@ import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
 import { emptyNodeSurvey, type NodeSurveyKey, type RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
+import { isConnectionTimeout, type Reading, type RequestOptions } from '../../talosctl/reading.ts';
 import type { SurveyValues } from '../../talosctl/survey-client.ts';
 import { splitIntoChunks } from '../batches.ts';
 import type { FailoverChannel } from '../channel.ts';
@@ -70,10 +70,6 @@ function isReadyForSurvey({ contact, facts: { version, machineStatus } }: NodeRe
 function groupByTalosMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
   const groups = Map.groupBy(nodes, (node) => getMinorVersion(getLastValue(node.facts.version)?.talosVersion ?? ''));
   return [...groups.values()].map((group) => group.map(({ address }) => address));
-}
-
-function isConnectionTimeout(error: NodeFailure): boolean {
-  return error.kind === 'timeout' && error.connection;
 }
 
 function toResultsByAddress<T>(

@@ -18,7 +18,7 @@ import { sanitizeLine, sanitizeText } from '../../text/sanitize.ts';
 import { groupByNode, type OutputParser } from '../parsers.ts';
 import { unquoteConfigSpec, withoutConfigurationSecrets } from './configuration-text.ts';
 import { parseJsonStream } from './json-stream.ts';
-import { type ResourceReader, textSchema } from './resources.ts';
+import { listOrEmpty, type ResourceReader, textSchema } from './resources.ts';
 import { parseTableCells } from './table.ts';
 
 /* This file parses resources of any type for the tab and `talos-tui get`: types, tables, YAML and watches. */
@@ -48,19 +48,13 @@ export const parseResourceTable: OutputParser<ResourceTable> = (stdout, requeste
   return { values, unreadable: new Map(), unnamed, garbage: garbage || isNoTable || isCut };
 };
 
-const stringListSchema = z
-  .array(textSchema)
-  .nullish()
-  .transform((names) => names ?? []);
+const stringListSchema = listOrEmpty(textSchema);
 
 const resourceDefinitionSchema = z.object({
   aliases: stringListSchema,
   defaultNamespace: textSchema.nullish().transform((name) => name ?? ''),
   displayType: textSchema,
-  printColumns: z
-    .array(z.object({ name: textSchema, jsonPath: z.string() }))
-    .nullish()
-    .transform((columns) => columns ?? []),
+  printColumns: listOrEmpty(z.object({ name: textSchema, jsonPath: z.string() })),
   sensitivity: z.string().nullish(),
 });
 

@@ -5,13 +5,9 @@ import type { Mount } from '../../domain/file-systems.ts';
 import type { DedicatedVolumeName, EphemeralSpace, FileSystemSpace } from '../../domain/preflight/survey.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { parseHumanSize } from './etcd.ts';
-import { messageSchema, type ResourceReader, textSchema } from './resources.ts';
+import { messageSchema, optionalTextSchema, type ResourceReader, textSchema } from './resources.ts';
 import type { TalosctlRow } from './table.ts';
 
-const optionalTextSchema = z
-  .string()
-  .nullish()
-  .transform((value) => (value ? sanitizeLine(value) : null));
 const optionalMessageSchema = messageSchema.nullish().transform((value) => value || null);
 const sizeSchema = z.number().nonnegative().nullish();
 

@@ -11,7 +11,7 @@ import type {
   TrafficCounters,
 } from '../../domain/tabs/network.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type ResourceReader, textSchema } from './resources.ts';
+import { listOrEmpty, orNull, type ResourceReader, textSchema } from './resources.ts';
 import type { TalosctlRow } from './table.ts';
 
 /*
@@ -21,15 +21,9 @@ import type { TalosctlRow } from './table.ts';
 
 const textOrEmptySchema = textSchema.nullish().transform((one) => one ?? '');
 const textOrNullSchema = textSchema.nullish().transform((one) => one || null);
-const numberOrNullSchema = z
-  .number()
-  .nullish()
-  .transform((one) => one ?? null);
+const numberOrNullSchema = orNull(z.number());
 
-const textListSchema = z
-  .array(textSchema)
-  .nullish()
-  .transform((list) => list ?? []);
+const textListSchema = listOrEmpty(textSchema);
 
 /** Flags are printed as one string, such as "permanent,noprefixroute". */
 const flagsSchema = textOrEmptySchema.transform((one) => one.split(/[,|]/).filter(Boolean));
@@ -80,10 +74,7 @@ const linkSchema = z.object({
   type: textOrEmptySchema,
   kind: textOrEmptySchema,
   operationalState: textOrEmptySchema,
-  linkState: z
-    .boolean()
-    .nullish()
-    .transform((one) => one ?? null),
+  linkState: orNull(z.boolean()),
   mtu: numberOrNullSchema,
   hardwareAddr: textOrNullSchema,
   speedMbit: numberOrNullSchema,

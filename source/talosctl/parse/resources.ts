@@ -45,6 +45,20 @@ export type ResourceReader<T> = (resources: readonly TalosResource[]) => T;
 
 export const textSchema = z.string().transform(sanitizeLine);
 
+export const optionalTextSchema = z
+  .string()
+  .nullish()
+  .transform((value) => (value ? sanitizeLine(value) : null));
+
+/** Go omits an empty list or writes it as null. */
+export const listOrEmpty = <T extends z.ZodType>(item: T) =>
+  item
+    .array()
+    .nullish()
+    .transform((items) => items ?? []);
+
+export const orNull = <T extends z.ZodType>(schema: T) => schema.nullish().transform((value) => value ?? null);
+
 /** External messages are also stripped of secrets. */
 export const messageSchema = z.string().transform(sanitizeMessage);
 
@@ -59,10 +73,7 @@ const machineStatusSchema = z.object({
   stage: textSchema,
   status: z.object({
     ready: z.boolean(),
-    unmetConditions: z
-      .array(z.object({ name: textSchema, reason: messageSchema }))
-      .nullish()
-      .transform((list) => list ?? []),
+    unmetConditions: listOrEmpty(z.object({ name: textSchema, reason: messageSchema })),
   }),
 });
 
@@ -201,10 +212,7 @@ export const readClusterName: ResourceReader<string> = (resources) =>
 /** No recorded output has a diagnostic, so this follows pkg/machinery/resources/runtime/diagnostic.go. */
 const diagnosticSchema = z.object({
   message: messageSchema,
-  details: z
-    .array(messageSchema)
-    .nullish()
-    .transform((list) => list ?? []),
+  details: listOrEmpty(messageSchema),
 });
 
 export const readDiagnostics: ResourceReader<readonly Diagnostic[]> = (resources) =>

@@ -6,21 +6,19 @@ import {
   type VolumeEncryption,
 } from '../../domain/tabs/security.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type ResourceReader, requireFirstResource, type TalosResource, textSchema } from './resources.ts';
+import {
+  listOrEmpty,
+  optionalTextSchema,
+  orNull,
+  type ResourceReader,
+  requireFirstResource,
+  type TalosResource,
+  textSchema,
+} from './resources.ts';
 import { readKernelArguments, splitKernelArguments } from './upgrade-resources.ts';
 
-const optionalTextSchema = z
-  .string()
-  .nullish()
-  .transform((value) => (value ? sanitizeLine(value) : null));
-const optionalBooleanSchema = z
-  .boolean()
-  .nullish()
-  .transform((value) => value ?? null);
-const textListSchema = z
-  .array(textSchema)
-  .nullish()
-  .transform((values) => values ?? []);
+const optionalBooleanSchema = orNull(z.boolean());
+const textListSchema = listOrEmpty(textSchema);
 
 const securityStateSchema = z.object({
   secureBoot: z.boolean(),

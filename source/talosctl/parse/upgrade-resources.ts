@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { BootSecurity, BootVolume, FactorySchematic } from '../../domain/preflight/survey.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type ResourceReader, requireFirstResource, textSchema } from './resources.ts';
+import { optionalTextSchema, type ResourceReader, requireFirstResource, textSchema } from './resources.ts';
 
 export const readBootSecurity: ResourceReader<BootSecurity> = (resources) => {
   const spec = z
@@ -43,11 +43,6 @@ export const readBootVolumes: ResourceReader<readonly BootVolume[]> = (resources
     return disks.size === 0 || disks.has(parent) ? [{ label, bytes: size }] : [];
   });
 };
-
-const optionalTextSchema = z
-  .string()
-  .nullish()
-  .transform((value) => (value ? sanitizeLine(value) : null));
 
 /** Reads `get imagefactoryschematics` (Talos 1.14 and newer). */
 export const readFactorySchematic: ResourceReader<FactorySchematic | null> = (resources) => {

@@ -3,14 +3,23 @@ import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
-import { displayWidth, fitToWidth, padEnd, truncateMiddle } from '../../text/width.ts';
+import { fitToWidth, maxWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { type ConfirmPrompt, defineConfirmField, formatConfirmHint } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { keyHintLines } from '../text/key-lines.ts';
-import { blankLine, type Line, span, statusGlyphs, type Tone, toLine, wrapHanging } from '../text/lines.ts';
+import {
+  blankLine,
+  bulletLines,
+  type Line,
+  span,
+  statusGlyphs,
+  type Tone,
+  toLine,
+  wrapHanging,
+} from '../text/lines.ts';
 import { getSpinnerFrame } from '../text/progress.ts';
 import {
   type ActionStepStatus,
@@ -35,14 +44,11 @@ interface StepDetailsContext {
   readonly columns: number;
 }
 
-const bulletLines = (texts: readonly string[], glyph: string, columns: number, tone: Tone): readonly Line[] =>
-  texts.flatMap((text) => wrapHanging(` ${glyph} `, text, columns, tone));
-
 const stepEffectLines = ({ at, columns }: StepDetailsContext): readonly Line[] =>
-  bulletLines(at.step.does, '•', columns, 'plain');
+  bulletLines(at.step.does, columns, '•', 'plain');
 
 const warningLines = ({ at, columns }: StepDetailsContext): readonly Line[] =>
-  bulletLines(at.step.warnings, statusGlyphs.warning, columns, 'warning');
+  bulletLines(at.step.warnings, columns, statusGlyphs.warning, 'warning');
 
 /** Shows the step's result, or what it is waiting for. */
 function progressMessageLines({ at, columns }: StepDetailsContext, glyph: string, tone: Tone): readonly Line[] {
@@ -78,7 +84,7 @@ function refusedLines(input: StepDetailsContext): readonly Line[] {
   const message = at.progress.words;
   const isDuplicate = message === null || at.step.blocked.includes(message) || message === at.step.blocked.join('; ');
   return [
-    ...bulletLines(at.step.blocked, statusGlyphs.blocked, columns, 'blocked'),
+    ...bulletLines(at.step.blocked, columns, statusGlyphs.blocked, 'blocked'),
     ...(isDuplicate ? [] : progressMessageLines(input, '•', 'plain')),
     ...failureChoiceLines(input),
   ];
@@ -87,7 +93,7 @@ function refusedLines(input: StepDetailsContext): readonly Line[] {
 const detailBuildersByStatus: Readonly<Record<ActionStepStatus, (input: StepDetailsContext) => readonly Line[]>> = {
   waiting: (input) => [
     toLine(' Waiting for its turn. It is checked first, and you confirm it.', 'dim'),
-    ...bulletLines(input.at.step.blocked, statusGlyphs.warning, input.columns, 'warning'),
+    ...bulletLines(input.at.step.blocked, input.columns, statusGlyphs.warning, 'warning'),
     ...stepEffectLines(input),
     ...warningLines(input),
     ...stepCommandLines(input, 'Would run'),
@@ -150,11 +156,10 @@ function stepDurationText({ progress: { startedAt, endedAt, state } }: StepWithP
 
 /** With several steps, each row also shows its last event. A single step's event is in the details below. */
 function stepRows(steps: readonly StepWithProgress[], now: number): readonly Line[] {
-  const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
-  const nameWidth = Math.min(maxNameWidth, width(steps.map(({ step }) => step.name)));
-  const statusWidth = width(steps.map((at) => actionStatusLabels[getActionStepStatus(at)]));
+  const nameWidth = Math.min(maxNameWidth, maxWidth(steps.map(({ step }) => step.name)));
+  const statusWidth = maxWidth(steps.map((at) => actionStatusLabels[getActionStepStatus(at)]));
   const times = steps.map((at) => stepDurationText(at, now));
-  const timeWidth = width(times);
+  const timeWidth = maxWidth(times);
   return steps.map((at, index) => {
     const status = getActionStepStatus(at);
     const tone = actionStatusTones[status];

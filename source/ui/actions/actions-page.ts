@@ -1,7 +1,7 @@
 import { kubectlLine, talosctlLine } from '../../domain/command-line.ts';
 import { formatKey } from '../../domain/custom-keys.ts';
 import type { ServiceVerb } from '../../domain/service-verbs.ts';
-import { displayWidth, fitToWidth } from '../../text/width.ts';
+import { fitToWidth, maxWidth } from '../../text/width.ts';
 import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
 import type { KeyName } from '../input/keys.ts';
@@ -285,11 +285,10 @@ function describeTargetNodes(screen: Screen): string {
 }
 
 function actionRows(screen: Screen, actions: readonly BoundAction[]): readonly Line[] {
-  const width = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const titles = actions.map(({ entry }) => entry.title(screen));
-  const titleWidth = width(titles);
-  const keyWidth = width(actions.map(({ key }) => formatKey(key ?? '')));
-  const groupWidth = width(actions.map(({ entry }) => entry.group));
+  const titleWidth = maxWidth(titles);
+  const keyWidth = maxWidth(actions.map(({ key }) => formatKey(key ?? '')));
+  const groupWidth = maxWidth(actions.map(({ entry }) => entry.group));
   return actions.map(({ entry, key, blocker }, index) => {
     const [first = '', ...others] = entry.commands(screen);
     const command = others.length === 0 ? first : `${first}, …`;

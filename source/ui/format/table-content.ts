@@ -3,7 +3,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { getHostname, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { memoizeStable, selectEtcd, selectNodes, selectStaleNodeAges } from '../../state/selectors.ts';
-import { displayWidth } from '../../text/width.ts';
+import { maxWidth } from '../../text/width.ts';
 import {
   fitNodeNames,
   getNodeCells,
@@ -45,7 +45,6 @@ let cachedTable: TableCacheEntry | null = null;
 const measureNodeNames = memoizeStable((nodes: ClusterState['nodes']) => {
   const all = selectNodes(nodes);
   const names = all.map((node) => getHostname(node) ?? node.remembered?.hostname ?? node.address);
-  const maxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   return {
     nodes: all.length,
     name: maxWidth(names),

@@ -1,7 +1,7 @@
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { focusPane } from '../core/commands.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
-import type { KeyboardFocus, ViewState } from '../core/view-state.ts';
+import type { KeyboardFocus } from '../core/view-state.ts';
 import {
   clearNextLogSetting,
   copyCursorLine,
@@ -12,6 +12,7 @@ import {
   findLineActionBlocker,
   findNoMarksBlocker,
   findScrollRightBlocker,
+  getLogView,
   goToNextMark,
   goToNextMatch,
   hasSelectedOrMarkedLines,
@@ -40,8 +41,6 @@ import { returnFromLog } from '../tabs/commands.ts';
 import { getPageStepSize } from './move.ts';
 
 const logFocuses: readonly KeyboardFocus[] = ['log', 'logs'];
-
-const getLogView = (screen: Screen): ViewState['log'] => screen.view.getState().log;
 
 const findFollowBlocker = (screen: Screen): string | null =>
   getLogView(screen).pause === null ? 'already following' : null;

@@ -20,7 +20,7 @@ export function updateLogView(screen: Screen, change: Partial<LogView>): void {
   screen.view.setState((view) => ({ log: { ...view.log, ...change } }));
 }
 
-const getLogView = (screen: Screen): LogView => screen.view.getState().log;
+export const getLogView = (screen: Screen): LogView => screen.view.getState().log;
 
 /** Pauses the log with the cursor on this line. */
 export function goToLogLine(screen: Screen, position: LogLinePosition): void {

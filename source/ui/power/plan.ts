@@ -107,10 +107,6 @@ export function getPowerPageData(screen: Screen): PowerPageData | null {
   return now;
 }
 
-export function listOverriddenPowerFindings({ checks }: PowerPlan): readonly Finding[] {
-  return checks.flatMap(({ findings }) => findings.filter(({ isOverridden }) => isOverridden));
-}
-
 /** Returns the node's own findings and the blockers that it shares with other nodes. */
 export function listFindingsForNode({ checks }: PowerPlan, address: string): readonly Finding[] {
   return checks.flatMap(({ findings }) =>

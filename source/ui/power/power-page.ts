@@ -7,7 +7,7 @@ import { choiceDetailLines } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { findingLines } from '../pages/plan-lines.ts';
+import { findingLines, listOverriddenFindings } from '../pages/plan-lines.ts';
 import { checkSentenceLines, foldedRowText, ownSummaryLines } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
@@ -18,7 +18,7 @@ import {
   getPowerOverridePrompt,
   listPowerOverrideWords,
 } from './override.ts';
-import { getPowerPageData, listFindingsForNode, listOverriddenPowerFindings, type PowerPageData } from './plan.ts';
+import { getPowerPageData, listFindingsForNode, type PowerPageData } from './plan.ts';
 import { getPowerRows, getSelectedPowerRow, type PowerRow } from './rows.ts';
 import { explainPowerTask, getPowerTaskTitle } from './tasks.ts';
 
@@ -132,7 +132,7 @@ function getRowTitle({ request: { task } }: PowerPageData, row: PowerRow): strin
 
 /** The verdict includes the number of warnings, because their rows may be off screen. */
 function verdictLine({ plan }: PowerPageData): Line {
-  const overrides = listOverriddenPowerFindings(plan).length;
+  const overrides = listOverriddenFindings(plan).length;
   const note = overrides === 0 ? '' : `, ${overrides} overridden`;
   switch (plan.verdict) {
     case 'ready': {

@@ -1,6 +1,6 @@
 import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import { memoize } from '../../state/selectors.ts';
-import { displayWidth, fitToWidth } from '../../text/width.ts';
+import { displayWidth, fitToWidth, maxWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { fitNodeNames, roleText } from '../format/cells.ts';
 import { getPageViewState } from '../pages/commands.ts';
@@ -27,8 +27,6 @@ const minWidthForRole = 80;
 /** With more nodes than this, the checks are listed first so that the nodes do not push them off the screen. */
 const maxNodesBeforeChecks = 5;
 
-const measureColumn = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
-
 function taskSummaryRow({ request, capabilities }: PowerPageData): PowerRow {
   const { short, isIrreversible } = explainPowerTask(request.task, capabilities);
   return { key: 'story', kind: 'story', line: [span(short, isIrreversible ? 'warning' : 'plain')] };
@@ -36,7 +34,7 @@ function taskSummaryRow({ request, capabilities }: PowerPageData): PowerRow {
 
 function optionRows({ request, capabilities }: PowerPageData): readonly PowerRow[] {
   const options = listPowerOptions(request.task, capabilities);
-  const width = measureColumn(options.map(({ label }) => label));
+  const width = maxWidth(options.map(({ label }) => label));
   return options.map((option) => ({
     key: `option ${option.key}`,
     kind: 'option',
@@ -65,8 +63,8 @@ function nodeRows({ plan, request }: PowerPageData, columns: number): readonly P
   const isApply = request.task.kind === 'apply';
   const { nodes } = plan;
   const names = fitNodeNames(nodes, maxNameWidth);
-  const width = measureColumn(names);
-  const roleWidth = columns < minWidthForRole ? 0 : measureColumn(nodes.map(({ role }) => roleText(role)));
+  const width = maxWidth(names);
+  const roleWidth = columns < minWidthForRole ? 0 : maxWidth(nodes.map(({ role }) => roleText(role)));
   const digits = String(nodes.length).length;
   return nodes.map((node, index) => {
     const role = roleWidth === 0 ? '' : `${fitToWidth(roleText(node.role), roleWidth)}${columnSeparator}`;

@@ -24,9 +24,9 @@ import { checkSentenceLines, formatFoldedRow } from '../text/check-lines.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import {
   blankLine,
+  bulletLines,
   joinParagraphs,
   type Line,
-  type Span,
   span,
   statusGlyphs,
   toLine,
@@ -39,13 +39,6 @@ import { endedRunLines, type RunLinesInput } from './end-lines.ts';
 export interface RunBodyInput extends RunLinesInput {
   readonly now: number;
 }
-
-export const bulletLines = (
-  texts: readonly string[],
-  columns: number,
-  bullet: string,
-  tone: Span['tone'],
-): readonly Line[] => texts.flatMap((text) => wrapHanging(` ${bullet} `, text, columns, tone));
 
 function availableChoiceLines({ screen, run, columns }: RunBodyInput): readonly Line[] {
   if (findRunControlBlocker(screen) !== null) return [];

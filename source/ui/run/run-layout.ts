@@ -15,10 +15,10 @@ import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { formatConfirmHint } from '../pages/confirm-field.ts';
 import { getRunPageName, getRunProgress, getVisibleRunLog, needsTypedConfirmation } from '../pages/run-view.ts';
-import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
+import { blankLine, bulletLines, type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { wizardStepsLine } from '../upgrade/target-page.ts';
 import { type NodeLinesInput, nodeProgressLines, runNodeLines, sliceAroundCurrentNode } from './node-lines.ts';
-import { bulletLines, hasSpaceForGaps, lineBuildersByPhase, type RunBodyInput } from './phase-lines.ts';
+import { hasSpaceForGaps, lineBuildersByPhase, type RunBodyInput } from './phase-lines.ts';
 
 interface RunPageBody {
   readonly title: string;

@@ -85,3 +85,6 @@ export function lineToText(line: Line): string {
 /** Joins the non-empty parts with a blank line between them. */
 export const joinParagraphs = (parts: readonly (readonly Line[])[]): readonly Line[] =>
   parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [blankLine, ...part]));
+
+export const bulletLines = (texts: readonly string[], columns: number, bullet: string, tone: Tone): readonly Line[] =>
+  texts.flatMap((text) => wrapHanging(` ${bullet} `, text, columns, tone));

@@ -1,6 +1,6 @@
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
+import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import { wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
@@ -18,13 +18,7 @@ import {
 } from '../pages/upgrade-view.ts';
 import { discardKubernetesPlan, getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
 import { findNextProblemCheck, listPlannedPulls, listRemainingPulls } from './preflight-page.ts';
-import {
-  getTargetCursorIndex,
-  hasTarget,
-  isReadingVersions,
-  listTargetRows,
-  upgradeTargetText,
-} from './target-page.ts';
+import { getTargetCursorIndex, isReadingVersions, listTargetRows, upgradeTargetText } from './target-page.ts';
 
 export function findReleaseUpdateBlocker(screen: Screen): string | null {
   return screen.upgrade.releaseList === null ? 'the practice cluster has no Image Factory' : null;
@@ -45,7 +39,7 @@ export function openWizardAndRefresh(screen: Screen): void {
 
 /** Node choices from the command line are merged with the user's own once the node names are known. */
 export function openWizardFromArgs(screen: Screen, resolveChoices: () => Promise<UpgradeChoices>): void {
-  if (hasTarget(getUpgradeView(screen).choices.target)) updateUpgradeView(screen, { page: 'nodes' });
+  if (isTargetSet(getUpgradeView(screen).choices.target)) updateUpgradeView(screen, { page: 'nodes' });
   openWizard(screen);
   const reason = 'still looking for the nodes from the command line';
   updateUpgradeView(screen, { unknownNodes: { verdict: 'reading', reason } });

@@ -3,7 +3,7 @@ import { parseImage, type UpgradeTarget } from '../../domain/image-reference.ts'
 import { getLastValue } from '../../domain/loaded.ts';
 import { isFullVersion } from '../../domain/minor-versions.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../../domain/node.ts';
-import type { UpgradePath } from '../../domain/preflight/plan.ts';
+import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
 import { describeReleaseTableAge, findRelease, parseVersionInput } from '../../domain/releases.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
@@ -55,7 +55,7 @@ export function listTargetRows(screen: Screen): readonly TargetRow[] {
     target: { version: suggestion.version, image: null },
     suggestion,
   }));
-  const isGiven = hasTarget(target) && !suggested.some((row) => isSameTarget(target, row.target));
+  const isGiven = isTargetSet(target) && !suggested.some((row) => isSameTarget(target, row.target));
   return [
     ...suggested,
     ...(isGiven ? [{ target, suggestion: null }] : []),
@@ -68,10 +68,6 @@ export function listTargetRows(screen: Screen): readonly TargetRow[] {
     ),
     { target: null, suggestion: null },
   ];
-}
-
-export function hasTarget({ version, image }: UpgradeTarget): boolean {
-  return version !== null || image !== null;
 }
 
 function getRowKey({ target, kubernetes }: TargetRow): string {
@@ -258,7 +254,7 @@ export function targetPageContent(screen: Screen, columns: number): PageContent 
 
 function verdictSpan(screen: Screen): Span {
   const { target } = screen.view.getState().upgrade.choices;
-  if (!hasTarget(target) && !getKubernetesPlan(screen)) return span('no target yet', 'dim');
+  if (!isTargetSet(target) && !getKubernetesPlan(screen)) return span('no target yet', 'dim');
   const { text, tone } = shortVerdictLabel(getWizardPlan(screen));
   return span(text, tone);
 }

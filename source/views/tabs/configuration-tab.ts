@@ -10,6 +10,7 @@ import { createLineFinder } from '../../talosctl/parse/configuration-documents.t
 import type { DetailLine, SheetRow } from '../sheet.ts';
 import { configValueText, shortenValuePair } from '../value-lines.ts';
 import { getPartRequestKey, partRequest } from './part-requests.ts';
+import { secretsVisibleNote } from './resource-table.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 import { yamlRows } from './yaml-rows.ts';
 
@@ -90,13 +91,6 @@ const secretsHiddenNote: DetailLine = {
   },
   tone: 'dim',
 };
-const secretsShownNote: DetailLine = {
-  label: null,
-  get text() {
-    return `▲ secrets are visible; ${actionKeyLabel('secrets', 'v')} hides them`;
-  },
-  tone: 'warning',
-};
 const unparsableConfigNote: DetailLine = {
   label: null,
   get text() {
@@ -113,7 +107,7 @@ function getVisibleLines({ choices, read }: TabInput): readonly string[] {
 
 function getSecretsNotes(configuration: FullAndRedactedConfig | null, isShown: boolean): readonly DetailLine[] {
   if (configuration === null) return [];
-  if (isShown) return [secretsShownNote];
+  if (isShown) return [secretsVisibleNote];
   return [configuration.hidden === null ? unparsableConfigNote : secretsHiddenNote];
 }
 

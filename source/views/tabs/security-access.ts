@@ -1,4 +1,4 @@
-import { describeExpiry } from '../../domain/age.ts';
+import { describeExpiry, formatUtcDateTime } from '../../domain/age.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import {
   findPermissionBlocker,
@@ -77,13 +77,11 @@ function roleItem(cluster: ClusterState): SecurityItem {
   };
 }
 
-const formatUtcTime = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
-
 function describeCertificate(notAfter: number | null, now: number): TonedText {
   if (notAfter === null) return unknownStatusText('expiry unknown');
-  if (notAfter <= now) return badStatusText(`expired on ${formatUtcTime(notAfter)}`);
+  if (notAfter <= now) return badStatusText(`expired on ${formatUtcDateTime(notAfter)}`);
   const soon = describeExpiry(notAfter, now);
-  const until = `valid until ${formatUtcTime(notAfter)}`;
+  const until = `valid until ${formatUtcDateTime(notAfter)}`;
   return soon === null ? goodStatusText(until) : warningStatusText(`${soon}: ${until}`);
 }
 

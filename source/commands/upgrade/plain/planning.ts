@@ -1,8 +1,9 @@
 import { pluralize } from '../../../domain/count-text.ts';
 import type { UpgradeTarget } from '../../../domain/image-reference.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
-import type { NodePlan, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
+import { isTargetSet, type NodePlan, type UpgradeChoices, type UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../../domain/releases.ts';
+import { getUpgradeTargets } from '../../../domain/upgrade/checks/check.ts';
 import { suggestTargets } from '../../../domain/upgrade/targets.ts';
 import { resolveUpgradeTarget } from '../../../program/upgrade/target.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
@@ -50,8 +51,6 @@ function parseTypedTarget(text: string, releases: ReleaseTable): UpgradeTarget |
     return { problem: [error.message, ...(error.hint === null ? [] : [error.hint])].join('; ') };
   }
 }
-
-const isTargetSet = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
 
 /** Asks for a target unless the command line or the configuration sets one. Returns null if the user quits. */
 export async function askForTarget(
@@ -101,12 +100,9 @@ function formatNodePlanLine({ name, address, role, from, to, part, place }: Node
   return `${number}: ${label}, ${roleText(role)}, ${from ?? '?'} to ${to ?? '?'}${reason}`;
 }
 
-const listNodesToUpgrade = ({ nodes }: UpgradePlan): readonly NodePlan[] =>
-  nodes.filter(({ part }) => part === 'upgrade');
-
 /** Lists the upgrade path, then the nodes in order, including those that are not upgraded. */
 function planOverviewLines(plan: UpgradePlan): readonly string[] {
-  const toUpgrade = listNodesToUpgrade(plan);
+  const toUpgrade = getUpgradeTargets(plan);
   const steps = plan.path.steps.length > 1 ? upgradePathLines(plan.path, Number.POSITIVE_INFINITY).map(lineToText) : [];
   return [
     `path: ${upgradePathText(plan.path, plan.step)}`,
@@ -149,7 +145,7 @@ async function askToMoveNode(
   plan: UpgradePlan,
   choices: UpgradeChoices,
 ): Promise<UpgradeChoices> {
-  const toUpgrade = listNodesToUpgrade(plan);
+  const toUpgrade = getUpgradeTargets(plan);
   const node = await askForNode(context, 'move', 'Which node?', toUpgrade, backOption);
   if (!node) return choices;
   const others = toUpgrade.filter((one) => one !== node);
@@ -188,7 +184,7 @@ async function askForCanary(
     context,
     'canary',
     'Which node should be the canary and go first?',
-    listNodesToUpgrade(plan),
+    getUpgradeTargets(plan),
     createQuestionOption('none', 'no canary'),
   );
   return { ...choices, canary: node?.address ?? null };

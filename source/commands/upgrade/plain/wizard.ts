@@ -1,6 +1,6 @@
 import { limitLines } from '../../../domain/count-text.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
-import { failureThreshold, type NodeRecord, nodeName } from '../../../domain/node.ts';
+import { isUnresponsive, type NodeRecord, nodeName } from '../../../domain/node.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { waitForState } from '../../../state/pause.ts';
@@ -97,15 +97,12 @@ async function printNodeVersions(options: PlainWizardOptions): Promise<void> {
   await options.dialogue.say(limitLines(nodeVersionLines(options), maxPrintedNodes));
 }
 
-/** A node must fail repeatedly to count as unreachable, because one failure may be a lost packet. */
-const isUnreachable = ({ contact }: NodeRecord): boolean => contact.failures >= failureThreshold;
-
 /** This leaves time for two requests to a node that does not respond. */
 const nodeResponseTimeoutMs = 30_000;
 
 /** Resolves once each node has reported its version or is known to be unreachable. */
 async function waitForNodeVersions({ cluster }: PlainWizardOptions): Promise<void> {
-  const isSettled = (node: NodeRecord): boolean => isUnreachable(node) || node.facts.version.status !== 'loading';
+  const isSettled = (node: NodeRecord): boolean => isUnresponsive(node) || node.facts.version.status !== 'loading';
   const isOver = ({ nodes }: ClusterState): boolean => selectNodes(nodes).every(isSettled);
   await waitForState(cluster, isOver, AbortSignal.timeout(nodeResponseTimeoutMs));
 }
@@ -137,7 +134,7 @@ async function connectToCluster(options: PlainWizardOptions): Promise<UpgradeCho
     await versionsRead;
     await printNodeVersions(options);
     // During an unfinished run, silence does not prove an outage, because a cluster's only node may be rebooting.
-    const isClusterDown = unfinished === null && selectNodes(cluster.getState().nodes).every(isUnreachable);
+    const isClusterDown = unfinished === null && selectNodes(cluster.getState().nodes).every(isUnresponsive);
     if (isClusterDown) throw new AppError('unavailable', 'no node responds', 'see the lines above');
     await runLookup;
   }

@@ -1,3 +1,4 @@
+import { formatUtcDateTime } from '../../age.ts';
 import { talosctlLine } from '../../command-line.ts';
 import { pluralize } from '../../count-text.ts';
 import { checkClientCertificate } from '../../doctor/access.ts';
@@ -11,10 +12,6 @@ import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type Upgra
 /** This covers the image pull, the reboot and the checks, but not the drain. */
 const estimatedMsPerNode = 10 * minuteMs;
 const minValidityMs = 60 * minuteMs;
-
-function formatUtcDateTime(at: number): string {
-  return `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
-}
 
 /** Reports the doctor's talosconfig findings, and blocks if the certificate expires before the upgrade ends. */
 function checkCertificateExpiry(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {

@@ -4,7 +4,7 @@ import { getLastValue } from '../../../domain/loaded.ts';
 import { nodeName } from '../../../domain/node.ts';
 import type { CordonedNode } from '../../../domain/run/leftovers.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
-import { AppError } from '../../../text/errors.ts';
+import { AppError, asAppErrorOrRethrow } from '../../../text/errors.ts';
 import { splitIntoChunks } from '../../batches.ts';
 import { runWithTimeout, waitForState } from '../../pause.ts';
 import { selectControlPlanesToTry } from '../../preflight/cluster-sources.ts';
@@ -66,11 +66,6 @@ async function patchCordon(
     // The start is already in the audit log, and the cluster itself shows the result.
   }
   if (failure !== null) throw failure;
-}
-
-function asAppErrorOrRethrow(error: unknown): AppError {
-  if (error instanceof AppError) return error;
-  throw error;
 }
 
 /** Returns null on success, or an error message that includes the equivalent kubectl command. */
