@@ -26,8 +26,8 @@ import type { NodeFailure } from '../talosctl/reading.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { openTalosClient } from './client.ts';
+import { createKubernetesCalls, type KubernetesCalls } from './kubernetes-calls.ts';
 import { openSurvey } from './preflight/survey.ts';
-import { createReadyzChecker } from './readyz.ts';
 import type { RememberedNodes } from './remembered-nodes.ts';
 import { getInitialNodes, type Transport, withDialer } from './transport.ts';
 
@@ -160,14 +160,13 @@ const storageTimeoutMs = 10_000;
 
 /** Storage is read with the kubeconfig of a request that Kubernetes has just responded to. */
 function openStorageWatch(store: ClusterStore, { transport, settings, showsHealth, readsStorage }: EngineOptions) {
-  const storage = watchStorage(store, async (kubeconfig, limits) =>
-    (await importKubernetesReader()).readStorageSystems(kubeconfig, withDialer(transport, limits)),
-  );
+  const calls = createKubernetesCalls(transport);
+  const storage = watchStorage(store, calls.readStorage);
   const readStorage = (kubeconfig: string): void => {
     if (showsHealth || readsStorage) void storage.read(kubeconfig, storageTimeoutMs);
   };
-  const requestReadyz: ReturnType<typeof createReadyzChecker> = async (kubeconfig, ...rest) => {
-    const response = await createReadyzChecker(transport)(kubeconfig, ...rest);
+  const requestReadyz: KubernetesCalls['requestReadyz'] = async (kubeconfig, ...rest) => {
+    const response = await calls.requestReadyz(kubeconfig, ...rest);
     // Storage is normally read after listing the Node objects, but that is skipped if the user named the nodes.
     if (settings.nodesFrom === 'configuration' && response.kind === 'serving') readStorage(kubeconfig);
     return response;

@@ -6,7 +6,7 @@ import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
-import { withDialer } from '../transport.ts';
+import { createKubernetesCalls } from '../kubernetes-calls.ts';
 
 /**
  * Sets up the short commands that change something.
@@ -34,30 +34,7 @@ export function openActions(
         builtInReleases,
         Date.now(),
       ),
-    // These modules are imported lazily, because TLS and HTTP are not needed until now.
-    listNodes: async (kubeconfig, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).listNodes(kubeconfig, withDialer(transport, limits)),
-    deleteNode: async (kubeconfig, name, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).deleteNode(kubeconfig, name, withDialer(transport, limits)),
-    setCordon: async (kubeconfig, name, isCordoned, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).cordonNode(
-        kubeconfig,
-        name,
-        isCordoned,
-        withDialer(transport, limits),
-      ),
-    readKubernetes: async (kubeconfig, limits) =>
-      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetesReport(
-        kubeconfig,
-        withDialer(transport, limits),
-      ),
-    evictPods: async (kubeconfig, name, limits, before) =>
-      (await import('../../kubernetes/change-nodes.ts')).evictPods(
-        kubeconfig,
-        name,
-        withDialer(transport, limits),
-        before,
-      ),
+    ...createKubernetesCalls(transport),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     getBusyReason,
     logHint,

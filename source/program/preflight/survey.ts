@@ -5,8 +5,8 @@ import type { ClusterStore } from '../../state/store.ts';
 import { createControlPlaneReader } from '../../state/upgrade-k8s/control-plane-reader.ts';
 import type { TalosClientHandle } from '../client.ts';
 import { readChangeHistory } from '../history.ts';
-import { createReadyzChecker } from '../readyz.ts';
-import { type Transport, withDialer } from '../transport.ts';
+import { createKubernetesCalls } from '../kubernetes-calls.ts';
+import type { Transport } from '../transport.ts';
 import { createNodeHistoryReader } from './read-past.ts';
 
 /** Lists the default talosctl and any that are configured for a specific minor version. */
@@ -46,18 +46,13 @@ export function openSurvey(options: OpenSurveyOptions): {
       const result = await readProgramVersion(path, signal);
       return 'version' in result ? { value: result.version } : result;
     },
-    // This is imported lazily, because TLS and HTTP are needed only for a plan.
-    readKubernetes: async (kubeconfig, limits) =>
-      (await import('../../kubernetes/read-kubernetes.ts')).readKubernetesReport(
-        kubeconfig,
-        withDialer(transport, limits),
-      ),
+    readKubernetes: createKubernetesCalls(transport).readKubernetes,
     readPast: createNodeHistoryReader(options.stateFolder, cluster, () =>
       readChangeHistory(options, cluster.getState()),
     ),
     readApiServers: (signal) => planes.readServers(signal),
   });
-  const requestReadyz = createReadyzChecker(transport);
+  const requestReadyz = createKubernetesCalls(transport).requestReadyz;
   const planes = createControlPlaneReader({ cluster, client, feed: channel, survey, requestReadyz, now: Date.now });
   return { survey, surveyStore };
 }

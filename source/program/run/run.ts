@@ -8,7 +8,6 @@ import type { ReleaseTable } from '../../domain/releases.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
-import type { HandlerOptions } from '../../state/run/effect-handlers.ts';
 import { createEffectHandlers } from '../../state/run/handlers/create-handlers.ts';
 import { createRunDriver, type RunDriver } from '../../state/run/run-driver.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
@@ -17,8 +16,8 @@ import type { RunSource } from '../../ui/core/screen.ts';
 import { openPendingConfigurations } from '../apply/configurations.ts';
 import type { FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import { createReadyzChecker } from '../readyz.ts';
-import { type Transport, withDialer } from '../transport.ts';
+import { createKubernetesCalls } from '../kubernetes-calls.ts';
+import type { Transport } from '../transport.ts';
 import { watchCordons } from '../watch-cordons.ts';
 import { createUnfinishedRunCheck, createUnfinishedRunOpener } from './unfinished-run.ts';
 
@@ -58,11 +57,6 @@ function nudgeRunOnNodeChange({ store }: Engine, runner: RunDriver): () => void 
   });
 }
 
-const createStorageReader =
-  (transport: Transport): HandlerOptions['readStorage'] =>
-  async (kubeconfig, limits) =>
-    (await import('../../kubernetes/read-kubernetes.ts')).readStorageSystems(kubeconfig, withDialer(transport, limits));
-
 /** Exposes the run to screens and commands. @param begin - starts an upgrade */
 function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['begin']): RunSource {
   const { getState, subscribe, confirm, choose, pause, resume, collectSupport, dismiss, leftRunning } = runner;
@@ -81,25 +75,6 @@ function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['be
     leftRunning,
   };
 }
-
-const createDetachingVolumeLister =
-  (transport: Transport): HandlerOptions['listDetaching'] =>
-  async (kubeconfig, name, limits) =>
-    (await import('../../kubernetes/attached-volumes.ts')).listDetachingVolumes(
-      kubeconfig,
-      name,
-      withDialer(transport, limits),
-    );
-
-const createWorkloadLister =
-  (transport: Transport): HandlerOptions['listWorkloads'] =>
-  async (kubeconfig, name, expected, limits) =>
-    (await import('../../kubernetes/node-workloads.ts')).listWorkloads(
-      kubeconfig,
-      name,
-      expected,
-      withDialer(transport, limits),
-    );
 
 /** Assembles the journal, the lock and the effect handlers of a run. */
 export function openRun(options: OpenRunOptions): RunServices {
@@ -122,26 +97,8 @@ export function openRun(options: OpenRunOptions): RunServices {
     snapshotsFolder: path.join(stateFolder, 'snapshots'),
     supportFolder: path.join(stateFolder, 'support'),
     talosconfig: talosconfig.path,
-    // This is imported lazily, because TLS and HTTP are not needed before the first cordon.
-    setCordon: async (kubeconfig, name, isCordoned, limits) =>
-      (await import('../../kubernetes/change-nodes.ts')).cordonNode(
-        kubeconfig,
-        name,
-        isCordoned,
-        withDialer(transport, limits),
-      ),
-    evictPods: async (kubeconfig, name, limits, ...rest) =>
-      (await import('../../kubernetes/change-nodes.ts')).evictPods(
-        kubeconfig,
-        name,
-        withDialer(transport, limits),
-        ...rest,
-      ),
-    listDetaching: createDetachingVolumeLister(transport),
-    readStorage: createStorageReader(transport),
-    listWorkloads: createWorkloadLister(transport),
+    ...createKubernetesCalls(transport),
     steadyMs: upgrade.steadyTime * 1000,
-    requestReadyz: createReadyzChecker(transport),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     now: Date.now,
   });

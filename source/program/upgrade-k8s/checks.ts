@@ -21,7 +21,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import { createFolderOpener, createRunningClusterAccess } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import { createReadyzChecker } from '../readyz.ts';
+import { createKubernetesCalls } from '../kubernetes-calls.ts';
 import { withDialer } from '../transport.ts';
 
 type MinorVersionPair = readonly [from: string, to: string];
@@ -107,7 +107,14 @@ async function checkApiServers(
   to: string,
   signal: AbortSignal,
 ): Promise<KubernetesUpgradeSurvey> {
-  const options = { cluster, feed, client, survey, requestReadyz: createReadyzChecker(transport), now: Date.now };
+  const options = {
+    cluster,
+    feed,
+    client,
+    survey,
+    requestReadyz: createKubernetesCalls(transport).requestReadyz,
+    now: Date.now,
+  };
   const all = await createControlPlaneReader(options).readAll(signal);
   const remedy = `wait, or look for the cause: ${talosTuiLine('doctor')}`;
   const unchecked = all.flatMap(({ name, server }) => (server.kind === 'unasked' ? [{ name, ...server }] : []));

@@ -1,0 +1,36 @@
+import type { ActionDependencies } from '../state/actions/options.ts';
+import type { HandlerOptions } from '../state/run/effect-handlers.ts';
+import { type Transport, withDialer } from './transport.ts';
+
+export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode' | 'readKubernetes'> &
+  Pick<HandlerOptions, 'setCordon' | 'evictPods' | 'listDetaching' | 'readStorage' | 'listWorkloads' | 'requestReadyz'>;
+
+// These modules are imported lazily, because TLS and HTTP are not needed before the first call.
+const importChanges = () => import('../kubernetes/change-nodes.ts');
+const importReader = () => import('../kubernetes/read-kubernetes.ts');
+const importVolumes = () => import('../kubernetes/attached-volumes.ts');
+const importWorkloads = () => import('../kubernetes/node-workloads.ts');
+const importReadyz = () => import('../kubernetes/readyz.ts');
+
+/** Returns the calls to the Kubernetes API, which go through the jump host if there is one. */
+export function createKubernetesCalls(transport: Transport): KubernetesCalls {
+  const dialed = <L extends object>(limits: L) => withDialer(transport, limits);
+  return {
+    listNodes: async (kubeconfig, limits) => (await importChanges()).listNodes(kubeconfig, dialed(limits)),
+    deleteNode: async (kubeconfig, name, limits) =>
+      (await importChanges()).deleteNode(kubeconfig, name, dialed(limits)),
+    setCordon: async (kubeconfig, name, isCordoned, limits) =>
+      (await importChanges()).cordonNode(kubeconfig, name, isCordoned, dialed(limits)),
+    evictPods: async (kubeconfig, name, limits, ...rest) =>
+      (await importChanges()).evictPods(kubeconfig, name, dialed(limits), ...rest),
+    readKubernetes: async (kubeconfig, limits) =>
+      (await importReader()).readKubernetesReport(kubeconfig, dialed(limits)),
+    readStorage: async (kubeconfig, limits) => (await importReader()).readStorageSystems(kubeconfig, dialed(limits)),
+    listDetaching: async (kubeconfig, name, limits) =>
+      (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),
+    listWorkloads: async (kubeconfig, name, expected, limits) =>
+      (await importWorkloads()).listWorkloads(kubeconfig, name, expected, dialed(limits)),
+    requestReadyz: async (kubeconfig, server, limits) =>
+      (await importReadyz()).checkReadyz(kubeconfig, server, dialed(limits)),
+  };
+}
