@@ -2,12 +2,13 @@ import { pluralize } from '../../domain/count-text.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
+import { listOverriddenFindings } from '../../views/check-text.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { choiceDetailLines } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { findingLines, listOverriddenFindings } from '../pages/plan-lines.ts';
+import { findingLines } from '../pages/plan-lines.ts';
 import { checkSentenceLines, foldedRowText, ownSummaryLines } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
@@ -132,7 +133,7 @@ function getRowTitle({ request: { task } }: PowerPageData, row: PowerRow): strin
 
 /** The verdict includes the number of warnings, because their rows may be off screen. */
 function verdictLine({ plan }: PowerPageData): Line {
-  const overrides = listOverriddenFindings(plan).length;
+  const overrides = listOverriddenFindings(plan.checks).length;
   const note = overrides === 0 ? '' : `, ${overrides} overridden`;
   switch (plan.verdict) {
     case 'ready': {
