@@ -1,4 +1,5 @@
 import type { EtcdSummary } from './etcd.ts';
+import type { Failure } from './failure.ts';
 import { getLastValue } from './loaded.ts';
 import { type ApiServerProblem, getNodeRole, type NodeRecord } from './node.ts';
 
@@ -19,6 +20,10 @@ export function describeApiServerProblem(problem: ApiServerProblem): readonly [s
   const short = problem.kind === 'stopped' ? 'API server not running' : 'API server restarting';
   return [short, problem.exitCode === null ? null : `exit code ${problem.exitCode}`];
 }
+
+/** A timeout proves nothing about the cluster's endpoint, because many firewalls let only the Talos API through. */
+export const isEndpointFailure = (error: Failure | null): error is Failure =>
+  error?.kind === 'refused' || error?.kind === 'unavailable';
 
 export const noApiServerMessage = 'the Kubernetes API is down: no API server is serving';
 

@@ -1,18 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
 import { toCanonicalHost } from '../domain/address.ts';
 import type { CauseWithEffects } from '../domain/doctor/causes.ts';
-import { type DiagnosedCluster, listProblems } from '../domain/doctor/diagnose.ts';
-import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
+import { type DiagnosedCluster, findProblems } from '../domain/doctor/diagnose.ts';
+import type { DiagnosedNode, NodeDetailName } from '../domain/doctor/diagnosed-node.ts';
 import { listEtcdMemberProblems } from '../domain/doctor/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { getImpliedHealth } from '../domain/finding-kinds.ts';
-import { listUnavailableData } from '../domain/health/storage-checks.ts';
+import { describeUnknownStorage, listUnavailableData, listUnreadStorage } from '../domain/health/storage-checks.ts';
 import { getWorstHealth, type HealthVerdict } from '../domain/health.ts';
-import { getLastValue, loadingState } from '../domain/loaded.ts';
+import { getLastValue, type Loaded, loadingState } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import type { DataDamage } from '../domain/storage/types.ts';
 import { isMemoryFull } from '../domain/tabs/diagnostics.ts';
 import type { ClusterState } from './cluster.ts';
+import { selectFullDisk } from './meters/select-meters.ts';
 import {
   memoize,
   selectEtcd,
@@ -36,7 +38,10 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   const diagnosedNodes = selectNodes(cluster.nodes).map((node): DiagnosedNode => {
     const object = objects.get(toCanonicalHost(node.address));
     const member = members.get(node.address);
-    return { node, now: cluster.clock, getDetail: () => loadingState, member, etcd, ...(object && { object }) };
+    const disk = selectFullDisk(cluster, node.address);
+    const getDetail = (part: NodeDetailName) =>
+      (disk && part === 'mounts' ? { status: 'ok', value: [disk], at: cluster.clock } : loadingState) as Loaded<never>;
+    return { node, now: cluster.clock, getDetail, member, etcd, ...(object && { object }) };
   });
   return {
     now: cluster.clock,
@@ -59,21 +64,25 @@ const toProblemCacheKey = memoize(({ facts: { cpu, memory, ...facts }, ...node }
   return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
 });
 
-let cachedProblems: { readonly from: readonly unknown[]; readonly problems: readonly CauseWithEffects[] } | null = null;
+type LiveDiagnosis = ReturnType<typeof findProblems>;
 
-/** Returns the problems that the doctor finds without any extra reads, each with its effects. */
-export function selectLiveProblems(state: ClusterState): readonly CauseWithEffects[] {
+let cached: { readonly from: readonly unknown[]; readonly diagnosis: LiveDiagnosis } | null = null;
+
+const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
   // The result is cached: the rules are slow with many nodes, and most state changes are only load and timing data.
   const { etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted } = state;
   const nodes = selectNodes(state.nodes).map(toProblemCacheKey);
-  const from = [nodes, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted];
-  const problems =
-    cachedProblems && isDeepStrictEqual(cachedProblems.from, from)
-      ? cachedProblems.problems
-      : listProblems(toDoctorInput(state), muted ?? []);
-  cachedProblems = { from, problems };
-  return problems;
-}
+  const disks = state.nodes.ids.map((address) => selectFullDisk(state, address));
+  const from = [nodes, disks, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted];
+  const diagnosis =
+    cached && isDeepStrictEqual(cached.from, from) ? cached.diagnosis : findProblems(toDoctorInput(state), muted ?? []);
+  cached = { from, diagnosis };
+  return diagnosis;
+});
+
+/** Returns the problems that the doctor finds without any extra reads, each with its effects. */
+export const selectLiveProblems = (state: ClusterState): readonly CauseWithEffects[] =>
+  selectLiveDiagnosis(state).problems;
 
 const getFindingKey = ({ key, node }: DoctorFinding): string => `${key} ${node}`;
 
@@ -122,19 +131,39 @@ export const selectOtherProblems = memoize((state: ClusterState): readonly Docto
 export const formatProblemWithNode = (state: ClusterState, { node, text }: DoctorFinding): string =>
   node === null ? text : `${selectNodeNameLookup(state)(node)}: ${text}`;
 
+const selectUnreadStorageReasons = ({ storage = loadingState }: ClusterState): readonly string[] =>
+  listUnreadStorage(storage).length > 0 ? describeUnknownStorage(storage) : [];
+
 /** Returns one sentence for each problem that is not about the machines or etcd. */
 export const selectOtherHealthReasons = (state: ClusterState): readonly string[] => [
   ...selectUnavailableData(state).map(({ message }) => message),
   ...selectOtherProblems(state).map((one) => formatProblemWithNode(state, one)),
+  ...selectUnreadStorageReasons(state),
 ];
 
+/** Says why machines look unhealthy although the doctor finds no problem: they are starting, or it is muted. */
+export function selectExcuse(state: ClusterState): { kind: 'starting' | 'muted'; count: number } | null {
+  const { health } = selectMachinesVerdict(state);
+  if (health === 'healthy' || health === 'unknown' || selectProblems(state).length > 0) return null;
+  const { starting, muted } = selectLiveDiagnosis(state);
+  const waiting = starting.filter((node) => selectNodeVerdict(node).health !== 'healthy');
+  if (waiting.length > 0) return { kind: 'starting', count: waiting.length };
+  const isLoading =
+    state.isCheckingApi || selectEtcd(state).isPending || selectNodes(state.nodes).some(isAwaitingResponse);
+  return muted.length === 0 || isLoading ? null : { kind: 'muted', count: muted.length };
+}
+
+/** A cluster with a starting machine is not healthy yet, so that scripts can wait for it. */
 export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict => {
-  const machines = selectMachinesVerdict(state);
+  const machines: HealthVerdict =
+    selectExcuse(state)?.kind === 'muted' ? { health: 'healthy', reasons: [] } : selectMachinesVerdict(state);
   const others = selectOtherHealthReasons(state);
   if (others.length === 0) return machines;
-  const dataHealth = selectUnavailableData(state).map(() => 'unhealthy' as const);
-  return {
-    health: getWorstHealth([machines.health, ...dataHealth, ...selectOtherProblems(state).map(getImpliedHealth)]),
-    reasons: [...machines.reasons, ...others],
-  };
+  const healths = [
+    machines.health,
+    ...selectUnavailableData(state).map(() => 'unhealthy' as const),
+    ...selectOtherProblems(state).map(getImpliedHealth),
+    ...selectUnreadStorageReasons(state).map(() => 'unknown' as const),
+  ];
+  return { health: getWorstHealth(healths), reasons: [...machines.reasons, ...others] };
 });

@@ -1,17 +1,27 @@
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import type { NodeDetails } from '../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
-import { type FindingName, findingRulesByName, getImpliedHealth } from '../../source/domain/finding-kinds.ts';
+import {
+  type FindingName,
+  findingNames,
+  findingRulesByName,
+  getImpliedHealth,
+} from '../../source/domain/finding-kinds.ts';
 import { getHealthSeverity } from '../../source/domain/health.ts';
 import { getLastValue } from '../../source/domain/loaded.ts';
+import type { InsecureProbeResult } from '../../source/domain/machine.ts';
+import { toDiskMeter } from '../../source/domain/meters/gauges.ts';
+import { emptyMeters } from '../../source/domain/meters/meters.ts';
+import { withGauges } from '../../source/domain/meters/record.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../source/domain/node.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { listDisturbances, observeCluster } from '../../source/domain/run/disturbances.ts';
 import { assessNewFaults, recordExistingFaults } from '../../source/domain/run/faults.ts';
 import { buildObservation, listHealthProblems } from '../../source/domain/run/health.ts';
+import { assessUpgrade } from '../../source/domain/run/kinds/upgrade.ts';
 import {
   buildWorkloadBaseline,
   buildWorkloadReading,
@@ -25,6 +35,7 @@ import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor
 import { selectClusterVerdict, selectLiveProblems, selectProblems } from '../../source/state/findings.ts';
 import { listOtherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
 import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
+import { headerTexts } from '../../source/ui/format/header.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
 import { diagnosticsTab } from '../../source/views/tabs/diagnostics-tab.ts';
 import { clusterOf } from '../helpers/cluster.ts';
@@ -43,6 +54,10 @@ interface Fault {
   readonly record?: Partial<NodeRecord>;
   /** Only the doctor reads this. */
   readonly getDetail?: Partial<NodeDetails>;
+  /** This is how the machine responds without credentials. */
+  readonly insecureResponse?: InsecureProbeResult;
+  /** This DaemonSet's pod has exited on the node. */
+  readonly daemonSet?: string;
 }
 
 const failed = (id: string) => () => ({
@@ -66,8 +81,36 @@ const noStatus = {
   error: { kind: 'refused', message: 'refused', hint: null },
 } as const;
 
+const silent = { facts: () => ({ etcdStatus: noStatus }), record: { contact: failingContact(3) } };
+const foreignContact = { ...failingContact(3), error: { kind: 'certificate', message: 'x509', hint: null } } as const;
+const port = { name: 'eth1', index: 2, type: 'ether', kind: '', operationalState: 'down', masterIndex: 3 };
+const exitedPod = (daemonSet: string) => ({
+  daemonSet,
+  getDetail: {
+    pods: [
+      { id: `kube-system/${daemonSet}-x7k2p`, isInPod: false, status: 'SANDBOX_READY' },
+      { id: `kube-system/${daemonSet}-x7k2p:main:0123456789ab`, isInPod: true, status: 'CONTAINER_EXITED' },
+    ] as never,
+  },
+});
+
 const faults: readonly Fault[] = [
-  { kind: 'not-responding', facts: () => ({ etcdStatus: noStatus }), record: { contact: failingContact(3) } },
+  { kind: 'not-responding', ...silent },
+  { kind: 'maintenance', ...silent, insecureResponse: 'answers' },
+  { kind: 'other-secrets', ...silent, record: { contact: foreignContact }, insecureResponse: 'configured' },
+  { kind: 'network-pod', ...exitedPod('kube-flannel') },
+  { kind: 'system-pod', ...exitedPod('csi-node') },
+  {
+    kind: 'cni',
+    facts: (name) => ({ kubernetes: { name, ready: false, cordoned: false } }),
+    getDetail: { kubeletLog: ['E1123 04:59:00.000000 1 kubelet.go:1] "cni plugin not initialized"'] },
+  },
+  { kind: 'hardware', getDetail: kernel('xhci_hcd 0000:00:14.0: HC died; cleaning up') },
+  { kind: 'link', getDetail: { wantedLinks: [{ name: 'eth0', isPhysical: true, layer: 'configuration' }] } },
+  {
+    kind: 'bond',
+    getDetail: { links: [port, { ...port, name: 'bond0', index: 3, kind: 'bond', masterIndex: null }] as never },
+  },
   { kind: 'stuck', facts: status({ stage: 'rebooting', changedAt: ago(60) }) },
   { kind: 'condition', facts: status({ unmetConditions: [{ name: 'time', reason: 'not synced' }] }) },
   { kind: 'stage', facts: status({}) },
@@ -105,14 +148,24 @@ const faults: readonly Fault[] = [
 ];
 
 /** The cluster after the doctor has read it, with at most one fault on each node. */
-function examined(faultOf: Partial<Record<Name, Fault>>) {
+function examined(faultOf: Partial<Record<Name, Fault>>, state: Partial<ClusterState> = {}) {
   const nodes = names.map((name) => homelabNode(name, faultOf[name]?.facts?.(name), faultOf[name]?.record));
   const read = Object.fromEntries(names.map((name) => [name, { kernelLog: [], ...faultOf[name]?.getDetail }]));
-  const { cluster, own } = doctorInput({ cluster: clusterOf(nodes), read });
+  const insecureResponses = Object.fromEntries(
+    names.flatMap((name) =>
+      faultOf[name]?.insecureResponse ? [[addresses[name], faultOf[name].insecureResponse]] : [],
+    ),
+  );
+  const { cluster, own } = doctorInput({
+    cluster: clusterOf(nodes, state),
+    read,
+    insecureResponses,
+    muted: state.muted ?? [],
+  });
   const [live, doctor] = [createStore(() => cluster), createStore(() => own)];
   const stop = publishDoctorProblems(live, doctor);
   doctor.setState({ readAt });
-  return { cluster: live.getState(), own, live, stop };
+  return { cluster: live.getState(), own, live, stop, faultOf };
 }
 
 type Examined = ReturnType<typeof examined>;
@@ -157,7 +210,7 @@ function plans({ cluster }: Examined, name: Name) {
 }
 
 /** Why the node would not be verified after its step. */
-function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
+function verdictOn({ cluster, own, faultOf }: Examined, name: Name): readonly string[] {
   const [record, index] = [recordOf(cluster, name), names.indexOf(name)];
   const { machineStatus, services, kubernetes } = record.facts;
   const member = selectEtcd(cluster).members?.find(({ address }) => address === record.address);
@@ -167,11 +220,14 @@ function verdictOn({ cluster, own }: Examined, name: Name): readonly string[] {
     kubernetes: getLastValue(kubernetes),
   };
   const seen = buildObservation({ ...reported, member: member?.healthy && !member.learner ? 'healthy' : 'behind' });
+  const id = faultOf[name]?.daemonSet;
+  const listPods = (problem: string | null) =>
+    id === undefined ? [] : [{ kind: 'DaemonSet pod', id, name: id, problem, restarts: 0 } as const];
   const readingOf = (one: NodeRecord) =>
     buildWorkloadReading({
       record: one,
       kubernetesName: name,
-      pods: { workloads: [], deletedDaemonSets: [] },
+      pods: { workloads: listPods(one === record ? 'exited' : null), deletedDaemonSets: [] },
       staticPods: [],
       server: (one.apiServer ? { kind: 'down', why: 'x' } : { kind: 'serving' }) as never,
     });
@@ -226,14 +282,92 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
 const problemOn = ({ cluster, own }: Examined, name: Name, kind: FindingName) =>
   selectDiagnosis(cluster, own).problems.find((one) => one.name === kind && one.node === addresses[name]);
 
-it.each([
-  ['cordon', (name: Name) => ({ kubernetes: { name, ready: true, cordoned: true } })],
-  ['reboots', status({ ready: true, bootMarker: iso(1) })],
-] as const)('%s pauses a run, as its row says', (kind, facts) => {
-  expect([pausesRun(examined({ intel: { kind, facts } })), findingRulesByName[kind].duringRun]).toEqual([
-    true,
-    'pause',
-  ]);
+const everywhere = (facts: Fault['facts']) => Object.fromEntries(names.map((name) => [name, { kind: null, facts }]));
+const preparingEtcd = { id: 'etcd', state: 'Preparing', health: '?', message: '', changedAt: ago(60) } as const;
+const noEtcd = { kind: null, facts: () => ({ etcdStatus: noStatus }) };
+const onIntel = (facts: Fault['facts']) => examined({ intel: { kind: null, facts } });
+
+/** These kinds concern the whole cluster, are only notices, or need more than one reading. */
+const otherCases: Partial<Record<FindingName, () => Examined>> = {
+  cordon: () => onIntel((name) => ({ kubernetes: { name, ready: true, cordoned: true } })),
+  reboots: () => onIntel(status({ ready: true, bootMarker: iso(1) })),
+  access: () => examined(everywhere(() => ({ machineStatus: noStatus, services: noStatus }))),
+  unknown: () => onIntel(() => ({ services: noStatus })),
+  bootstrap: () => examined(everywhere(() => ({ etcdStatus: noStatus, services: [preparingEtcd] }))),
+  'etcd-quorum': () => examined({ intel: noEtcd, m1mac: noEtcd }),
+};
+
+/** `old-version` has the next test. `unexplained` stands for a symptom that the other kinds cover here. */
+const concernsRun = (kind: FindingName): boolean =>
+  !['old-version', 'unexplained'].includes(kind) &&
+  (findingRulesByName[kind].afterStep !== 'ignore' || findingRulesByName[kind].duringRun !== 'ignore');
+
+// A run decides on its own observations, so that its journal can be replayed. This holds those rules to the table.
+it.each(findingNames.filter(concernsRun))('a run heeds %s if its row says so', (kind) => {
+  const { afterStep, duringRun } = findingRulesByName[kind];
+  const fault = faults.find((one) => one.kind === kind);
+  const now = fault ? examined({ intel: fault }) : (otherCases[kind]?.() ?? expect.unreachable('add a fault'));
+  if (afterStep !== 'ignore') expect(verdictOn(now, 'intel')).not.toEqual([]);
+  if (duringRun === 'pause') expect(pausesRun(now)).toBe(true);
+});
+
+it('a run does not verify a node that came back with its old version', () => {
+  const before = { version: 'v1.13.1', bootId: 'a', bootMarker: null, cordoned: false, schematic: null } as never;
+  const seen = { ...buildObservation({ bootId: 'b', member: null }), version: 'v1.13.1', stage: 'running' };
+  const expected = { version: 'v1.13.3', schematic: null, extensions: [], isMember: false };
+  expect(assessUpgrade(before, expected, seen, { end: null, installed: 'yes' }).condition).toBe('rolled back');
+});
+
+describe('the header and the exit code of the doctor', () => {
+  const verdicts = (now: Examined) => [
+    headerTexts(now.cluster).at(-1),
+    doctorReport.exitCode({ ...now, nodes: [], now: readAt }),
+  ];
+  const extension = { kind: null, facts: failed('ext-iscsid') };
+
+  it('ignore a muted problem, which is counted', () => {
+    const now = examined({ intel: extension }, { muted: ['extension'] });
+    expect(verdicts(now)).toEqual(['● healthy, 1 muted', 0]);
+    expect(selectClusterVerdict(now.cluster)).toEqual({ health: 'healthy', reasons: [] });
+  });
+
+  it('report another problem beside a muted one', () => {
+    const now = examined(
+      { intel: extension, m1mac: { kind: null, facts: failed('kubelet') } },
+      { muted: ['extension'] },
+    );
+    expect(verdicts(now)).toEqual(['▲ 2 degraded', 1]);
+  });
+
+  it('call a starting machine no problem, although the cluster is not healthy yet', () => {
+    const now = onIntel(status({ stage: 'booting', bootMarker: iso(1) }));
+    expect(verdicts(now)).toEqual(['○ 1 starting', 0]);
+    expect(selectClusterVerdict(now.cluster).health).toBe('degraded');
+  });
+
+  it.each([
+    ['refused', '▲ degraded', 1],
+    ['timeout', '● healthy', 0],
+  ] as const)('agree on a Kubernetes endpoint that has %s', (kind, ...expected) => {
+    const kubernetesNodes = { ...noStatus, error: { ...noStatus.error, kind } };
+    expect(verdicts(examined({}, { kubernetesNodes }))).toEqual(expected);
+  });
+
+  it('agree on storage that cannot be read', () => {
+    const storage = ok([{ id: 'longhorn', title: 'Longhorn', problem: 'forbidden' }]);
+    expect(verdicts(examined({}, { storage }))).toEqual(['○ unknown', 1]);
+  });
+
+  it.each([
+    [84, '● healthy', 0],
+    [97, '▲ degraded', 1],
+  ])('agree on /var at %i %%, which the gauge shows', (usedPercent, ...expected) => {
+    const mounts = [{ device: '/dev/sda4', place: '/var', totalBytes: 1e11, availableBytes: 3e9, usedPercent }];
+    const meters = withGauges(emptyMeters, addresses.intel, { disk: toDiskMeter(mounts) });
+    const now = examined({ intel: { kind: null, getDetail: { mounts } } }, { meters });
+    now.stop();
+    expect(verdicts({ ...now, cluster: now.live.getState() })).toEqual(expected);
+  });
 });
 
 it('the rules do not run again for a load sample, unless it shows full memory', () => {
@@ -257,7 +391,7 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
     expect(pausesRun(now)).toBe(row.duringRun === 'pause');
     if (row.beforeDown === 'warn')
       expect(plans(now, 'intel').upgrade.map(({ status }) => status)).not.toContain('blocked');
-    if (fault.getDetail) return;
+    if (fault.getDetail || fault.insecureResponse) return;
     const { cluster } = now;
     const causes = selectLiveProblems(cluster).map(({ cause }) => cause);
     const moment = {

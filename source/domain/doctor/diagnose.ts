@@ -1,10 +1,10 @@
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import { type FindingName, isApplicationFinding, isProblemFinding } from '../finding-kinds.ts';
+import { listUnreadStorage } from '../health/storage-checks.ts';
 import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { getLastValue, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
-import { getStorageReadProblem } from '../storage/blockers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
@@ -289,27 +289,25 @@ function splitMutedFindings(findings: readonly DoctorFinding[], muted: readonly 
   const problemChains = groupByRootCause(findings.filter((one) => !isHidden(one)));
   const accepted = problemChains.filter(({ cause }) => isFindingMuted(cause, muted));
   const kept = accepted.flatMap(({ follows }) => follows.filter(({ cannotBeMuted }) => cannotBeMuted));
-  const hidden = [...findings.filter(isHidden), ...accepted.map(({ cause }) => cause)];
-  const counts = [...Map.groupBy(hidden, ({ name }) => name)].map(([name, same]) => [name, same.length]);
   return {
     open: [...groupByRootCause(kept), ...problemChains.filter((one) => !accepted.includes(one))],
-    counts: Object.fromEntries(counts) as Diagnosis['muted'],
+    hidden: [...findings.filter(isHidden), ...accepted.map(({ cause }) => cause)],
   };
 }
 
-/** Lists only the problems, without log evidence and without grouping them across nodes. */
-export const listProblems = (cluster: DiagnosedCluster, muted: readonly string[]): readonly CauseWithEffects[] =>
-  splitMutedFindings(
-    collectCurrentFindings(cluster, collectFindings(runClusterChecks(cluster))).left,
-    muted,
-  ).open.filter(includesProblem);
+/** Finds the problems, without log evidence and without grouping them across nodes. */
+export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]) {
+  const { starting, left } = collectCurrentFindings(cluster, collectFindings(runClusterChecks(cluster)));
+  const { open, hidden } = splitMutedFindings(left, muted);
+  return { problems: open.filter(includesProblem), starting, muted: hidden.filter(isProblemFinding) };
+}
 
 /** Returns the cluster's problems, causes first. See `isFindingMuted` for the format of `muted`. */
 export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly string[]): Diagnosis {
   const checks = withLogEvidence(runClusterChecks(cluster), cluster.diagnosedNodes);
   const all = collectFindings(checks);
   const { starting, left } = collectCurrentFindings(cluster, all);
-  const { open, counts } = splitMutedFindings(left, muted);
+  const { open, hidden } = splitMutedFindings(left, muted);
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
   return {
     groups: buildFindingGroups(open.filter(includesProblem), notices, cluster),
@@ -319,12 +317,10 @@ export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly strin
       cluster,
     ),
     problems: open.flatMap(({ cause, follows }) => [cause, ...follows]).filter(isProblemFinding),
-    muted: counts,
+    muted: Object.fromEntries([...Map.groupBy(hidden, ({ name }) => name)].map(([name, all]) => [name, all.length])),
     starting: starting.map(nodeName),
     recovering: all.filter(isRecoveringData).map(({ text }) => text),
-    unreadStorage: (getLastValue(cluster.storage) ?? [])
-      .filter((system) => getStorageReadProblem(system) !== null || getLoadError(cluster.storage) !== null)
-      .map(({ title }) => title),
+    unreadStorage: listUnreadStorage(cluster.storage),
     checks,
   };
 }

@@ -1,4 +1,4 @@
-import { isKubernetesApiDown, noApiServerMessage } from '../api-server.ts';
+import { isEndpointFailure, isKubernetesApiDown, noApiServerMessage } from '../api-server.ts';
 import { getEtcdService } from '../bootstrap.ts';
 import { pluralize } from '../count-text.ts';
 import type { EtcdSummary } from '../etcd.ts';
@@ -15,8 +15,6 @@ interface LiveClusterState {
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
   readonly machines: Loaded<unknown>;
-  /** The result of the doctor's own request to Kubernetes. */
-  readonly warnings: Loaded<unknown>;
 }
 
 export const tryAgainRemedy =
@@ -113,7 +111,7 @@ function findUnexplainedInEtcd(
 }
 
 function findApiOutage(
-  { nodes, etcd, machines, warnings }: LiveClusterState,
+  { nodes, etcd, machines }: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
 ): readonly DoctorFinding[] {
   const common = {
@@ -128,10 +126,7 @@ function findApiOutage(
     return [{ ...common, gravity: 'bad', text: noApiServerMessage, next }];
   }
   const error = getLoadError(machines);
-  // A timeout proves nothing, because many firewalls let only the Talos API through.
-  if (error?.kind !== 'refused' && error?.kind !== 'unavailable') return [];
-  // The live view lists the nodes rarely, so wait for the doctor's own request before trusting one failure.
-  if (controlPlanes.every(isUnresponsive) || warnings.status === 'loading') return [];
+  if (!isEndpointFailure(error) || controlPlanes.every(isUnresponsive)) return [];
   return [
     {
       ...common,

@@ -7,7 +7,7 @@ import type { DiskMeter, TemperatureMeter, TrafficMeter } from './meters.ts';
 export function toDiskMeter(mounts: readonly Mount[]): DiskMeter | null {
   const mount = mounts.findLast(({ place }) => place === '/var');
   if (mount === undefined || mount.usedPercent === null) return null;
-  return { usedPercent: mount.usedPercent, totalBytes: mount.totalBytes, fullness: getFullness(mount) };
+  return { ...mount, usedPercent: mount.usedPercent, fullness: getFullness(mount) };
 }
 
 /** Matches network cards and bonds. Pod and VLAN devices would only count the same traffic again. */

@@ -1,5 +1,5 @@
 import { getCpuPercentSinceBoot } from '../cpu.ts';
-import type { FullnessLevel } from '../file-systems.ts';
+import type { FullnessLevel, Mount } from '../file-systems.ts';
 import { getLastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import type { PodUsage } from '../tabs/pods.ts';
@@ -7,9 +7,8 @@ import { buildRecentGraph, type RecentLoad } from './recent.ts';
 import { emptySeries, maxSeriesMinutes, type PercentSeries, toGraphColumns, unmeasuredMark } from './series.ts';
 
 /** The disk usage of /var. */
-export interface DiskMeter {
+export interface DiskMeter extends Mount {
   readonly usedPercent: number;
-  readonly totalBytes: number | null;
   readonly fullness: FullnessLevel;
 }
 

@@ -15,7 +15,7 @@ import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { type CpuTemperatureSensor, findCpuSensor, type NodePartReader, readCpuTemperature } from './read-sensor.ts';
-import { selectMeters } from './select-meters.ts';
+import { selectFullDisk, selectMeters } from './select-meters.ts';
 
 type GaugeName = Exclude<keyof NodeGauges, 'recent'>;
 
@@ -121,7 +121,9 @@ export class GaugeReader {
     const isCard = ({ address }: NodeGaugeState): boolean => mayRead && address === card;
     const isSmall = mayRead && state.nodes.ids.length <= maxNodesReadIndividually;
 
-    void this.#readDisks(this.#takeDue('disk', entries, isShown));
+    // A full disk is a problem in the header, so it is read on every page until it has space again.
+    const isFull = ({ address }: NodeGaugeState): boolean => selectFullDisk(state, address) !== null;
+    void this.#readDisks(this.#takeDue('disk', entries, (entry) => isShown(entry) || isFull(entry)));
     for (const entry of this.#takeDue('traffic', entries, isCard)) void this.#readTraffic(entry);
     const hasPods = ({ address }: NodeGaugeState): boolean => address === card && this.#requested.hasPods === true;
     for (const entry of this.#takeDue('pods', entries, hasPods)) void this.#readPods(entry);

@@ -1,6 +1,7 @@
+import { isEndpointFailure } from '../../domain/api-server.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { failureThreshold } from '../../domain/node.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -111,10 +112,10 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
   function scheduleRefresh(): void {
     clearTimeout(timer);
     isLost = hasRecentlyLostNode(cluster.getState());
-    // Polling is also faster while a Node object has problems, so that the header notices soon when they clear.
-    const hasProblem = getLastValue(cluster.getState().kubernetesNodes)?.some(
-      ({ problems = [] }) => problems.length > 0,
-    );
+    // Polling is also faster while the endpoint or a Node has problems, so that the header notices when they clear.
+    const { kubernetesNodes: list } = cluster.getState();
+    const hasProblem =
+      isEndpointFailure(getLoadError(list)) || getLastValue(list)?.some(({ problems = [] }) => problems.length > 0);
     timer = setTimeout(() => void refresh(), isLost || hasProblem ? fastPollIntervalMs : pollIntervalMs);
   }
 

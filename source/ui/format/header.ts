@@ -5,7 +5,7 @@ import type { Health } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { listReleaseBadgeVariants, type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import type { ClusterState, JumpHostConnection } from '../../state/cluster.ts';
-import { selectClusterVerdict } from '../../state/findings.ts';
+import { selectClusterVerdict, selectExcuse } from '../../state/findings.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   memoizeStable,
@@ -143,6 +143,11 @@ function etcdParts(etcd: EtcdSummary): HeaderPart[] {
 
 /** Shows the cluster's health with the number of affected nodes, followed by the other problem states. */
 function healthParts(state: ClusterState, health: Health): HeaderPart[] {
+  const excuse = selectExcuse(state);
+  if (excuse) {
+    const prefix = excuse.kind === 'starting' ? healthGlyphs.unknown : `${healthGlyphs[health]} ${health},`;
+    return optionalHeaderPart('health', 'right', `${prefix} ${excuse.count} ${excuse.kind}`);
+  }
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {
     const nodeHealth = selectNodeVerdict(node).health;
@@ -216,7 +221,7 @@ export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStabl
     nodes.every(({ contact }) => ['unasked', 'waiting'].includes(contact.state)) &&
     Object.keys(answeredAt).length === 0 &&
     (jump === null || jump.state.kind === 'up');
-  const { health } = selectClusterVerdict(state);
+  const health = selectExcuse(state)?.kind === 'starting' ? 'unknown' : selectClusterVerdict(state).health;
   return { isAsking: isConnecting, health, parts: buildHeaderParts(state, isConnecting, health) };
 });
 
