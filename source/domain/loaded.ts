@@ -41,3 +41,6 @@ export function withError<T>(previous: Loaded<T>, error: Failure, at: number): L
   if (previous.status === 'stale') return { ...previous, error };
   return { status: 'failed', at: previous.status === 'failed' ? previous.at : at, error };
 }
+
+/** Returns an empty list if none has been read. */
+export const getLastList = <T>(loaded: Loaded<readonly T[]>): readonly T[] => getLastValue(loaded) ?? [];

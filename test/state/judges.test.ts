@@ -285,7 +285,7 @@ const problemOn = ({ cluster, own }: Examined, name: Name, kind: FindingName) =>
 const everywhere = (facts: Fault['facts']) => Object.fromEntries(names.map((name) => [name, { kind: null, facts }]));
 const preparingEtcd = { id: 'etcd', state: 'Preparing', health: '?', message: '', changedAt: ago(60) } as const;
 const noEtcd = { kind: null, facts: () => ({ etcdStatus: noStatus }) };
-const onIntel = (facts: Fault['facts']) => examined({ intel: { kind: null, facts } });
+const onIntel = (facts: NonNullable<Fault['facts']>) => examined({ intel: { kind: null, facts } });
 
 /** These kinds concern the whole cluster, are only notices, or need more than one reading. */
 const otherCases: Partial<Record<FindingName, () => Examined>> = {

@@ -4,7 +4,7 @@ import { isClientSideFailure } from '../health.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { formatConfigNewCommand, formatTalosconfigCommand } from '../talosconfig.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { buildCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
 export interface ClusterAccessState {
   readonly now: number;
@@ -48,14 +48,9 @@ export function checkClientCertificate(
         }),
     since: isExpired ? notAfter : null,
   };
-  return {
-    name: 'talosconfig',
-    command: 'config info',
-    state: notAfter === null ? 'not read' : 'read',
-    fine: notAfter === null ? null : `valid until ${new Date(notAfter).toISOString().slice(0, 10)}`,
-    error: null,
-    findings: expiryText === null ? [] : [finding],
-  };
+  if (notAfter === null) return buildCheck('talosconfig', 'config info', null, { state: 'not read' });
+  const fine = `valid until ${new Date(notAfter).toISOString().slice(0, 10)}`;
+  return buildCheck('talosconfig', 'config info', expiryText !== null && finding, { fine });
 }
 
 /** Several machines rarely fail at once, so the cause is probably the connection to them. */
@@ -99,13 +94,6 @@ export function checkClusterAccess(
       failure.hint ??
       (isClientSideFailure(failure) ? 'Nothing can be read until this works.' : 'Check the network to the cluster.'),
   });
-  return {
-    name: 'connection to the cluster',
-    command: 'version',
-    state: 'read',
-    fine: 'open',
-    error: null,
-    findings:
-      trouble === null || isAlreadyReported || isExplainedByNodes(trouble, diagnosedNodes) ? [] : [finding(trouble)],
-  };
+  const isFound = trouble !== null && !isAlreadyReported && !isExplainedByNodes(trouble, diagnosedNodes);
+  return buildCheck('connection to the cluster', 'version', isFound && finding(trouble), { fine: 'open' });
 }

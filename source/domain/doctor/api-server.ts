@@ -1,6 +1,6 @@
 import { describeApiServerProblem, getApiServerProblem } from '../api-server.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { DoctorCheck } from './finding.ts';
+import { buildCheck, type DoctorCheck } from './finding.ts';
 
 /** This equals the key of the static pod's finding, which this more detailed finding replaces. */
 export const apiServerFindingKey = 'static-pod:kube-apiserver';
@@ -9,10 +9,9 @@ export const apiServerFindingKey = 'static-pod:kube-apiserver';
 export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly DoctorCheck[] {
   const problem = getApiServerProblem(node);
   if (problem === null) return [];
-  const check = { name: 'API server', command: 'containers -k', fine: null };
   if (problem.kind === 'unread') {
     const error = { kind: 'other', message: problem.message, hint: null } as const;
-    return [{ ...check, state: 'not read', error, findings: [] }];
+    return [buildCheck('API server', 'containers -k', null, { state: 'not read', error })];
   }
   const finding = {
     name: 'static-pods',
@@ -23,5 +22,5 @@ export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly 
     next: 'Check the kube-apiserver log, and undo the last change to its configuration.',
     opens: { tab: 'containers' },
   } as const;
-  return [{ ...check, state: 'read', error: null, findings: [finding] }];
+  return [buildCheck('API server', 'containers -k', finding)];
 }

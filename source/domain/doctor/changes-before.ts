@@ -2,7 +2,7 @@ import { talosctlLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
 import { hourMs, minuteMs } from '../duration.ts';
 import { isCauseOfConfigUpdate, maxStepDurationMs, type PastChange } from '../history.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { getBootTime } from '../transitions.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type DoctorFinding, toLocalClock } from './finding.ts';
@@ -34,7 +34,7 @@ function findExternalConfigChange(
   const at = toLocalClock(node, getLastValue(getDetail('configurationAt')));
   if (at === null || at - (getBootTime(node) ?? 0) < bootGraceMs) return [];
   if (changes.some((change) => isCauseOfConfigUpdate(change, node.address, at))) return [];
-  const restarted = (getLastValue(node.facts.services) ?? [])
+  const restarted = getLastList(node.facts.services)
     .filter(({ changedAt }) => changedAt !== null && changedAt > at - 5000 && changedAt - at < minuteMs)
     .map(({ id }) => id);
   const then = restarted.length === 0 ? '' : `; then ${formatNameList(restarted)} changed state`;
@@ -71,30 +71,27 @@ const isTrialConfirmation = (change: PastChange | undefined, trial: PastChange |
   (change.summary === undefined || (trial?.kind === 'configure' && change.summary === trial.summary)) &&
   change.at - (trial?.at ?? 0) < maxStepDurationMs;
 
+const textsByKind: Partial<Record<PastChange['kind'], string>> = {
+  reboot: 'rebooted',
+  shutdown: 'shut down',
+  rollback: 'Talos rolled back',
+  install: 'got its first machine config',
+  manifests: 'Kubernetes manifests updated',
+  restore: 'etcd restored from a snapshot',
+};
+
 function describeChange(change: PastChange): string {
   switch (change.kind) {
     case 'configure':
       return `${change.summary ?? 'machine config changed'}${change.mode === 'staged' ? ' (staged)' : ''}`;
     case 'upgrade':
       return change.version === null ? 'Talos upgraded' : `Talos to ${change.version}`;
-    case 'reboot':
-      return 'rebooted';
-    case 'shutdown':
-      return 'shut down';
-    case 'rollback':
-      return 'Talos rolled back';
     case 'reset':
       return change.keepsConfiguration ? 'reset, keeping its machine config' : 'reset';
-    case 'install':
-      return 'got its first machine config';
-    case 'manifests':
-      return 'Kubernetes manifests updated';
-    case 'restore':
-      return 'etcd restored from a snapshot';
     case 'remove member':
       return change.name === null ? 'an etcd member removed' : `etcd member ${change.name} removed`;
     default:
-      return change.what;
+      return textsByKind[change.kind] ?? change.what;
   }
 }
 

@@ -1,18 +1,16 @@
 import { toCanonicalHost } from '../address.ts';
 import { formatNameList } from '../count-text.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanLogLine } from './evidence-line.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, toLocalClock } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings, toLocalClock } from './finding.ts';
 
 export const listKnownHosts = ({ node, getDetail }: DiagnosedNode): readonly string[] =>
-  [
-    node.address,
-    ...node.announced.addresses,
-    ...(getLastValue(getDetail('addresses')) ?? []).map(({ address }) => address),
-  ].map(toCanonicalHost);
+  [node.address, ...node.announced.addresses, ...getLastList(getDetail('addresses')).map(({ address }) => address)].map(
+    toCanonicalHost,
+  );
 
 /** Returns the link that has the address at which we contact the node. */
 const findMainLink = ({ node, getDetail }: DiagnosedNode): string | undefined =>
@@ -52,10 +50,7 @@ const maxFailureAgeMs = 3 * 60_000;
 
 /** Returns the node's latest log line about a recent failed request to this endpoint. */
 function findFailedRequestLine({ node, now, getDetail }: DiagnosedNode, endpoint: string): string | undefined {
-  const lines = [
-    ...(getLastValue(getDetail('kernelLog')) ?? []),
-    ...(getLastValue(getDetail('serviceLog', 'controller-runtime')) ?? []),
-  ];
+  const lines = [...getLastList(getDetail('kernelLog')), ...getLastList(getDetail('serviceLog', 'controller-runtime'))];
   const urls = [`//${endpoint}/`, `//${endpoint.replace(/:443$/, '')}/`];
   return lines.findLast((line) => {
     if (!line.includes('error') || !urls.some((url) => line.includes(url))) return false;
@@ -64,11 +59,11 @@ function findFailedRequestLine({ node, now, getDetail }: DiagnosedNode, endpoint
 }
 
 /** Returns the addresses of nodes whose logs must be read to see whether their endpoint works. */
-export const findEndpointOutliers = (diagnosedNodes: readonly DiagnosedNode[]): ReadonlySet<string> =>
-  new Set(listDifferingEndpoints(diagnosedNodes).map(({ diagnosedNode }) => diagnosedNode.node.address));
+export const findEndpointOutliers = (diagnosedNodes: readonly DiagnosedNode[]): readonly string[] =>
+  listDifferingEndpoints(diagnosedNodes).map(({ diagnosedNode }) => diagnosedNode.node.address);
 
 /** A different endpoint may be intended, e.g. at another site, so it is only reported if it fails. */
-const findWrongEndpoints = (diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorFinding[] =>
+const findWrongEndpoints = (diagnosedNodes: readonly DiagnosedNode[]): Findings<DoctorFinding> =>
   listDifferingEndpoints(diagnosedNodes).flatMap(({ diagnosedNode, own, usual }) => {
     const line = findFailedRequestLine(diagnosedNode, own);
     if (line === undefined) return [];
@@ -93,7 +88,7 @@ function findDuplicateValues(
     .filter(({ same }) => new Set(same.map(identityOf)).size > 1);
 }
 
-const findDuplicateNodeNames = (diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorFinding[] =>
+const findDuplicateNodeNames = (diagnosedNodes: readonly DiagnosedNode[]): Findings<DoctorFinding> =>
   findDuplicateValues(diagnosedNodes, ({ node }) => [getLastValue(node.facts.kubernetes)?.name ?? []].flat()).flatMap(
     ({ value, same }) =>
       same.map((diagnosed) =>
@@ -105,13 +100,13 @@ const findDuplicateNodeNames = (diagnosedNodes: readonly DiagnosedNode[]): reado
   );
 
 /** Only addresses used to contact nodes are compared. Pod networks, virtual IPs and load balancers share theirs. */
-function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
+function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): Findings<DoctorFinding> {
   const virtual = diagnosedNodes
-    .flatMap(({ getDetail }) => getLastValue(getDetail('sharedAddresses')) ?? [])
+    .flatMap(({ getDetail }) => getLastList(getDetail('sharedAddresses')))
     .map(({ address }) => toCanonicalHost(address));
   const contactHosts = new Set(diagnosedNodes.map(({ node }) => toCanonicalHost(node.address)));
   const listOwnHosts = (diagnosed: DiagnosedNode): readonly string[] =>
-    (getLastValue(diagnosed.getDetail('addresses')) ?? [])
+    getLastList(diagnosed.getDetail('addresses'))
       .filter(({ link, address }) => link === findMainLink(diagnosed) && !/\/(32|128)$/.test(address))
       .map(({ address }) => toCanonicalHost(address))
       .filter((host) => contactHosts.has(host) && !virtual.includes(host));
@@ -128,7 +123,7 @@ function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): reado
 
 /** Reports settings that are definitely wrong when compared with the other machines. */
 export function checkSettingsAcrossNodes(diagnosedNodes: readonly DiagnosedNode[]): readonly DoctorCheck[] {
-  const findings = [findWrongEndpoints, findDuplicateNodeNames, findDuplicateAddresses].flatMap((find) =>
+  const findings = [findWrongEndpoints, findDuplicateNodeNames, findDuplicateAddresses].map((find) =>
     find(diagnosedNodes),
   );
   return buildCheckIfFound('settings', '', findings);

@@ -1,13 +1,12 @@
 import { kubectlLine } from '../command-line.ts';
 import { minuteMs } from '../duration.ts';
 import { hasServiceFailed, listSymptoms } from '../health.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { NodeFinding } from './finding.ts';
+import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
+import type { Findings, NodeFinding } from './finding.ts';
 import { getMessageSignature } from './recurring.ts';
-import { findCurrentStreak, formatTalosMessage, type MessageStreak, type TalosMessage } from './talos-log.ts';
+import { findCurrentStreak, formatTalosMessage, type TalosMessage } from './talos-log.ts';
 
 const minRepeatedFailures = 4;
 const controllerLogLink = { log: 'controller-runtime' } as const;
@@ -47,7 +46,7 @@ const isEssentialController = ({ controller }: TalosMessage): boolean =>
 
 /** Checks whether the boot or a service is waiting for something that Talos must provide. */
 function isNodeWaiting({ facts }: NodeRecord): boolean {
-  const services = getLastValue(facts.services) ?? [];
+  const services = getLastList(facts.services);
   if (services.some((one) => one.state === 'Waiting' && !hasServiceFailed(one))) return true;
   const isBusy = services.some((one) => one.state === 'Preparing' || hasServiceFailed(one));
   return getLastValue(facts.machineStatus)?.stage === 'booting' && !isBusy;
@@ -55,8 +54,6 @@ function isNodeWaiting({ facts }: NodeRecord): boolean {
 
 const isWaitingForNetwork = ({ facts }: NodeRecord): boolean =>
   getLastValue(facts.machineStatus)?.unmetConditions.some(({ name }) => name === 'network') === true;
-
-const isRecentlyBooted = ({ node, now }: DiagnosedNode): boolean => now - (getBootTime(node) ?? 0) < maxBootDurationMs;
 
 /** An error longer than this is left out of the headline, and only quoted as evidence. */
 const maxHeadlineErrorLength = 100;
@@ -84,104 +81,85 @@ function buildControllerFinding(last: TalosMessage, since: number, verb: string,
   };
 }
 
-function findFailingControllers(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
+function findFailingControllers(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): Findings {
   const { node, now } = diagnosed;
   const isUnhealthy = listSymptoms(node).length > 0;
-  const minDurationMs = (isRecentlyBooted(diagnosed) ? 3 : isUnhealthy ? 1 : 2) * minuteMs;
-  return [...Map.groupBy(messages, ({ controller }) => controller).values()].flatMap((all) => {
+  const minDurationMs = (hasJustBooted(diagnosed) ? 3 : isUnhealthy ? 1 : 2) * minuteMs;
+  return [...Map.groupBy(messages, ({ controller }) => controller).values()].map((all) => {
     const logErrors = all.filter((one) => isControllerError(one) && !isApiAccessError(one));
-    const streak = findCurrentStreak(logErrors, now);
-    if (streak && streak.count >= minRepeatedFailures && streak.lastsMs >= minDurationMs) {
-      const shouldReport = !isToleratedError(streak.last) || (isNodeWaiting(node) && !isRecentlyBooted(diagnosed));
-      return shouldReport ? buildControllerFinding(streak.last, streak.since, 'keeps failing', node) : [];
+    const streak = findCurrentStreak(logErrors, now, minRepeatedFailures, minDurationMs);
+    if (streak) {
+      const shouldReport = !isToleratedError(streak.last) || (isNodeWaiting(node) && !hasJustBooted(diagnosed));
+      return shouldReport && buildControllerFinding(streak.last, streak.since, 'keeps failing', node);
     }
     // Some controllers log once what they are missing, and then wait silently.
     const last = all.findLast(({ level }) => level !== 1);
     const waits = last && logErrors.includes(last) && last.text !== 'controller failed' && isEssentialController(last);
-    return waits && isNodeWaiting(node) && now - last.at > 2 * minuteMs
-      ? buildControllerFinding(last, last.at, 'reports', node)
-      : [];
+    if (!waits || !isNodeWaiting(node) || now - last.at <= 2 * minuteMs) return null;
+    return buildControllerFinding(last, last.at, 'reports', node);
   });
 }
 
 /** Finds failing time servers in the log, because Talos keeps reporting the clock as synchronised once one responded. */
-function findTimeServerProblems(
-  messages: readonly TalosMessage[],
-  { getDetail, now }: DiagnosedNode,
-): readonly NodeFinding[] {
+function findTimeServerProblems(messages: readonly TalosMessage[], { getDetail, now }: DiagnosedNode): Findings {
   const errors = messages.filter(({ controller, error }) => controller === 'time.SyncController' && error !== '');
-  const streak = findCurrentStreak(errors, now);
-  if (!streak || streak.count < 5 || streak.lastsMs < 5 * minuteMs) return [];
-  if (getLastValue(getDetail('timeStatus'))?.synced === false) return [];
-  return [
-    {
-      name: 'clock',
-      key: 'clock:servers',
-      gravity: 'warning',
-      isAlone: true,
-      text: 'its time servers have stopped responding',
-      next: 'Check that it can reach them on UDP port 123, or set others. Do that before you reboot it: etcd and the kubelet wait for the time.',
-      opens: { tab: 'network' },
-      since: streak.since,
-    },
-  ];
+  const streak = findCurrentStreak(errors, now, 5, 5 * minuteMs);
+  if (!streak || getLastValue(getDetail('timeStatus'))?.synced === false) return [];
+  return {
+    name: 'clock',
+    key: 'clock:servers',
+    gravity: 'warning',
+    isAlone: true,
+    text: 'its time servers have stopped responding',
+    next: 'Check that it can reach them on UDP port 123, or set others. Do that before you reboot it: etcd and the kubelet wait for the time.',
+    opens: { tab: 'network' },
+    since: streak.since,
+  };
 }
 
 /** Shorter outages are not reported, because a restarting API server is back within this time. */
 const minApiOutageMs = 4 * minuteMs;
 
 /** Returns one finding for all controllers that cannot reach Kubernetes. */
-function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
+function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: DiagnosedNode): Findings {
   const failed = messages.filter((one) => isControllerError(one) && isApiAccessError(one));
   const byHost = Map.groupBy(failed, ({ error }) => noResponseUrlPattern.exec(error)?.[1] ?? '');
-  const lasting = [...byHost].flatMap(([host, all]): readonly (MessageStreak & { host: string })[] => {
-    const streak = findCurrentStreak(all, diagnosed.now);
-    return streak && streak.count >= minRepeatedFailures && streak.lastsMs >= minApiOutageMs
-      ? [{ ...streak, host }]
-      : [];
+  const lasting = [...byHost].flatMap(([host, all]) => {
+    const streak = findCurrentStreak(all, diagnosed.now, minRepeatedFailures, minApiOutageMs);
+    return streak ? { ...streak, host } : [];
   });
   // An error about the cluster endpoint is more useful than one about KubePrism, which only forwards requests.
   const best =
     lasting.find(({ host }) => !/^(?:$|127\.|localhost)/.test(host)) ??
     lasting.find(({ host }) => host !== '') ??
     (listSymptoms(diagnosed.node).length === 0 ? lasting[0] : undefined);
-  if (!best || isRecentlyBooted(diagnosed)) return [];
+  if (!best || hasJustBooted(diagnosed)) return [];
   const { host, last, since } = best;
   const quote = formatTalosMessage(last);
   const reason = /x509: .*/.exec(quote)?.[0] ?? quote.split(': ').at(-1);
-  return [
-    {
-      name: 'api-access',
-      key: 'api-access',
-      gravity: host === '' ? 'notice' : 'warning',
-      ...(host === ''
-        ? {
-            text: `Talos' requests to Kubernetes keep failing: ${reason}`,
-            next: /:10250.*tls: internal error/.test(quote)
-              ? `The kubelet has no serving certificate. Check that its request is approved: ${kubectlLine('get', 'csr')}`
-              : 'Check the logs of the kubelet and the API server.',
-            isAlone: true,
-          }
-        : {
-            text: `cannot reach the Kubernetes API at ${host}: ${reason}`,
-            next: 'Check cluster.controlPlane.endpoint in its machine config, and the DNS name, load balancer or firewall in front of the API servers.',
-          }),
-      opens: controllerLogLink,
-      evidenceLogs: [],
-      since,
-      evidence: [{ label: 'Talos log', text: `${quote} (${last.controller})` }],
-    },
-  ];
+  return {
+    name: 'api-access',
+    key: 'api-access',
+    gravity: host === '' ? 'notice' : 'warning',
+    ...(host === ''
+      ? {
+          text: `Talos' requests to Kubernetes keep failing: ${reason}`,
+          next: /:10250.*tls: internal error/.test(quote)
+            ? `The kubelet has no serving certificate. Check that its request is approved: ${kubectlLine('get', 'csr')}`
+            : 'Check the logs of the kubelet and the API server.',
+          isAlone: true,
+        }
+      : {
+          text: `cannot reach the Kubernetes API at ${host}: ${reason}`,
+          next: 'Check cluster.controlPlane.endpoint in its machine config, and the DNS name, load balancer or firewall in front of the API servers.',
+        }),
+    opens: controllerLogLink,
+    evidenceLogs: [],
+    since,
+    evidence: [{ label: 'Talos log', text: `${quote} (${last.controller})` }],
+  };
 }
 
 /** Reports any Talos controller that fails repeatedly. */
-export function findControllerProblems(
-  messages: readonly TalosMessage[],
-  diagnosed: DiagnosedNode,
-): readonly NodeFinding[] {
-  return [
-    ...findFailingControllers(messages, diagnosed),
-    ...findTimeServerProblems(messages, diagnosed),
-    ...findApiAccessProblems(messages, diagnosed),
-  ];
-}
+export const findControllerProblems = (messages: readonly TalosMessage[], diagnosed: DiagnosedNode): Findings =>
+  [findFailingControllers, findTimeServerProblems, findApiAccessProblems].map((find) => find(messages, diagnosed));

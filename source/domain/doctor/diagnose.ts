@@ -18,8 +18,13 @@ import { foreignEtcdDataKey } from './etcd-data.ts';
 import { checkBootstrap, checkEtcdMember } from './etcd-member.ts';
 import { checkEtcdSpeed } from './etcd-speed.ts';
 import { withLogEvidence } from './evidence-logs.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
-import { collectFindings, isPermanentFailure } from './finding.ts';
+import {
+  collectFindings,
+  type DoctorCheck,
+  type DoctorFinding,
+  flattenFindings,
+  isPermanentFailure,
+} from './finding.ts';
 import { checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
 import { checkKernelLog } from './kernel.ts';
 import {
@@ -108,19 +113,8 @@ function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullab
   ];
 }
 
-const withExtraFindings = (check: DoctorCheck, more: readonly DoctorFinding[]): DoctorCheck => ({
-  ...check,
-  findings: [...check.findings, ...more],
-});
-
-function runKubernetesChecks({
-  diagnosedNodes,
-  machines,
-  warnings,
-  changes,
-  now,
-  stops,
-}: DiagnosedCluster): readonly DoctorCheck[] {
+function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
+  const { diagnosedNodes, machines, warnings, changes, now, stops } = cluster;
   const [objects, events] = [getLastValue(machines) ?? [], getLastValue(warnings) ?? []];
   const notReady = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
   // A machine's own log says more about its reboots than Kubernetes does.
@@ -130,17 +124,16 @@ function runKubernetesChecks({
   const isStopping = new Set(collectFindings(stopping).map(({ node }) => node));
   const nodeEvents = events.filter(({ object }) => object.startsWith('Node/'));
   return [
-    withExtraFindings(checkNodeObjects(machines, diagnosedNodes), [
-      ...diagnosedNodes.flatMap(findNodeConditionProblems),
-      ...findLostNodes(objects, diagnosedNodes, now),
-    ]),
-    withExtraFindings(checkPodStartFailures(warnings, now), [
-      ...findStuckPodProblems(events, notReady, now),
-      ...findRepeatedWarnings(events, now),
-      ...findFailedJobs(events),
-      ...diagnosedNodes
-        .filter(({ node }) => !isStopping.has(node.address))
-        .flatMap((diagnosed) => findRebootsInEvents(diagnosed, nodeEvents, changes)),
+    checkNodeObjects(
+      machines,
+      diagnosedNodes.map(({ node }) => node),
+      [diagnosedNodes.map(findNodeConditionProblems), findLostNodes(objects, diagnosedNodes, now)],
+    ),
+    checkPodStartFailures(warnings, now, [
+      findStuckPodProblems(events, notReady, now),
+      findRepeatedWarnings(events, now),
+      findFailedJobs(events),
+      diagnosedNodes.map((one) => !isStopping.has(one.node.address) && findRebootsInEvents(one, nodeEvents, changes)),
     ]),
     ...stopping,
   ];
@@ -164,7 +157,9 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
               }),
           ]
         : runAllNodeChecks(diagnosed, nodes, changesByNode.get(diagnosed.node.address) ?? []).map((check) =>
-            withRollbackRemedy(withTalosLogEvidence(check, diagnosed), diagnosed.node, wayBack),
+            mapFindings(check, (one) =>
+              withRollbackRemedy(withTalosLogEvidence(one, diagnosed), diagnosed.node, wayBack),
+            ),
           ),
     ),
     checkBootstrap(diagnosedNodes),
@@ -278,7 +273,7 @@ function collectCurrentFindings(cluster: DiagnosedCluster, all: readonly DoctorF
   const candidates = all.filter((one) => !isRecoveringData(one) && (!isDuplicate(one) || isPermanentFailure(one)));
   const problems = candidates.filter((one) => isProblemFinding(one) && !isApplicationFinding(one));
   const rest = findUnexplainedProblems({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
-  const storms = findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]);
+  const storms = flattenFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
   return withoutTransientFindings([...candidates, ...rest, ...storms], cluster.diagnosedNodes, cluster.changes);
 }
 

@@ -1,6 +1,6 @@
 import type { LinkAddress } from '../address.ts';
 import type { Disk, DiskHealth, VolumeStatus } from '../disks.ts';
-import type { EtcdSummary } from '../etcd.ts';
+import { type EtcdSummary, getFreshEtcdStatus } from '../etcd.ts';
 import type { EtcdMemberView } from '../etcd-members.ts';
 import type { Mount } from '../file-systems.ts';
 import type { PastChange } from '../history.ts';
@@ -12,10 +12,10 @@ import type { Container, StaticPod } from '../tabs/containers.ts';
 import type { Diagnostic } from '../tabs/diagnostics.ts';
 import type { NetworkLink } from '../tabs/network.ts';
 import type { ClockOffset, TimeStatus } from '../tabs/overview.ts';
+import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 
 /** A peer from `get kubespanpeerstatuses`. */
 export interface KubeSpanPeer {
-  /** This is the peer's host name. */
   readonly name: string;
   /** This is "up", "down" or "unknown". */
   readonly state: string;
@@ -107,7 +107,6 @@ export type NodeDetailName = keyof NodeDetails;
 
 export interface DiagnosedNode {
   readonly node: NodeRecord;
-  /** The current time in ms since the epoch. */
   readonly now: number;
   /** Returns `loadingState` for a detail that has not been requested. */
   readonly getDetail: <K extends NodeDetailName>(part: K, argument?: string) => Loaded<NodeDetails[K]>;
@@ -122,6 +121,15 @@ export interface DiagnosedNode {
   readonly withoutCredentials?: InsecureProbeResult;
 }
 
+/** The rules that only look at one machine need this much. */
+export type NodeContext = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'object' | 'changes'>;
+
+export const seesLeader = (node: NodeRecord): boolean => (getFreshEtcdStatus(node)?.leaderId ?? null) !== null;
+
+/** It is normal for a machine that has just booted not to be ready yet. */
+export const hasJustBooted = ({ node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean =>
+  now - (getBootTime(node) ?? 0) < maxBootDurationMs;
+
 /** Returns null if the node is Ready in Kubernetes, or if its Node object has not been read. */
 export const getNotReadySince = ({ object }: Pick<DiagnosedNode, 'object'>): number | null =>
   object?.ready === false ? (object.changedAt ?? null) : null;
@@ -133,10 +141,7 @@ export function getUnresponsiveSince(diagnosed: Pick<DiagnosedNode, 'node' | 'ob
 }
 
 /** Wraps a node from the live view, which has no details. Only the doctor's page reads those. */
-export const toBasicDiagnosedNode = (
-  node: NodeRecord,
-  now: number,
-): Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'> => ({
+export const toBasicDiagnosedNode = (node: NodeRecord, now: number): NodeContext => ({
   node,
   now,
   getDetail: () => loadingState,

@@ -7,14 +7,12 @@ import { getLastValue } from '../loaded.ts';
 import { getHostname, getNodeRole, isUnresponsive, nodeName } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
 import { listKnownHosts } from './compare-nodes.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
-import { checkClusterAlarms, checkEtcdQuorum, getLostQuorumRemedy } from './etcd.ts';
+import { type DiagnosedNode, seesLeader } from './diagnosed-node.ts';
+import { checkClusterAlarms, checkEtcdQuorum, getLostQuorumRemedy, lostQuorumFields } from './etcd.ts';
 import { findEtcdDataProblems } from './etcd-data.ts';
 import { getEtcdLogEntries, padMemberId } from './etcd-log.ts';
 import { findEtcdPeerProblems } from './etcd-peers.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
-
-const etcdTabLink = { tab: 'etcd' } as const;
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, etcdTabLink, type Findings } from './finding.ts';
 
 /** Vote requests older than this are ignored, because a member without a leader sends them every second or two. */
 const maxVoteRequestAgeMs = 60_000;
@@ -51,15 +49,11 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
   const { needed, held } = computeQuorum(voters.size, alive);
   const missing = controlPlanes.filter((one) => !running.includes(one));
   const known: DoctorFinding = check.findings[0] ?? {
-    name: 'etcd-quorum',
-    key: 'etcd:quorum',
-    node: null,
-    gravity: 'bad',
+    ...lostQuorumFields,
     text: 'etcd has no quorum: no member that responds sees a leader',
     next: getLostQuorumRemedy(
       missing.filter(({ node }) => getNodeRole(node) === 'controlplane').map(({ node }) => nodeName(node)),
     ),
-    opens: etcdTabLink,
   };
   const counts = `${alive} of ${voters.size} running, ${held ? 'but no leader' : `${needed} needed`}`;
   const finding: DoctorFinding = {
@@ -76,43 +70,41 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
 function findSplitClusters(
   controlPlanes: readonly DiagnosedNode[],
   members: readonly EtcdMember[],
-): readonly DoctorFinding[] {
-  const withLeader = controlPlanes.filter(({ node }) => (getFreshEtcdStatus(node)?.leaderId ?? null) !== null);
+): Findings<DoctorFinding> {
+  const withLeader = controlPlanes.filter(({ node }) => seesLeader(node));
   const groups = Map.groupBy(withLeader, ({ node }) => getFreshEtcdStatus(node)?.leaderId);
   const isListed = (id: unknown): boolean => members.some((one) => one.id === id);
   const leaders = [...groups.keys()];
   if (!leaders.some(isListed) || leaders.every(isListed)) return [];
   const sides = [...groups.values()];
-  return [
-    {
-      name: 'etcd-split',
-      key: 'etcd:split',
-      node: null,
-      gravity: 'bad',
-      text: `the control planes run ${sides.length} separate etcd clusters: more than one was bootstrapped`,
-      next: 'Take a snapshot of each, and find out which one has your workloads. Then wipe the etcd data of the other control planes only, so that they join it.',
-      run: sides
-        .flatMap(([first]) => first?.node.address ?? [])
-        .map((address, at) => talosctlLine('-n', address, 'etcd', 'snapshot', `cluster-${at + 1}.db`))
-        .join('\n'),
-      opens: etcdTabLink,
-      evidence: sides.map((side, at) => ({
-        label: `cluster ${at + 1}`,
-        text: formatNameList(side.map(({ node }) => nodeName(node))),
-      })),
-    },
-  ];
+  return {
+    name: 'etcd-split',
+    key: 'etcd:split',
+    node: null,
+    gravity: 'bad',
+    text: `the control planes run ${sides.length} separate etcd clusters: more than one was bootstrapped`,
+    next: 'Take a snapshot of each, and find out which one has your workloads. Then wipe the etcd data of the other control planes only, so that they join it.',
+    run: sides
+      .flatMap(([first]) => first?.node.address ?? [])
+      .map((address, at) => talosctlLine('-n', address, 'etcd', 'snapshot', `cluster-${at + 1}.db`))
+      .join('\n'),
+    opens: etcdTabLink,
+    evidence: sides.map((side, at) => ({
+      label: `cluster ${at + 1}`,
+      text: formatNameList(side.map(({ node }) => nodeName(node))),
+    })),
+  };
 }
 
 /** Finds members that no machine runs any more, but that still count towards the quorum. */
 function findOrphanedMembers(
   controlPlanes: readonly DiagnosedNode[],
   members: readonly EtcdMember[],
-): readonly DoctorFinding[] {
-  const healthyNode = controlPlanes.find(({ node }) => (getFreshEtcdStatus(node)?.leaderId ?? null) !== null);
+): Findings<DoctorFinding> {
+  const healthyNode = controlPlanes.find(({ node }) => seesLeader(node));
   if (healthyNode === undefined) return [];
   const knowsKubernetes = controlPlanes.some(({ object }) => object !== undefined);
-  return members.flatMap(({ id, hostname: name, hosts: peerHosts }): readonly DoctorFinding[] => {
+  return members.map(({ id, hostname: name, hosts: peerHosts }): Findings<DoctorFinding> => {
     const own = controlPlanes.find(({ member }) => member?.id === id);
     if (own && !isUnresponsive(own.node)) return [];
     const successor = controlPlanes.find(
@@ -128,19 +120,17 @@ function findOrphanedMembers(
     const reason = successor
       ? `${nodeName(successor.node)} has its name or address now, and is another member`
       : 'neither Talos discovery nor Kubernetes knows this machine';
-    return [
-      {
-        name: 'etcd-leftover',
-        key: `etcd:leftover:${id}`,
-        node: own?.node.address ?? null,
-        gravity: 'bad',
-        text: `etcd member ${id} has no machine, but still counts for the quorum`,
-        next: 'If its machine is permanently gone, remove the member. Otherwise, switch the machine on.',
-        run: talosctlLine('-n', healthyNode.node.address, 'etcd', 'remove-member', id),
-        opens: etcdTabLink,
-        evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: reason }],
-      },
-    ];
+    return {
+      name: 'etcd-leftover',
+      key: `etcd:leftover:${id}`,
+      node: own?.node.address ?? null,
+      gravity: 'bad',
+      text: `etcd member ${id} has no machine, but still counts for the quorum`,
+      next: 'If its machine is permanently gone, remove the member. Otherwise, switch the machine on.',
+      run: talosctlLine('-n', healthyNode.node.address, 'etcd', 'remove-member', id),
+      opens: etcdTabLink,
+      evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: reason }],
+    };
   });
 }
 
@@ -155,12 +145,12 @@ export function runEtcdClusterChecks(
     checkQuorumWithLogs(controlPlanes, etcd),
     ...checkClusterAlarms(etcd),
     ...buildCheckIfFound('etcd members', 'etcd members', [
-      ...findSplitClusters(controlPlanes, members),
-      ...findOrphanedMembers(controlPlanes, members),
+      findSplitClusters(controlPlanes, members),
+      findOrphanedMembers(controlPlanes, members),
     ]),
     ...buildCheckIfFound('etcd logs', 'logs etcd', [
-      ...findEtcdDataProblems(controlPlanes),
-      ...findEtcdPeerProblems(controlPlanes),
+      findEtcdDataProblems(controlPlanes),
+      findEtcdPeerProblems(controlPlanes),
     ]),
   ];
 }

@@ -1,19 +1,19 @@
 import { getEtcdService, isEtcdWaitingToJoin } from '../bootstrap.ts';
 import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { buildEtcdWipeArgs, getFreshEtcdStatus, hasEtcdPartition } from '../etcd.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { isUnresponsive } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type EtcdLogEntry, getEtcdLogEntries } from './etcd-log.ts';
 import { cleanLogLine } from './evidence-line.ts';
-import type { DoctorFinding } from './finding.ts';
+import type { DoctorFinding, Findings } from './finding.ts';
 
 export const foreignEtcdDataKey = 'etcd:other-data';
 
 /** Returns the command that deletes the node's etcd data, and a description of what it wipes. */
 function getWipeInstructions({ node, getDetail }: DiagnosedNode) {
-  const hasOwnPartition = hasEtcdPartition(getLastValue(getDetail('volumes')) ?? []);
+  const hasOwnPartition = hasEtcdPartition(getLastList(getDetail('volumes')));
   return {
     what: hasOwnPartition ? 'its ETCD partition' : 'its EPHEMERAL partition (this deletes its local volumes)',
     run: talosctlLine('-n', node.address, ...buildEtcdWipeArgs(hasOwnPartition)),
@@ -57,7 +57,7 @@ function findFatalLogEntry(diagnosed: DiagnosedNode, pattern: RegExp): EtcdLogEn
 
 const hasQuorumWithoutMember = ({ etcd }: DiagnosedNode): boolean => etcd.list === 'read' && etcd.quorum?.held === true;
 
-function findRemovedMember(diagnosed: DiagnosedNode): readonly DoctorFinding[] {
+function findRemovedMember(diagnosed: DiagnosedNode): Findings<DoctorFinding> {
   const { node, etcd, member } = diagnosed;
   const entry = findFatalLogEntry(diagnosed, /permanently removed from the cluster/);
   const isListed = etcd.list === 'read' && etcd.members?.some(({ id }) => id === member?.id);
@@ -66,21 +66,14 @@ function findRemovedMember(diagnosed: DiagnosedNode): readonly DoctorFinding[] {
   const base = { ...buildLogEvidenceFields(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
   // `etcd leave` stops the service and deletes the data.
   if (getEtcdService(node)?.state === 'Finished') {
-    return [
-      {
-        ...base,
-        text: 'it has left etcd',
-        next: 'To make it join again, reboot it.',
-        fix: { does: 'reboot' },
-      },
-    ];
+    return { ...base, text: 'it has left etcd', next: 'To make it join again, reboot it.', fix: { does: 'reboot' } };
   }
   const text = 'it was removed from etcd, and cannot join again with its old data';
   if (!hasQuorumWithoutMember(diagnosed)) {
-    return [{ ...base, text, next: 'Keep its data for now, and get the other members healthy first.' }];
+    return { ...base, text, next: 'Keep its data for now, and get the other members healthy first.' };
   }
   const spare = etcd.quorum?.tolerates === 0 ? ' Until then, no other control plane may fail.' : '';
-  return [{ ...base, text, next: `Wipe ${what}; it then joins as a new member.${spare}`, run }];
+  return { ...base, text, next: `Wipe ${what}; it then joins as a new member.${spare}`, run };
 }
 
 /** bbolt, the write-ahead log and raft log these errors about files that they cannot use. */
@@ -106,7 +99,7 @@ function getDamagedDataRemedy(diagnosed: DiagnosedNode, isMajorityLeft: boolean)
 }
 
 /** Finds members that cannot run because of their data. `controlPlanes` includes machines of unknown role. */
-export function findEtcdDataProblems(controlPlanes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
+export function findEtcdDataProblems(controlPlanes: readonly DiagnosedNode[]): Findings<DoctorFinding> {
   const damaged = controlPlanes.flatMap((diagnosed) => {
     const entry =
       getFreshEtcdStatus(diagnosed.node) === null ? findFatalLogEntry(diagnosed, damagedDataPattern) : undefined;
@@ -115,15 +108,13 @@ export function findEtcdDataProblems(controlPlanes: readonly DiagnosedNode[]): r
   const voters = Math.max(controlPlanes.length, controlPlanes[0]?.etcd.memberCount ?? 0);
   const isMajorityLeft = computeQuorum(voters, voters - damaged.length).held;
   return [
-    ...controlPlanes.flatMap(findRemovedMember),
-    ...damaged.map(
-      ({ diagnosedNode, entry }): DoctorFinding => ({
-        ...buildLogEvidenceFields(diagnosedNode, entry),
-        name: 'etcd-data',
-        key: 'etcd:damaged',
-        text: 'etcd cannot start: its database is damaged',
-        ...getDamagedDataRemedy(diagnosedNode, isMajorityLeft),
-      }),
-    ),
+    controlPlanes.map(findRemovedMember),
+    damaged.map(({ diagnosedNode, entry }) => ({
+      ...buildLogEvidenceFields(diagnosedNode, entry),
+      name: 'etcd-data',
+      key: 'etcd:damaged',
+      text: 'etcd cannot start: its database is damaged',
+      ...getDamagedDataRemedy(diagnosedNode, isMajorityLeft),
+    })),
   ];
 }

@@ -1,20 +1,18 @@
-import { isAwaitingBootstrap, isEtcdWaitingToJoin } from '../bootstrap.ts';
+import { getEtcdService, isAwaitingBootstrap, isEtcdWaitingToJoin } from '../bootstrap.ts';
 import { talosctlLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
 import { type EtcdSummary, getFreshEtcdStatus } from '../etcd.ts';
 import type { EtcdMemberView } from '../etcd-members.ts';
 import { etcdNotAllowedMessage, isCorruptEverywhere } from '../etcd-text.ts';
 import { hasServiceFailed } from '../health.ts';
-import { getLastValue, getLoadError } from '../loaded.ts';
+import { getLoadError } from '../loaded.ts';
 import { getNodeRole, isUnresponsive } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { buildCheck, type DoctorCheck, type DoctorFinding, etcdTabLink, type Findings } from './finding.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
 import { tryAgainRemedy } from './unexplained.ts';
-
-const etcdTabLink = { tab: 'etcd' } as const;
 
 /** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
 const joinTimeoutMs = 5 * 60_000;
@@ -22,11 +20,9 @@ const joinTimeoutMs = 5 * 60_000;
 export const isWithinJoinTimeout = ({ since }: DoctorFinding, now: number): boolean =>
   since == null || now - since <= joinTimeoutMs;
 
-const findEtcdService = ({ node }: DiagnosedNode) => getLastValue(node.facts.services)?.find(({ id }) => id === 'etcd');
-
 /** Returns when etcd started preparing to join, or null if it is not preparing. */
-function getPreparingSince(diagnosed: DiagnosedNode): number | null {
-  const service = findEtcdService(diagnosed);
+function getPreparingSince({ node }: DiagnosedNode): number | null {
+  const service = getEtcdService(node);
   if (!service || hasServiceFailed(service)) return null;
   return /^(Preparing|Waiting|Starting)$/.test(service.state) ? service.changedAt : null;
 }
@@ -38,37 +34,27 @@ const etcdStartTimeoutMs = 2 * 60_000;
 export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
   const controlPlanes = diagnosedNodes.filter(({ node }) => getNodeRole(node) === 'controlplane');
   const [first] = controlPlanes;
+  if (!first) return buildCheck('bootstrap', 'service etcd', null, { state: 'not read' });
   const since = Math.max(...controlPlanes.map((one) => getPreparingSince(one) ?? 0));
-  const needsBootstrap =
-    isAwaitingBootstrap(controlPlanes.map(({ node }) => node)) && first && first.now - since > etcdStartTimeoutMs;
-  return {
+  const isDue = isAwaitingBootstrap(controlPlanes.map(({ node }) => node)) && first.now - since > etcdStartTimeoutMs;
+  const finding: DoctorFinding = {
     name: 'bootstrap',
-    command: 'service etcd',
-    state: first ? 'read' : 'not read',
-    fine: first ? 'done' : null,
-    error: null,
-    findings: !needsBootstrap
-      ? []
-      : [
-          {
-            name: 'bootstrap',
-            key: 'bootstrap',
-            node: null,
-            gravity: 'bad',
-            text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
-            next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
-            run: talosctlLine('-n', first.node.address, 'bootstrap'),
-            opens: etcdTabLink,
-            since: since || null,
-          },
-        ],
+    key: 'bootstrap',
+    node: null,
+    gravity: 'bad',
+    text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
+    next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
+    run: talosctlLine('-n', first.node.address, 'bootstrap'),
+    opens: etcdTabLink,
+    since: since || null,
   };
+  return buildCheck('bootstrap', 'service etcd', isDue && finding, { fine: 'done' });
 }
 
 /** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
 function getJoinRemedy(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & Partial<DoctorFinding> {
   const { node, member, etcd } = diagnosed;
-  const service = findEtcdService(diagnosed);
+  const service = getEtcdService(node);
   if (service?.state === 'Waiting' && service.message.includes('etcd spec')) {
     return { text: 'its etcd cannot start: it is waiting for its address', ...getWaitingServiceRemedy(service, []) };
   }
@@ -98,7 +84,7 @@ function getJoinRemedy(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & 
 function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): DoctorFinding {
   const { node, now } = diagnosed;
   // A member is a learner from the moment its etcd starts.
-  const startedAt = since ?? findEtcdService(diagnosed)?.changedAt ?? null;
+  const startedAt = since ?? getEtcdService(node)?.changedAt ?? null;
   const isLate = startedAt !== null && now - startedAt > joinTimeoutMs;
   return {
     name: 'etcd-join',
@@ -131,7 +117,7 @@ function formatNoSpaceCommands({ members }: EtcdSummary): string {
 function findMemberProblems(
   diagnosed: DiagnosedNode,
   { id, standing, reason, alarms, role, silentSince }: EtcdMemberView,
-): readonly DoctorFinding[] {
+): Findings<DoctorFinding> {
   const { node, etcd } = diagnosed;
   const preparing = getPreparingSince(diagnosed);
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
@@ -157,26 +143,26 @@ function findMemberProblems(
   );
   const isListed = etcd.members?.some((one) => one.id === id) ?? true;
   const foreign = isListed ? null : findForeignEtcdData(diagnosed);
-  if (foreign) return [...raised, foreign];
-  if (role === 'learner' || preparing !== null) return [...raised, buildJoinFinding(diagnosed, preparing)];
+  if (foreign) return [raised, foreign];
+  if (role === 'learner' || preparing !== null) return [raised, buildJoinFinding(diagnosed, preparing)];
   if (standing !== 'unhealthy') return raised;
   // If no member has a leader, the quorum finding already reports it.
   if (getFreshEtcdStatus(node) !== null && etcd.leaderId === null && !etcd.isPending) return raised;
   // After 30 minutes Talos gives up joining.
-  if (isEtcdWaitingToJoin(node)) return [...raised, { ...buildJoinFinding(diagnosed, 0), since: null }];
+  if (isEtcdWaitingToJoin(node)) return [raised, { ...buildJoinFinding(diagnosed, 0), since: null }];
   const problem = buildUnhealthyProblem(reason, getFreshEtcdStatus(node) !== null);
   const unhealthy = toFinding(problem, { key: 'etcd:member', opens: { log: 'etcd' } });
   // Talos still reports etcd as healthy, so only our own request was too slow.
-  if (getLoadError(node.facts.etcdStatus)?.kind === 'timeout' && findEtcdService(diagnosed)?.health === 'OK') {
+  if (getLoadError(node.facts.etcdStatus)?.kind === 'timeout' && getEtcdService(node)?.health === 'OK') {
     const text = 'the request for its etcd status timed out';
     return [
-      ...raised,
+      raised,
       { ...unhealthy, name: 'unknown', gravity: 'warning', text, next: tryAgainRemedy, evidenceLogs: [] },
     ];
   }
   const unlistedFields = { text: problem.wording, next: 'Check its etcd log.' };
   const concerns = others.flatMap(({ address }) => address ?? []);
-  return [...raised, { ...unhealthy, ...(!isListed && unlistedFields), since: silentSince, concerns }];
+  return [raised, { ...unhealthy, ...(!isListed && unlistedFields), since: silentSince, concerns }];
 }
 
 /** Returns no check for a worker. */
@@ -186,13 +172,10 @@ export function checkEtcdMember(diagnosed: DiagnosedNode): readonly DoctorCheck[
   const { standing, reason } = member;
   const isRead = standing === 'healthy' || standing === 'unhealthy';
   return [
-    {
-      name: 'etcd',
-      command: 'etcd status',
+    buildCheck('etcd', 'etcd status', findMemberProblems(diagnosed, member), {
       state: isRead ? 'read' : standing === 'reading' ? 'reading' : 'not read',
       fine: isRead ? 'healthy' : standing === 'not known' ? reason : null,
       error: standing === 'not allowed' ? { kind: 'permission', message: etcdNotAllowedMessage, hint: null } : null,
-      findings: findMemberProblems(diagnosed, member),
-    },
+    }),
   ];
 }

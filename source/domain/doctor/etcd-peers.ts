@@ -1,13 +1,12 @@
 import { isIpAddress } from '../address.ts';
 import { getEtcdService } from '../bootstrap.ts';
 import { formatNameList } from '../count-text.ts';
-import { getFreshEtcdStatus } from '../etcd.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
 import { listKnownHosts } from './compare-nodes.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
+import { type DiagnosedNode, seesLeader } from './diagnosed-node.ts';
 import { type EtcdPeerError, listCurrentPeerErrors } from './etcd-log.ts';
 import { cleanLogLine } from './evidence-line.ts';
-import type { DoctorFinding } from './finding.ts';
+import { type DoctorFinding, etcdTabLink, type Findings } from './finding.ts';
 
 /** An error that one member keeps logging about another. */
 interface PeerFailure {
@@ -17,8 +16,7 @@ interface PeerFailure {
   readonly last: EtcdPeerError;
 }
 
-const isEtcdHealthy = ({ node }: DiagnosedNode): boolean =>
-  (getFreshEtcdStatus(node)?.leaderId ?? null) !== null && getEtcdService(node)?.health !== 'Fail';
+const isEtcdHealthy = ({ node }: DiagnosedNode): boolean => seesLeader(node) && getEtcdService(node)?.health !== 'Fail';
 
 /** Between healthy members, a failure counts only if it repeats and is still ongoing. etcd probes its peers every 5 s. */
 const healthyPeerThresholds = { lastsMs: 4000, agoMs: 90_000 };
@@ -81,13 +79,15 @@ function filterStaleAddressFailures(
 const getName = ({ node }: DiagnosedNode): string => nodeName(node);
 const maxQuotedMembers = 3;
 
+const listInvolved = (all: readonly PeerFailure[]) => [...new Set(all.flatMap(({ from, to }) => [from, to ?? from]))];
+
 function buildPeerFinding(
   key: string,
   failures: readonly PeerFailure[],
   describe: (names: string) => Pick<DoctorFinding, 'text' | 'next'>,
-): readonly DoctorFinding[] {
+): Findings<DoctorFinding> {
   if (failures.length === 0) return [];
-  const involved = [...new Set(failures.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
+  const involved = listInvolved(failures);
   const unhealthy = involved.filter((one) => !isEtcdHealthy(one));
   const quoted = [...new Map(failures.map((one) => [one.from, one])).values()].slice(0, maxQuotedMembers);
   return [
@@ -101,8 +101,7 @@ function buildPeerFinding(
       gravity: unhealthy.length === 0 ? 'warning' : 'bad',
       ...(unhealthy.length === 0 && { isAlone: true }),
       ...describe(new Intl.ListFormat('en-GB').format(involved.map(getName).toSorted())),
-      opens: { tab: 'etcd' },
-
+      opens: etcdTabLink,
       evidence: quoted.map(({ from, last }) => ({
         label: `etcd on ${getName(from)}`,
         text: cleanLogLine(last.line),
@@ -113,13 +112,13 @@ function buildPeerFinding(
 
 /** Returns e.g. "cp3 and the other members" if the same member is involved in every failure, and otherwise null. */
 function describeIsolatedMember(failures: readonly PeerFailure[]): string | null {
-  const involved = [...new Set(failures.flatMap(({ from, to }) => (to ? [from, to] : [from])))];
+  const involved = listInvolved(failures);
   const common = involved.find((one) => failures.every(({ from, to }) => from === one || to === one));
   return involved.length > 2 && common ? `${getName(common)} and the other members` : null;
 }
 
 /** Reports errors that members log about each other. `controlPlanes` includes machines of unknown role. */
-export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): readonly DoctorFinding[] {
+export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): Findings<DoctorFinding> {
   const failures = controlPlanes
     .filter(({ node }) => !isUnresponsive(node))
     .flatMap((one) => listPeerFailures(one, controlPlanes));
@@ -141,19 +140,19 @@ export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): r
     ),
   );
   return [
-    ...buildPeerFinding('moved', moved, () => ({
+    buildPeerFinding('moved', moved, () => ({
       text: `etcd members look for each other at ${formatNameList(old)}, which no control plane has now`,
       next: 'Their data is intact. Give each machine its old address again, in addition to the new one. Once etcd has a quorum, remove the old addresses, one machine at a time: Talos updates the peer URLs.',
     })),
-    ...buildPeerFinding('certificate', filterByKind('certificate'), (names) => ({
+    buildPeerFinding('certificate', filterByKind('certificate'), (names) => ({
       text: `etcd rejects the TLS connections between ${names}`,
       next: 'Check that their clocks are right, that they have the same etcd CA (cluster.etcd.ca), and that they reach each other from their own addresses, without NAT.',
     })),
-    ...buildPeerFinding('cluster', otherCluster, (names) => ({
+    buildPeerFinding('cluster', otherCluster, (names) => ({
       text: `the etcd members on ${names} belong to different clusters`,
       next: 'One of them was bootstrapped or restored on its own. Wipe nothing until you know which has the data that you need.',
     })),
-    ...buildPeerFinding('blocked', blocked, (names) => ({
+    buildPeerFinding('blocked', blocked, (names) => ({
       text: `etcd traffic does not get through between ${describeIsolatedMember(blocked) ?? names}`,
       next: 'Both sides are on. Check firewalls, ingress rules, routes and the MTU between them: TCP port 2380 must be open in both directions. An etcd that hangs on its disk looks the same.',
     })),

@@ -1,7 +1,6 @@
-import { getFreshEtcdStatus } from '../etcd.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
+import { type DiagnosedNode, seesLeader } from './diagnosed-node.ts';
 import { type EtcdLogEntry, getEtcdLogEntries, listCurrentPeerErrors } from './etcd-log.ts';
-import { buildNodeCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type Findings } from './finding.ts';
 
 /** etcd counts as slow only after repeated pauses. Single ones are normal, e.g. during a snapshot or defragmentation. */
 const slowThresholds = { tookMs: 500, pauses: 5, withinMs: 10 * 60_000 };
@@ -26,7 +25,7 @@ const listElectionTimes = (diagnosed: DiagnosedNode): readonly number[] =>
 function listSlowEntries(diagnosed: DiagnosedNode): readonly EtcdLogEntry[] {
   const { node, now, etcd } = diagnosed;
   const entries = getEtcdLogEntries(diagnosed);
-  const hasLeader = (getFreshEtcdStatus(node)?.leaderId ?? null) !== null && etcd.quorum?.held !== false;
+  const hasLeader = seesLeader(node) && etcd.quorum?.held !== false;
   const isConnected = hasLeader && listCurrentPeerErrors(diagnosed).length === 0;
   const elections = listElectionTimes(diagnosed);
   return entries.flatMap((entry) => {
@@ -47,7 +46,7 @@ function countPauses(entries: readonly EtcdLogEntry[]): number {
   return ends.length;
 }
 
-function findSlownessProblems(diagnosed: DiagnosedNode): readonly Omit<DoctorFinding, 'node'>[] {
+function findSlownessProblems(diagnosed: DiagnosedNode): Findings {
   const all = listSlowEntries(diagnosed);
   const writes = all.filter(isSlowWrite);
   // A busy processor and a slow network delay requests too, so only slow writes are the disk's fault.
@@ -57,24 +56,22 @@ function findSlownessProblems(diagnosed: DiagnosedNode): readonly Omit<DoctorFin
   if (!slowest || countPauses(entries) < slowThresholds.pauses) return [];
   // Repeated elections turn the notice into a warning, because each one stops all requests.
   const elections = listElectionTimes(diagnosed).filter((at) => diagnosed.now - at < slowThresholds.withinMs);
-  return [
-    {
-      name: 'etcd-slow',
-      key: 'etcd:slow',
-      gravity: isDisk || elections.length > 1 ? 'warning' : 'notice',
-      text: isDisk ? 'its disk is too slow for etcd' : 'etcd keeps responding slowly',
-      next: isDisk
-        ? 'Move pods that write a lot to another disk. If there are none, give etcd a faster disk.'
-        : 'Check the load on the processors and disks of the control planes, and the network between them.',
-      opens: { log: 'etcd' },
-      evidenceLogs: [],
-      since: entries[0]?.at ?? null,
-      evidence: [
-        { label: 'etcd log', text: `${slowest.message}: ${slowest.took}` },
-        { label: 'etcd log', text: `${countPauses(entries)} pauses of over ${slowThresholds.tookMs} ms` },
-      ],
-    },
-  ];
+  return {
+    name: 'etcd-slow',
+    key: 'etcd:slow',
+    gravity: isDisk || elections.length > 1 ? 'warning' : 'notice',
+    text: isDisk ? 'its disk is too slow for etcd' : 'etcd keeps responding slowly',
+    next: isDisk
+      ? 'Move pods that write a lot to another disk. If there are none, give etcd a faster disk.'
+      : 'Check the load on the processors and disks of the control planes, and the network between them.',
+    opens: { log: 'etcd' },
+    evidenceLogs: [],
+    since: entries[0]?.at ?? null,
+    evidence: [
+      { label: 'etcd log', text: `${slowest.message}: ${slowest.took}` },
+      { label: 'etcd log', text: `${countPauses(entries)} pauses of over ${slowThresholds.tookMs} ms` },
+    ],
+  };
 }
 
 export const checkEtcdSpeed = (diagnosed: DiagnosedNode): DoctorCheck =>

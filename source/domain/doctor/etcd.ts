@@ -13,9 +13,7 @@ import {
 } from '../etcd-text.ts';
 import type { Failure } from '../failure.ts';
 import { createHealthReason, type HealthReason } from '../health.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
-
-const etcdTabLink = { tab: 'etcd' } as const;
+import { buildCheck, buildCheckIfFound, type DoctorCheck, type DoctorFinding, etcdTabLink } from './finding.ts';
 
 /** Returns the reason why etcd cannot be assessed yet, or null if it can. */
 export function explainUnknownEtcdState(etcd: EtcdSummary): Failure | null {
@@ -135,6 +133,14 @@ export function getLostQuorumRemedy(missing: readonly string[], areAllRunning = 
   return `Bring ${missing.length === 0 ? 'the other control planes' : `etcd on ${formatNameList(missing)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is permanently lost, restore a snapshot with ${talosTuiLine('etcd', 'restore', 'SNAPSHOT')}.`;
 }
 
+export const lostQuorumFields = {
+  name: 'etcd-quorum',
+  key: 'etcd:quorum',
+  node: null,
+  gravity: 'bad',
+  opens: etcdTabLink,
+} as const;
+
 export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   const { members, quorum } = etcd;
   const unhealthy = (members ?? []).filter(({ healthy }) => !healthy);
@@ -142,23 +148,16 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   const isReading = etcd.isPending || etcd.list === 'loading';
   const error = isReading ? null : explainUnknownEtcdState(etcd);
   const finding: DoctorFinding = {
-    name: 'etcd-quorum',
-    key: 'etcd:quorum',
-    node: null,
-    gravity: 'bad',
+    ...lostQuorumFields,
     text: `etcd has ${describeEtcd(etcd).text}`,
     next: getLostQuorumRemedy(missing, missing.length === 0 && (etcd.list === 'read' || unhealthy.length > 2)),
-    opens: etcdTabLink,
     concerns: unhealthy.flatMap(({ address }) => address ?? []),
   };
-  return {
-    name: 'etcd quorum',
-    command: 'etcd status',
+  return buildCheck('etcd quorum', 'etcd status', quorum?.held === false && finding, {
     state: isReading ? 'reading' : error ? 'not read' : 'read',
     fine: members === null ? null : describeEtcd(etcd).text,
     error,
-    findings: quorum?.held === false ? [finding] : [],
-  };
+  });
 }
 
 const buildAllCorruptFinding = (): DoctorFinding => ({
@@ -187,6 +186,8 @@ export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
         opens: etcdTabLink,
       }),
     );
-  if (isCorruptEverywhere(etcd)) findings.unshift(buildAllCorruptFinding());
-  return buildCheckIfFound('etcd alarms', 'etcd status', findings);
+  return buildCheckIfFound('etcd alarms', 'etcd status', [
+    isCorruptEverywhere(etcd) && buildAllCorruptFinding(),
+    findings,
+  ]);
 }

@@ -1,16 +1,14 @@
-import { getLastValue } from '../loaded.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { DoctorCheck, DoctorFinding, EvidenceLog } from './finding.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
+import type { NodeContext } from './diagnosed-node.ts';
+import { type DoctorCheck, type DoctorFinding, type EvidenceLog, mapFindings } from './finding.ts';
 import { findKeyErrorLines } from './log-errors.ts';
-
-type NodeContext = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'>;
 
 const logPartByKind = { service: 'serviceLog', container: 'containerLog' } as const;
 
 /** Returns the logs that may explain a finding, the most promising first. */
 function listEvidenceLogs({ evidenceLogs, opens, key }: DoctorFinding, { node }: NodeContext): readonly EvidenceLog[] {
   if (evidenceLogs) return evidenceLogs;
-  const services = getLastValue(node.facts.services) ?? [];
+  const services = getLastList(node.facts.services);
   // machined logs why a service never started. A failed service is skipped, because its last event has the reason.
   const starter = services
     .filter(({ id, state }) => key === `service:${id}` && state !== 'Failed')
@@ -57,14 +55,12 @@ export function withLogEvidence(
   diagnosedNodes: readonly NodeContext[],
 ): readonly DoctorCheck[] {
   const byAddress = new Map<string | null, NodeContext>(diagnosedNodes.map((one) => [one.node.address, one]));
-  return checks.map((check) => {
-    if (check.findings.length === 0) return check;
-    const findings = check.findings.map((finding) => {
+  return checks.map((check) =>
+    mapFindings(check, (finding) => {
       const diagnosed = byAddress.get(finding.node);
       return diagnosed ? withLogQuotes(finding, diagnosed) : finding;
-    });
-    return { ...check, findings };
-  });
+    }),
+  );
 }
 
 /** A log that is read from all of these nodes in one call. */

@@ -71,6 +71,15 @@ export interface DoctorFinding {
 /** A finding that has not been assigned its node yet. */
 export type NodeFinding = Omit<DoctorFinding, 'node'>;
 
+/** What a rule returns: a finding, nothing, or a list of either, nested to any depth. */
+export type Findings<T = NodeFinding> = T | null | false | readonly Findings<T>[];
+
+export const flattenFindings = <T>(found: Findings<T>): readonly T[] =>
+  Array.isArray(found) ? found.flatMap(flattenFindings<T>) : found ? [found as T] : [];
+
+export const etcdTabLink = { tab: 'etcd' } as const;
+export const networkTabLink = { tab: 'network' } as const;
+
 /** Formats the remedy to follow a sentence, as in "…; wait until it catches up", for checks before an action. */
 export function formatRemedyClause({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): string {
   const words = next.replace(/^(?!Talos|Kubernetes)[A-Z]/, (first) => first.toLowerCase()).replace(/\.$/, '');
@@ -117,20 +126,35 @@ export interface DoctorCheck {
   readonly findings: readonly DoctorFinding[];
 }
 
-/** Returns a check only if there are findings, so that it is hidden otherwise. */
-export const buildCheckIfFound = (
+/** Unless `rest` says otherwise, the check's data was read. */
+export const buildCheck = (
   name: string,
   command: string,
-  findings: readonly DoctorFinding[],
-): readonly DoctorCheck[] =>
-  findings.length === 0 ? [] : [{ name, command, state: 'read', fine: null, error: null, findings }];
+  found: Findings<DoctorFinding>,
+  rest?: Partial<DoctorCheck>,
+): DoctorCheck => ({
+  name,
+  command,
+  state: 'read',
+  fine: null,
+  error: null,
+  findings: flattenFindings(found),
+  ...rest,
+});
+
+/** Returns a check only if there are findings, so that it is hidden otherwise. */
+export const buildCheckIfFound = (name: string, command: string, found: Findings<DoctorFinding>): DoctorCheck[] =>
+  [buildCheck(name, command, found)].filter(({ findings }) => findings.length > 0);
+
+export const mapFindings = (check: DoctorCheck, change: (finding: DoctorFinding) => DoctorFinding): DoctorCheck =>
+  check.findings.length === 0 ? check : { ...check, findings: check.findings.map(change) };
 
 export const collectFindings = (checks: readonly DoctorCheck[]): readonly DoctorFinding[] =>
   checks.flatMap(({ command, findings }) => findings.map((one) => ({ ...one, ...(command !== '' && { command }) })));
 
 interface NodeCheckSpec<T> extends Pick<DoctorCheck, 'name' | 'command'> {
   readonly loaded: Loaded<T>;
-  findings(value: T): readonly NodeFinding[];
+  findings(value: T): Findings;
   fine(value: T): string;
 }
 
@@ -144,14 +168,21 @@ export function buildNodeCheck<T>(node: NodeRecord, spec: NodeCheckSpec<T>): Doc
   const error = getLoadError(loaded);
   if (!isRead || isUnresponsive(node)) {
     const state = loaded.status === 'loading' && !isUnresponsive(node) ? 'reading' : 'not read';
-    return { name, command, state, fine: null, error, findings: [] };
+    return buildCheck(name, command, null, { state, error });
   }
-  return {
-    name,
-    command,
-    state: error === null ? 'read' : 'not read',
+  const state = error === null ? 'read' : 'not read';
+  return buildCheck(name, command, assignToNode(node, findings(loaded.value)), {
+    state,
     fine: fine(loaded.value),
     error,
-    findings: findings(loaded.value).map((finding) => ({ ...finding, node: node.address })),
-  };
+  });
+}
+
+export const assignToNode = ({ address }: NodeRecord, found: Findings): readonly DoctorFinding[] =>
+  flattenFindings(found).map((finding) => ({ ...finding, node: address }));
+
+/** Returns null if none of the times is known. */
+export function getEarliestTime(times: readonly (number | null | undefined)[]): number | null {
+  const known = times.filter((at) => at != null);
+  return known.length === 0 ? null : Math.min(...known);
 }

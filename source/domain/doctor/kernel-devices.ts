@@ -1,5 +1,5 @@
 import type { Disk } from '../disks.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type KernelMessage, memoizeByLog } from './kernel-log.ts';
 
@@ -57,10 +57,10 @@ function findSystemDiskIds(
 ): ReadonlySet<string> {
   const ids = [
     getLastValue(getDetail('systemDisk')),
-    ...(getLastValue(getDetail('volumes')) ?? []).flatMap(({ name, path, device }) =>
+    ...getLastList(getDetail('volumes')).flatMap(({ name, path, device }) =>
       systemVolumeNames.includes(name) ? [path, device] : [],
     ),
-    ...(getLastValue(getDetail('mounts')) ?? []).flatMap(({ place, device }) => (place === '/var' ? device : [])),
+    ...getLastList(getDetail('mounts')).flatMap(({ place, device }) => (place === '/var' ? device : [])),
   ].flatMap((device) => (device ? getParentDiskId(device) : []));
   const above = disks.filter(({ madeOf }) => madeOf.some((one) => ids.includes(getParentDiskId(one))));
   return new Set([...ids, ...above.map(({ id }) => id)]);
@@ -74,8 +74,8 @@ export function createDiskResolver(
   diagnosed: Pick<DiagnosedNode, 'getDetail'>,
   messages: readonly KernelMessage[],
 ): (device: string) => IdentifiedDisk {
-  const disks = getLastValue(diagnosed.getDetail('disks')) ?? [];
-  const mounts = getLastValue(diagnosed.getDetail('mounts')) ?? [];
+  const disks = getLastList(diagnosed.getDetail('disks'));
+  const mounts = getLastList(diagnosed.getDetail('mounts'));
   const system = findSystemDiskIds(diagnosed, disks);
   const { names, remote, hasLostIscsi } = parseDeviceAttachments(messages);
 

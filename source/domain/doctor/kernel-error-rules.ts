@@ -5,8 +5,8 @@ export interface KernelErrorRule {
   readonly key: string;
   /** The first capture group that matches is the subject, e.g. a link or a process. */
   readonly words: RegExp;
-  /** The message is reported if it occurred this many times within `minutes`. */
-  readonly times: number;
+  /** The message is reported if it occurred this many times within `minutes`. The default is once. */
+  readonly times?: number;
   /** On a healthy machine, the finding is a notice until it occurs this often. The default is `times`. */
   readonly problemTimes?: number;
   readonly minutes: number;
@@ -28,7 +28,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'network-card',
     key: 'hang',
     words: /(\S+): Detected (?:Hardware|Tx) Unit Hang/,
-    times: 1,
     problemTimes: 2,
     minutes: 30,
     atBoot: true,
@@ -39,7 +38,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'network-card',
     key: 'hang',
     words: /NETDEV WATCHDOG: (\S+) \(|(\S+): (?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
-    times: 1,
     problemTimes: 2,
     minutes: 30,
     atBoot: true,
@@ -70,7 +68,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'hardware',
     key: 'uncorrected',
     words: /^EDAC .* UE |Hardware Error.*(?:[Uu]ncorrected|severity: fatal)|^Memory failure: |severity=Uncorrect/,
-    times: 1,
     minutes: 6 * 60,
     lingers: true,
     text: () => 'its hardware reported an error that it could not correct',
@@ -101,7 +98,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'hardware',
     key: 'critical-heat',
     words: /critical temperature reached/,
-    times: 1,
     minutes: 60,
     atBoot: true,
     text: () => 'it reached a critical temperature',
@@ -133,7 +129,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'hardware',
     key: 'usb',
     words: /HC died/,
-    times: 1,
     minutes: 60,
     lingers: true,
     text: () => 'its USB controller stopped responding',
@@ -144,7 +139,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     key: 'oops',
     words:
       /^(?:BUG: (?:kernel NULL|unable to handle|Bad page)|kernel BUG at|Oops: |Internal error: |Unable to handle kernel|general protection fault)/,
-    times: 1,
     minutes: 6 * 60,
     lingers: true,
     atBoot: true,
@@ -155,7 +149,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'kernel',
     key: 'lockup',
     words: /soft lockup|hard LOCKUP|self-detected stall|detected stalls|workqueue lockup/,
-    times: 1,
     problemTimes: 3,
     minutes: 30,
     lingers: true,
@@ -167,7 +160,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'driver',
     key: 'gpu',
     words: /^NVRM: .*(?:RmInitAdapter|mismatch|fallen off the bus)/,
-    times: 1,
     minutes: 60,
     atBoot: true,
     isAlone: true,
@@ -188,7 +180,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'kernel',
     key: 'hung',
     words: /^INFO: task .* blocked for more than/,
-    times: 1,
     problemTimes: 3,
     minutes: 30,
     lingers: true,
@@ -199,7 +190,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'kernel',
     key: 'conntrack',
     words: /nf_conntrack: table full/,
-    times: 1,
     minutes: 15,
     atBoot: true,
     text: () => 'drops packets: its connection tracking table is full',
@@ -209,7 +199,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'kernel',
     key: 'neighbours',
     words: /neighbor table overflow/,
-    times: 1,
     minutes: 15,
     atBoot: true,
     text: () => 'drops packets: its neighbour (ARP) table is full',
@@ -219,7 +208,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'kernel',
     key: 'files',
     words: /file-max limit/,
-    times: 1,
     minutes: 15,
     text: () => 'cannot open more files',
     next: 'Find the process that leaks files, or raise fs.file-max in machine.sysctls.',
@@ -229,7 +217,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     key: 'crash',
     words:
       /^(?:traps: )?(machined|apid|trustd|udevd|containerd[\w-]*|runc|kubelet|etcd|kube-[\w-]+)\[\d+\]:? (?:segfault at|trap |general protection)/,
-    times: 1,
     problemTimes: 3,
     minutes: 30,
     atBoot: true,

@@ -1,6 +1,6 @@
 import { formatNameList } from '../count-text.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { NodeFinding } from './finding.ts';
+import type { Findings } from './finding.ts';
 import {
   buildKernelEvidence,
   countOccurrences,
@@ -60,13 +60,10 @@ const textsByLimit = {
 const applicationFindingFields = { name: 'application', gravity: 'warning', isAlone: true } as const;
 
 /** A pod that hit its own limit only once or twice is not a cluster problem, and is not reported. */
-export function findKernelOomKills(
-  messages: readonly KernelMessage[],
-  diagnosed: DiagnosedNode,
-): readonly NodeFinding[] {
+export function findKernelOomKills(messages: readonly KernelMessage[], diagnosed: DiagnosedNode): Findings {
   const recent = filterLastMinutes(parseMemoryKills(messages), 6 * 60, diagnosed);
   const groups = Map.groupBy(recent, ({ limit, process }) => (limit === 'pod' ? `pod:${process}` : limit));
-  return [...groups].flatMap(([key, kills]): readonly NodeFinding[] => {
+  return [...groups].map(([key, kills]): Findings => {
     const { limit = 'pod', process = '' } = kills[0] ?? {};
     const isEssential = limit !== 'pod' || clusterProcessPattern.test(process);
     const lately = filterLastMinutes(kills, 30, diagnosed);
@@ -76,15 +73,13 @@ export function findKernelOomKills(
     const classification = isEssential
       ? ({ name: 'out-of-memory', gravity: 'bad' } as const)
       : applicationFindingFields;
-    return [
-      {
-        ...classification,
-        ...(!isCurrent && { gravity: 'notice', isAlone: true }),
-        key: `out-of-memory:${key}`,
-        text: text(formatProcessNames(kills)),
-        next,
-        ...buildKernelEvidence(kills, diagnosed),
-      },
-    ];
+    return {
+      ...classification,
+      ...(!isCurrent && { gravity: 'notice', isAlone: true }),
+      key: `out-of-memory:${key}`,
+      text: text(formatProcessNames(kills)),
+      next,
+      ...buildKernelEvidence(kills, diagnosed),
+    };
   });
 }

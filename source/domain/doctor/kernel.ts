@@ -1,7 +1,7 @@
 import { listSymptoms } from '../health.ts';
 import { isContainerNode } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type NodeFinding } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type Findings, type NodeFinding } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import { findKernelDiskProblems, isDiskMessage } from './kernel-disks.ts';
 import { type KernelErrorRule, kernelErrorRules } from './kernel-error-rules.ts';
@@ -48,32 +48,26 @@ const classifyMessages = memoizeByLog((messages: readonly KernelMessage[]) => {
 
 const hasSymptoms = ({ node }: DiagnosedNode): boolean => listSymptoms(node).length > 0;
 
-function evaluateKnownError(
-  key: string,
-  all: readonly MatchedKernelMessage[],
-  diagnosed: DiagnosedNode,
-): readonly NodeFinding[] {
+function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], diagnosed: DiagnosedNode): Findings {
   const [first] = all;
   if (!first) return [];
-  const { name, times, problemTimes = times, minutes, lingers, isAlone, text, next } = first.complaint;
+  const { name, times = 1, problemTimes = times, minutes, lingers, isAlone, text, next } = first.complaint;
   const isUnhealthy = hasSymptoms(diagnosed);
   const recent = filterLastMinutes(all, lingers && isUnhealthy ? 24 * 60 : minutes, diagnosed);
   if (countOccurrences(recent) < times) return [];
   // An event from hours ago is worth reporting, but must not be blamed for a current problem.
   const explains = !isAlone && filterLastMinutes(all, Math.max(minutes, 60), diagnosed).length > 0;
   const isBroken = countOccurrences(filterLastMinutes(all, minutes, diagnosed)) >= problemTimes;
-  return [
-    {
-      name,
-      key: `kernel:${key}`,
-      gravity: explains && isUnhealthy ? 'bad' : isBroken ? 'warning' : 'notice',
-      ...(first.complaint.key === 'oops' && { cannotBeMuted: true }),
-      ...(!explains && { isAlone: true }),
-      text: text(first.subject),
-      next,
-      ...buildKernelEvidence(getLatestEpisode(all), diagnosed),
-    },
-  ];
+  return {
+    name,
+    key: `kernel:${key}`,
+    gravity: explains && isUnhealthy ? 'bad' : isBroken ? 'warning' : 'notice',
+    ...(first.complaint.key === 'oops' && { cannotBeMuted: true }),
+    ...(!explains && { isAlone: true }),
+    text: text(first.subject),
+    next,
+    ...buildKernelEvidence(getLatestEpisode(all), diagnosed),
+  };
 }
 
 /** Checks whether a message is too severe or too frequent to be noise, whatever its text. */
@@ -90,10 +84,7 @@ function isMessageStorm(same: readonly KernelMessage[], diagnosed: DiagnosedNode
 const truncateHeadline = (text: string): string => (text.length > 140 ? `${text.slice(0, 139).toWellFormed()}…` : text);
 
 /** Returns one finding for all storms, because one fault usually logs several different lines. */
-function findMessageStorms(
-  patterns: Iterable<readonly KernelMessage[]>,
-  diagnosed: DiagnosedNode,
-): readonly NodeFinding[] {
+function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnosed: DiagnosedNode): Findings {
   const storms = [...patterns]
     .filter((same) => isMessageStorm(same, diagnosed))
     .map(getLatestEpisode)
@@ -102,22 +93,20 @@ function findMessageStorms(
   // Quote the first message, because it stays the same from one reading to the next.
   const [first] = worst ?? [];
   if (!worst || !first) return [];
-  return [
-    {
-      name: 'kernel',
-      key: 'kernel:storm',
-      subject: storms
-        .flatMap((same) => same.slice(0, 1).map(getKernelMessageSignature))
-        .toSorted()
-        .join(),
-      // The kernel reserves the critical level for real failures, such as a failed RAID disk.
-      gravity: first.level >= critical ? 'warning' : 'notice',
-      isAlone: true,
-      text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${truncateHeadline(first.text)}`,
-      next: 'If something does not work, check the device or driver that the message names.',
-      ...buildKernelEvidence(storms.flat(), diagnosed),
-    },
-  ];
+  return {
+    name: 'kernel',
+    key: 'kernel:storm',
+    subject: storms
+      .flatMap((same) => same.slice(0, 1).map(getKernelMessageSignature))
+      .toSorted()
+      .join(),
+    // The kernel reserves the critical level for real failures, such as a failed RAID disk.
+    gravity: first.level >= critical ? 'warning' : 'notice',
+    isAlone: true,
+    text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${truncateHeadline(first.text)}`,
+    next: 'If something does not work, check the device or driver that the message names.',
+    ...buildKernelEvidence(storms.flat(), diagnosed),
+  };
 }
 
 /** This captures the driver and the address of a PCI device. */
@@ -136,7 +125,7 @@ const groupFailuresByDriver = memoizeByLog((messages: readonly KernelMessage[]) 
 });
 
 /** A device whose driver gave up stays unusable until the next boot, while everything else looks healthy. */
-const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: DiagnosedNode): readonly NodeFinding[] =>
+const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: DiagnosedNode): Findings =>
   [...groupFailuresByDriver(messages)]
     .filter(([driver]) => !optionalDriverPattern.test(driver))
     .map(([driver, failures]) => {
@@ -156,15 +145,15 @@ const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: Diagno
       };
     });
 
-function findKernelProblems(lines: readonly string[], diagnosed: DiagnosedNode): readonly NodeFinding[] {
+function findKernelProblems(lines: readonly string[], diagnosed: DiagnosedNode): Findings {
   const messages = parseKernelMessages(lines);
   const { known, unknown } = classifyMessages(messages);
   return [
-    ...findKernelDiskProblems(messages, diagnosed),
-    ...findKernelOomKills(messages, diagnosed),
-    ...[...known].flatMap(([key, all]) => evaluateKnownError(key, all, diagnosed)),
-    ...findFailedDrivers(messages, diagnosed),
-    ...findMessageStorms(unknown.values(), diagnosed),
+    findKernelDiskProblems(messages, diagnosed),
+    findKernelOomKills(messages, diagnosed),
+    [...known].map(([key, all]) => evaluateKnownError(key, all, diagnosed)),
+    findFailedDrivers(messages, diagnosed),
+    findMessageStorms(unknown.values(), diagnosed),
   ];
 }
 

@@ -3,17 +3,20 @@ import { kubectlLine, talosTuiLine } from '../command-line.ts';
 import { pluralize } from '../count-text.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLastValue, type Loaded } from '../loaded.ts';
+import { getLastList, getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import { type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
 import { getKubernetesVersion } from '../node-facts.ts';
 import { type Diagnostic, getDiagnosticDocsUrl } from '../tabs/diagnostics.ts';
-import { type DiagnosedNode, getNotReadySince } from './diagnosed-node.ts';
+import { type DiagnosedNode, getNotReadySince, type NodeContext } from './diagnosed-node.ts';
 import { cleanLogLine, cleanMessage } from './evidence-line.ts';
 import {
+  buildCheck,
   buildNodeCheck,
   type DoctorCheck,
   type DoctorFinding,
   type FindingLink,
+  type Findings,
+  getEarliestTime,
   type NodeFinding,
   toLocalClock,
 } from './finding.ts';
@@ -22,18 +25,13 @@ import type { PodFailure } from './pod-failure.ts';
 /** The kubelet logs these errors while no pod network is installed. */
 const missingCniPattern = /cni plugin not initialized|NetworkPluginNotReady/;
 
-type KubernetesCheckInput = Pick<DiagnosedNode, 'node' | 'getDetail' | 'object'>;
-
 /** These patterns match kubelet errors about reporting to the API server, and Go errors for a hung request. */
 const reportFailurePattern =
   /Failed to update lease|Failed to ensure lease|Error updating node status|Unable to register node/;
 const hungRequestPattern = /deadline exceeded|Client\.Timeout|use of closed network connection/;
 
 /** A restart only helps if the kubelet is stuck on dead connections while the API server serves other clients. */
-function describeCutOffKubelet(
-  line: string,
-  { object }: KubernetesCheckInput,
-): Pick<NodeFinding, 'text' | 'next' | 'fix'> {
+function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<NodeFinding, 'text' | 'next' | 'fix'> {
   const text = 'not ready in Kubernetes: the kubelet cannot report to the API server';
   return object !== undefined && hungRequestPattern.test(line)
     ? {
@@ -47,9 +45,9 @@ function describeCutOffKubelet(
       };
 }
 
-function buildNotReadyFinding(diagnosed: KubernetesCheckInput): NodeFinding {
+function buildNotReadyFinding(diagnosed: NodeContext): NodeFinding {
   const since = getNotReadySince(diagnosed);
-  const log = getLastValue(diagnosed.getDetail('kubeletLog')) ?? [];
+  const log = getLastList(diagnosed.getDetail('kubeletLog'));
   const line = log.findLast((one) => missingCniPattern.test(one) || reportFailurePattern.test(one));
   if (line === undefined || !missingCniPattern.test(line)) {
     return {
@@ -76,10 +74,7 @@ function buildNotReadyFinding(diagnosed: KubernetesCheckInput): NodeFinding {
   };
 }
 
-function findNodeStatusProblems(
-  diagnosed: KubernetesCheckInput,
-  status: KubernetesNode | null,
-): readonly NodeFinding[] {
+function findNodeStatusProblems(diagnosed: NodeContext, status: KubernetesNode | null): Findings {
   if (status === null) return [];
   const cordoned: NodeFinding = {
     name: 'cordon',
@@ -90,10 +85,10 @@ function findNodeStatusProblems(
     run: kubectlLine('uncordon', status.name),
     opens: { tab: 'overview' },
   };
-  return [...(status.ready ? [] : [buildNotReadyFinding(diagnosed)]), ...(status.cordoned ? [cordoned] : [])];
+  return [!status.ready && buildNotReadyFinding(diagnosed), status.cordoned === true && cordoned];
 }
 
-export const checkKubernetesNode = (diagnosed: KubernetesCheckInput): DoctorCheck =>
+export const checkKubernetesNode = (diagnosed: NodeContext): DoctorCheck =>
   buildNodeCheck(diagnosed.node, {
     name: 'Kubernetes',
     command: 'get nodestatus',
@@ -114,25 +109,16 @@ export const isComponentFinding = ({ key }: Pick<DoctorFinding, 'key'>): boolean
 
 /** Adds the advice to roll back to findings that a new Kubernetes patch release may have caused. */
 export function withRollbackRemedy(
-  check: DoctorCheck,
+  finding: DoctorFinding,
   node: NodeRecord,
-  wayBack: KubernetesRollback | null,
-): DoctorCheck {
-  if (!wayBack || !check.findings.some(isComponentFinding)) return check;
-  const { from, to } = wayBack;
+  rollback: KubernetesRollback | null,
+): DoctorFinding {
+  if (!rollback || !isComponentFinding(finding)) return finding;
   const version = getKubernetesVersion(node);
   // Kubelets are upgraded last, so the static pods may be new while the kubelet still has the old version.
-  const isNew = ({ key }: DoctorFinding): boolean => version === to || (version === from && key !== 'service:kubelet');
-  const findings = check.findings.map((one) =>
-    isComponentFinding(one) && isNew(one)
-      ? {
-          ...one,
-          next: `${one.next} Or go back to the previous Kubernetes version.`,
-          run: talosTuiLine('upgrade-k8s', '--to', from),
-        }
-      : one,
-  );
-  return { ...check, findings };
+  if (version !== rollback.to && (version !== rollback.from || finding.key === 'service:kubelet')) return finding;
+  const next = `${finding.next} Or go back to the previous Kubernetes version.`;
+  return { ...finding, next, run: talosTuiLine('upgrade-k8s', '--to', rollback.from) };
 }
 
 /** Returns extra advice for Talos' own diagnostics. The IDs come from machined's diagnostics/diagnostic.go. */
@@ -213,24 +199,20 @@ export function findStaleNodeObjects(
   return new Map(entries);
 }
 
+/** Unlike a node's checks, a check of Kubernetes counts as read even if its last value is stale. */
+function describeReading<T>(loaded: Loaded<T>, fine: (value: T) => string): Partial<DoctorCheck> {
+  const [value, error] = [getLastValue(loaded), getLoadError(loaded)];
+  return value === null ? { state: error ? 'not read' : 'reading', error } : { fine: fine(value), error };
+}
+
 export function checkNodeObjects(
   machines: Loaded<readonly KubernetesMachine[]>,
-  diagnosedNodes: readonly DiagnosedNode[],
+  nodes: readonly NodeRecord[],
+  more: Findings<DoctorFinding>,
 ): DoctorCheck {
-  const list = getLastValue(machines);
-  return {
-    name: 'Node objects',
-    command: 'kubectl get nodes',
-    state: list !== null ? 'read' : machines.status === 'loading' ? 'reading' : 'not read',
-    fine: list === null ? null : pluralize(list.length, 'node'),
-    error: 'error' in machines ? machines.error : null,
-    findings: [
-      ...findStaleNodeObjects(
-        list ?? [],
-        diagnosedNodes.map(({ node }) => node),
-      ).values(),
-    ],
-  };
+  const stale = [...findStaleNodeObjects(getLastValue(machines) ?? [], nodes).values()];
+  const reading = describeReading(machines, ({ length }) => pluralize(length, 'node'));
+  return buildCheck('Node objects', 'kubectl get nodes', [stale, more], reading);
 }
 
 /** A pod that is waiting for its image, or a warning event about a controller that creates pods. */
@@ -283,22 +265,22 @@ const podEventRules: readonly (readonly [
 /** Only a valid name may appear in a command that the user copies. */
 const validNamespacePattern = /^[a-z\d-]+$/;
 
-/** Unknown times sort last. */
-const compareEarliestFirst = (a: number | null, b: number | null): number =>
-  (a ?? Number.POSITIVE_INFINITY) - (b ?? Number.POSITIVE_INFINITY) || 0;
-
 /** A controller retries within 17 minutes, so an event that has not recurred for longer is resolved. */
 const maxEventAgeMs = 20 * 60_000;
 
 /** Returns one finding for each namespace and reason. */
-export function checkPodStartFailures(warnings: Loaded<readonly PodWarning[]>, now: number): DoctorCheck {
+export function checkPodStartFailures(
+  warnings: Loaded<readonly PodWarning[]>,
+  now: number,
+  more: Findings<DoctorFinding> = null,
+): DoctorCheck {
   // A pod's events outlive the pod, so they are ignored and only its current status counts.
   const isCurrent = ({ lastAt, object }: PodWarning): boolean =>
     lastAt == null || (now - lastAt < maxEventAgeMs && !object.startsWith('Pod/'));
-  const list = getLastValue(warnings)?.filter(isCurrent) ?? null;
+  const list = getLastValue(warnings)?.filter(isCurrent) ?? [];
   const findings = podEventRules.flatMap(([pattern, common, text, command]) => {
     const byNamespace = Map.groupBy(
-      (list ?? []).filter(({ message }) => pattern.test(message)),
+      list.filter(({ message }) => pattern.test(message)),
       ({ namespace }) => namespace,
     );
     return [...byNamespace].map(
@@ -311,19 +293,17 @@ export function checkPodStartFailures(warnings: Loaded<readonly PodWarning[]>, n
         text: text(namespace),
         ...(command && validNamespacePattern.test(namespace) && { run: command(namespace) }),
         opens: { tab: 'containers' },
-        since: events.map(({ at }) => at).sort(compareEarliestFirst)[0] ?? null,
+        since: getEarliestTime(events.map(({ at }) => at)),
         evidence: [...new Set(events.map(({ object, message }) => `${object}: ${message}`))]
           .slice(0, 3)
           .map((text) => ({ label: 'event', text: cleanMessage(text) })),
       }),
     );
   });
-  return {
-    name: 'pods that cannot start',
-    command: 'kubectl get events',
-    state: list !== null ? 'read' : warnings.status === 'loading' ? 'reading' : 'not read',
-    fine: list === null ? null : 'none',
-    error: 'error' in warnings ? warnings.error : null,
-    findings,
-  };
+  return buildCheck(
+    'pods that cannot start',
+    'kubectl get events',
+    [findings, more],
+    describeReading(warnings, () => 'none'),
+  );
 }

@@ -1,69 +1,65 @@
 import { formatNameList } from '../count-text.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList } from '../loaded.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
 import type { DiagnosedNode, LinkSpec } from './diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type NodeFinding } from './finding.ts';
-
-const networkTabLink = { tab: 'network' } as const;
+import { buildNodeCheck, type DoctorCheck, type Findings, networkTabLink } from './finding.ts';
 
 const isPhysicalPort = (link: NetworkLink): boolean => !isVirtualLink(link) && link.kind === '';
 
 /** Finds ports that have an address but no signal, and ports at half duplex (a sign of failed auto-negotiation). */
-function findPortProblems(links: readonly NetworkLink[], { getDetail }: DiagnosedNode): readonly NodeFinding[] {
-  const addresses = (getLastValue(getDetail('addresses')) ?? []).filter(({ scope }) => scope === 'global');
+function findPortProblems(links: readonly NetworkLink[], { getDetail }: DiagnosedNode): Findings {
+  const addresses = getLastList(getDetail('addresses')).filter(({ scope }) => scope === 'global');
   const common = { name: 'network-card', gravity: 'warning', isAlone: true, opens: networkTabLink } as const;
-  return links.filter(isPhysicalPort).flatMap((link): readonly NodeFinding[] => {
+  return links.filter(isPhysicalPort).map((link): Findings => {
     const { name, duplex, speedMegabits } = link;
     const own = addresses.find((one) => one.link === name);
     if (own && isLinkUp(link) === false) {
       const text = `${name} has the address ${own.address}, but no signal`;
       const next = 'Check its cable and the port at the other end.';
-      return [{ ...common, key: `no signal:${name}`, text, next }];
+      return { ...common, key: `no signal:${name}`, text, next };
     }
     // Links above 100 Mbit/s never run at half duplex, whatever their driver reports.
     if (duplex !== 'Half' || !isLinkUp(link) || (speedMegabits ?? 0) > 100) return [];
     const text = `${name} runs at half duplex (${speedMegabits} Mbit/s), so packets collide`;
     const next = 'Check its cable, and that the switch port negotiates speed and duplex automatically.';
-    return [{ ...common, key: `duplex:${name}`, text, next }];
+    return { ...common, key: `duplex:${name}`, text, next };
   });
 }
 
 /** An unplugged port is normal, unless it is a member of a bond. */
-function findDownBondMembers(links: readonly NetworkLink[]): readonly NodeFinding[] {
+function findDownBondMembers(links: readonly NetworkLink[]): Findings {
   const bondNameByIndex = new Map(links.filter(({ kind }) => kind === 'bond').map(({ index, name }) => [index, name]));
   return links
     .filter((link) => link.masterIndex !== null && isLinkUp(link) === false)
-    .flatMap(({ name, masterIndex }): readonly NodeFinding[] => {
+    .map(({ name, masterIndex }): Findings => {
       const bond = bondNameByIndex.get(masterIndex);
       if (bond === undefined) return [];
       const text = `${name} is down; ${bond} runs without it`;
       const next = 'Check its cable and the switch port.';
-      return [{ name: 'bond', key: `link:${name}`, gravity: 'warning', text, next, opens: networkTabLink }];
+      return { name: 'bond', key: `link:${name}`, gravity: 'warning', text, next, opens: networkTabLink };
     });
 }
 
 const vxlanOverheadBytes = 50;
 
 /** Before Talos 1.14, Flannel takes its MTU from the physical link, even if its packets go through KubeSpan. */
-function findMtuMismatch(links: readonly NetworkLink[]): readonly NodeFinding[] {
+function findMtuMismatch(links: readonly NetworkLink[]): Findings {
   const outer = links.find(({ name }) => name === 'kubespan')?.mtu;
   const overlay = links.find(({ name }) => name === 'flannel.1' || name === 'vxlan.calico');
   if (!outer || !overlay?.mtu || overlay.mtu + vxlanOverheadBytes <= outer) return [];
-  return [
-    {
-      name: 'mtu',
-      key: 'mtu',
-      gravity: 'notice',
-      isAlone: true,
-      text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
-      next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanOverheadBytes} or less. Talos 1.14 does that for its own Flannel.`,
-      opens: networkTabLink,
-    },
-  ];
+  return {
+    name: 'mtu',
+    key: 'mtu',
+    gravity: 'notice',
+    isAlone: true,
+    text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
+    next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanOverheadBytes} or less. Talos 1.14 does that for its own Flannel.`,
+    opens: networkTabLink,
+  };
 }
 
 /** Finds configured links that the machine does not have, usually because a new kernel renamed them. */
-function findMissingLinks(links: readonly NetworkLink[], specs: readonly LinkSpec[]): readonly NodeFinding[] {
+function findMissingLinks(links: readonly NetworkLink[], specs: readonly LinkSpec[]): Findings {
   const known = new Set(links.flatMap(({ name, otherNames = [] }) => [name, ...otherNames]));
   const physical = links.filter(isPhysicalPort).map(({ name }) => name);
   return specs
@@ -85,10 +81,10 @@ export const checkLinks = (diagnosed: DiagnosedNode): DoctorCheck =>
     command: 'get links',
     loaded: diagnosed.getDetail('links'),
     findings: (links) => [
-      ...findMissingLinks(links, getLastValue(diagnosed.getDetail('wantedLinks')) ?? []),
-      ...findDownBondMembers(links),
-      ...findPortProblems(links, diagnosed),
-      ...findMtuMismatch(links),
+      findMissingLinks(links, getLastList(diagnosed.getDetail('wantedLinks'))),
+      findDownBondMembers(links),
+      findPortProblems(links, diagnosed),
+      findMtuMismatch(links),
     ],
     fine: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,
   });

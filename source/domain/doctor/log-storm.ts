@@ -1,14 +1,14 @@
 import { minuteMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { getNodeRole } from '../node.ts';
 import { isContainerRunning } from '../tabs/containers.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
+import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import { parseEvidenceLine } from './evidence-line.ts';
 import type { LogToRead } from './evidence-logs.ts';
-import type { DoctorFinding } from './finding.ts';
+import type { DoctorFinding, Findings } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import { memoizeByLog } from './kernel-log.ts';
 import { findKeyErrorLines, joinMultilineValues } from './log-errors.ts';
@@ -44,12 +44,12 @@ interface RunningComponent extends Pick<LogToRead, 'part' | 'name'> {
 
 /** Lists a node's control plane pods, system pods and extensions. DNS is first because all pods need it. */
 function listRunningComponents({ node, getDetail }: DiagnosedNode): readonly RunningComponent[] {
-  const containers = (getLastValue(getDetail('pods')) ?? []).flatMap((one): readonly RunningComponent[] => {
+  const containers = getLastList(getDetail('pods')).flatMap((one): readonly RunningComponent[] => {
     const { pod } = parseContainerId(one.id);
     const id = getControlPlaneComponent(pod) ?? (isSystemPod(pod) ? getWorkloadName(pod) : null);
     return id !== null && one.isInPod && isContainerRunning(one) ? [{ id, part: 'containerLog', name: one.id }] : [];
   });
-  const extensions = (getLastValue(node.facts.services) ?? [])
+  const extensions = getLastList(node.facts.services)
     .filter(({ id, state }) => id.startsWith('ext-') && state === 'Running')
     .map(({ id }): RunningComponent => ({ id, part: 'serviceLog', name: id }));
   const rank = ({ id, name }: RunningComponent): number =>
@@ -57,8 +57,7 @@ function listRunningComponents({ node, getDetail }: DiagnosedNode): readonly Run
   return [...containers, ...extensions].filter(({ name }) => isSafeLogName(name)).toSorted((a, b) => rank(a) - rank(b));
 }
 
-const isPastStartup = ({ node, now }: DiagnosedNode): boolean =>
-  node.contact.state === 'answering' && now - (getBootTime(node) ?? 0) > maxBootDurationMs;
+const isPastStartup = (one: DiagnosedNode): boolean => one.node.contact.state === 'answering' && !hasJustBooted(one);
 
 /** The number is limited because reading each log starts a process. */
 const maxLogsToRead = 18;
@@ -154,7 +153,7 @@ const podNetworkFindingNames: readonly FindingName[] = ['system-pod', 'network-p
 export function findLogStorms(
   diagnosedNodes: readonly DiagnosedNode[],
   findings: readonly DoctorFinding[],
-): readonly DoctorFinding[] {
+): Findings<DoctorFinding> {
   if (findings.some(({ gravity }) => gravity === 'bad')) return [];
   const explaining = findings.filter(({ isAlone }) => !isAlone);
   const unhealthy = new Set(explaining.map(({ node }) => node));

@@ -7,17 +7,23 @@ import { getLastValue, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../node.ts';
 import { isMemoryFull } from '../tabs/diagnostics.ts';
 import { type ClockOffset, describeClockOffset, isClockSkewed } from '../tabs/overview.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import {
   type DiagnosedNode,
   getUnresponsiveSince,
   isAddressMissingFromCert,
+  type NodeContext,
   type OomAction,
 } from './diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type FindingLink, type NodeFinding } from './finding.ts';
+import {
+  buildCheck,
+  buildNodeCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingLink,
+  type Findings,
+  type NodeFinding,
+} from './finding.ts';
 import { findStuckBoot, findStuckShutdown } from './stuck-tasks.ts';
-
-type MachineCheckInput = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'object'>;
 
 /** A request without credentials can reveal why a machine rejects the talosconfig or does not respond. */
 const findingsByInsecureProbe: Partial<
@@ -81,15 +87,8 @@ export function checkTalosApiContact(
     ...overrides,
     ...probeFields,
   };
-  const isKnown = contact.state === 'answering' || contact.state === 'failing';
-  return {
-    name: 'Talos API',
-    command: 'version',
-    state: isKnown ? 'read' : 'reading',
-    fine: 'responding',
-    error: null,
-    findings: isUnresponsive(node) ? [finding] : [],
-  };
+  const state = contact.state === 'answering' || contact.state === 'failing' ? 'read' : 'reading';
+  return buildCheck('Talos API', 'version', isUnresponsive(node) && finding, { state, fine: 'responding' });
 }
 
 /** The condition names come from machined's runtime/machine_status.go. */
@@ -122,7 +121,7 @@ const shutdownStages = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
 export const isGoingDown = ({ facts }: NodeRecord): boolean =>
   shutdownStages.includes(getLastValue(facts.machineStatus)?.stage ?? '');
 
-function buildConditionFinding(name: string, reason: string, { object }: MachineCheckInput): NodeFinding {
+function buildConditionFinding(name: string, reason: string, { object }: NodeContext): NodeFinding {
   const isOnlyTalos = name === 'nodeReady' && object?.ready === true;
   const defaultAdvice =
     reason === 'waiting on: connectivity' ? noRouteAdvice : (remediesByCondition[name] ?? seeEventsAdvice);
@@ -138,18 +137,18 @@ function buildConditionFinding(name: string, reason: string, { object }: Machine
   };
 }
 
-function findStageProblems(diagnosed: MachineCheckInput): readonly NodeFinding[] {
-  return listSymptoms(diagnosed.node).flatMap((symptom): readonly NodeFinding[] => {
-    if (symptom.kind === 'condition') return [buildConditionFinding(symptom.name, symptom.reason, diagnosed)];
+function findStageProblems(diagnosed: NodeContext): Findings {
+  return listSymptoms(diagnosed.node).map((symptom): Findings => {
+    if (symptom.kind === 'condition') return buildConditionFinding(symptom.name, symptom.reason, diagnosed);
     if (symptom.kind !== 'stage' && symptom.kind !== 'not ready') return [];
     const [next, opens] = seeEventsAdvice;
     const stuck = isGoingDown(diagnosed.node) ? findStuckShutdown(diagnosed) : findStuckBoot(diagnosed);
     const text = symptom.kind === 'stage' ? `stage ${symptom.stage}` : 'not ready; Talos gives no reason';
-    return [stuck ?? { name: 'stage', key: 'stage', gravity: 'warning', text, next, opens }];
+    return stuck ?? { name: 'stage', key: 'stage', gravity: 'warning', text, next, opens };
   });
 }
 
-export const checkMachineStage = (diagnosed: MachineCheckInput): DoctorCheck =>
+export const checkMachineStage = (diagnosed: NodeContext): DoctorCheck =>
   buildNodeCheck(diagnosed.node, {
     name: 'machine',
     command: 'get machinestatus',
@@ -164,44 +163,35 @@ export const checkMemoryUsage = ({ node }: DiagnosedNode): DoctorCheck =>
     command: 'memory',
     loaded: node.facts.memory,
     findings: ({ usedBytes, totalBytes }) =>
-      isMemoryFull(usedBytes, totalBytes)
-        ? [
-            {
-              name: 'memory',
-              key: 'memory',
-              gravity: 'bad',
-              text: `memory is nearly full: ${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`,
-              next: 'Sort the processes by memory to see what uses it.',
-              opens: { tab: 'processes' },
-            },
-          ]
-        : [],
+      isMemoryFull(usedBytes, totalBytes) && {
+        name: 'memory',
+        key: 'memory',
+        gravity: 'bad',
+        text: `memory is nearly full: ${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`,
+        next: 'Sort the processes by memory to see what uses it.',
+        opens: { tab: 'processes' },
+      },
     fine: ({ usedBytes, totalBytes }) => `${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)} used`,
   });
 
 const maxOomActionAgeMs = 6 * 60 * minuteMs;
 
-function findRecentOomActions(actions: readonly OomAction[], now: number): readonly NodeFinding[] {
+function findRecentOomActions(actions: readonly OomAction[], now: number): Findings {
   const recent = actions.filter(({ at }) => at !== null && now - at < maxOomActionAgeMs);
   const names = [...new Set(recent.flatMap(({ processes }) => processes))];
   if (recent.length === 0) return [];
-  return [
-    {
-      name: 'out-of-memory',
-      key: 'out-of-memory',
-      gravity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
-      text: 'out of memory: Talos killed processes in the last 6 h',
-      next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
-      opens: { tab: 'processes' },
-      since: recent.at(-1)?.at ?? null,
-      evidence: [
-        {
-          label: 'ended',
-          text: `${pluralize(recent.length, 'time')}${names.length === 0 ? '' : `: ${formatNameList(names)}`}`,
-        },
-      ],
-    },
-  ];
+  return {
+    name: 'out-of-memory',
+    key: 'out-of-memory',
+    gravity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
+    text: 'out of memory: Talos killed processes in the last 6 h',
+    next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
+    opens: { tab: 'processes' },
+    since: recent.at(-1)?.at ?? null,
+    evidence: [
+      { label: 'ended', text: [pluralize(recent.length, 'time'), formatNameList(names)].filter(Boolean).join(': ') },
+    ],
+  };
 }
 
 export const checkOutOfMemory = ({ node, now, getDetail }: DiagnosedNode): DoctorCheck =>
@@ -247,7 +237,7 @@ export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorC
     name: 'time',
     command: 'get timestatus',
     loaded: sync,
-    findings: ({ synced, syncDisabled }) => (synced || syncDisabled || isMeasured ? [] : [unsyncedClockFinding]),
+    findings: ({ synced, syncDisabled }) => !(synced || syncDisabled || isMeasured) && unsyncedClockFinding,
     fine: ({ syncDisabled }) => (syncDisabled ? 'disabled in the machine configuration' : 'synchronised'),
   });
   // The offset is known even if the time status cannot be read.
@@ -259,16 +249,9 @@ export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorC
     command: 'time',
     loaded: timeCheck,
     findings: (check) =>
-      isClockSkewed(check) && skewFindings.length === 0
-        ? [{ ...clockFindingFields, text: `its clock is ${describeClockOffset(check)}` }]
-        : [],
+      isClockSkewed(check) &&
+      skewFindings.length === 0 && { ...clockFindingFields, text: `its clock is ${describeClockOffset(check)}` },
     fine: describeClockOffset,
   });
   return [time, compared];
-}
-
-/** It is normal for a machine that has just booted not to be ready yet. */
-export function hasJustBooted({ node, now }: Pick<DiagnosedNode, 'node' | 'now'>): boolean {
-  const at = getBootTime(node);
-  return at !== null && now - at < maxBootDurationMs;
 }

@@ -1,32 +1,35 @@
 import { toCanonicalHost } from '../address.ts';
 import { formatNameList, pluralize } from '../count-text.ts';
-import { getLastValue, getLoadError } from '../loaded.ts';
+import { getLastList, getLoadError } from '../loaded.ts';
 import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import type { DiagnosedNode, KubeSpanPeer, NameServer } from './diagnosed-node.ts';
-import type { DoctorCheck } from './finding.ts';
-import { buildNodeCheck, type NodeFinding, toLocalClock } from './finding.ts';
+import {
+  buildCheck,
+  buildNodeCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type Findings,
+  networkTabLink,
+  toLocalClock,
+} from './finding.ts';
 import { formatTalosMessage, listTalosMessages } from './talos-log.ts';
 
-const networkTabLink = { tab: 'network' } as const;
-
-function findNameServerOutage(servers: readonly NameServer[], node: NodeRecord): readonly NodeFinding[] {
+function findNameServerOutage(servers: readonly NameServer[], node: NodeRecord): Findings {
   const unhealthy = servers.filter(({ isHealthy }) => !isHealthy).map(({ address }) => address);
   // Names still resolve as long as one server works.
   if (unhealthy.length === 0 || unhealthy.length < servers.length) return [];
-  return [
-    {
-      name: 'dns',
-      key: 'dns',
-      gravity: 'bad',
-      text: 'names do not resolve: no name server responds',
-      next: 'Check that it can reach them, or set others in its configuration.',
-      opens: networkTabLink,
-      // The outage started when the last server stopped responding.
-      since: toLocalClock(node, Math.max(...servers.map(({ changedAt }) => changedAt ?? 0)) || null),
-      evidence: [{ label: 'asked', text: formatNameList(unhealthy) }],
-    },
-  ];
+  return {
+    name: 'dns',
+    key: 'dns',
+    gravity: 'bad',
+    text: 'names do not resolve: no name server responds',
+    next: 'Check that it can reach them, or set others in its configuration.',
+    opens: networkTabLink,
+    // The outage started when the last server stopped responding.
+    since: toLocalClock(node, Math.max(...servers.map(({ changedAt }) => changedAt ?? 0)) || null),
+    evidence: [{ label: 'asked', text: formatNameList(unhealthy) }],
+  };
 }
 
 export const checkNameServers = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
@@ -82,10 +85,10 @@ export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): Doctor
   const isRead = error === null && responding.every(({ getDetail }) => getDetail('addresses').status === 'ok');
   const own = new Set(
     responding
-      .flatMap(({ getDetail }) => getLastValue(getDetail('addresses')) ?? [])
+      .flatMap(({ getDetail }) => getLastList(getDetail('addresses')))
       .map(({ address }) => toCanonicalHost(address.split('/')[0] ?? '')),
   );
-  const expected = responding.flatMap(({ getDetail }) => getLastValue(getDetail('sharedAddresses')) ?? []);
+  const expected = responding.flatMap(({ getDetail }) => getLastList(getDetail('sharedAddresses')));
   const missing = [...new Map(expected.map((one) => [one.address, one])).values()].filter(
     ({ address }) => !own.has(toCanonicalHost(address)),
   );
@@ -96,25 +99,20 @@ export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     .findLast(({ text }) => text === 'campaign failure');
   const isUnknown =
     responding.length === 0 || error !== null || (missing.length > 0 && responding.length < controlPlanes.length);
-  return {
-    name: 'virtual IP',
-    command: 'get addresses',
-    state: isUnknown ? 'not read' : isRead ? 'read' : 'reading',
-    fine: shared.length === 0 ? 'not in use' : shared.join(', '),
-    error,
-    findings:
-      isUnknown || !isRead
-        ? []
-        : missing.map(({ address, link }) => ({
-            name: 'virtual-ip',
-            key: `virtual-ip:${address}`,
-            node: null,
-            gravity: 'bad',
-            text: `no control plane has the virtual IP ${address}`,
-            next: `It needs etcd with a quorum, and the link ${link}. Never use it as an endpoint of talosctl.`,
-            opens: networkTabLink,
-            concerns: controlPlanes.map(({ node }) => node.address),
-            ...(failure && { evidence: [{ label: 'Talos log', text: formatTalosMessage(failure) }] }),
-          })),
-  };
+  const findings = missing.map(
+    ({ address, link }): DoctorFinding => ({
+      name: 'virtual-ip',
+      key: `virtual-ip:${address}`,
+      node: null,
+      gravity: 'bad',
+      text: `no control plane has the virtual IP ${address}`,
+      next: `It needs etcd with a quorum, and the link ${link}. Never use it as an endpoint of talosctl.`,
+      opens: networkTabLink,
+      concerns: controlPlanes.map(({ node }) => node.address),
+      ...(failure && { evidence: [{ label: 'Talos log', text: formatTalosMessage(failure) }] }),
+    }),
+  );
+  const state = isUnknown ? 'not read' : isRead ? 'read' : 'reading';
+  const fine = shared.join(', ') || 'not in use';
+  return buildCheck('virtual IP', 'get addresses', state === 'read' && findings, { state, fine, error });
 }

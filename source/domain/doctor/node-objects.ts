@@ -2,7 +2,7 @@ import { minuteMs } from '../duration.ts';
 import { isSameKubernetesNode, type KubernetesMachine } from '../kubernetes-nodes.ts';
 import { isUnresponsive } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { DoctorFinding } from './finding.ts';
+import type { DoctorFinding, Findings } from './finding.ts';
 
 const remediesByCondition: Readonly<Record<string, string>> = {
   DiskPressure: 'The kubelet evicts pods until space is free. The disks tab shows what fills the disk.',
@@ -12,7 +12,7 @@ const remediesByCondition: Readonly<Record<string, string>> = {
 };
 
 /** A node can be Ready and still evict or refuse pods. */
-export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): readonly DoctorFinding[] =>
+export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): Findings<DoctorFinding> =>
   (isUnresponsive(node) ? [] : (object?.problems ?? [])).map(({ type, message, since }) => ({
     name: 'node-condition',
     key: `node-condition:${type}`,
@@ -31,7 +31,7 @@ export function findLostNodes(
   machines: readonly KubernetesMachine[],
   diagnosedNodes: readonly DiagnosedNode[],
   now: number,
-): readonly DoctorFinding[] {
+): Findings<DoctorFinding> {
   // With `--nodes`, the other machines are left out on purpose.
   if (diagnosedNodes.some(({ node }) => node.sources.includes('configuration'))) return [];
   return machines

@@ -4,7 +4,7 @@ import { getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
+import type { NodeContext } from './diagnosed-node.ts';
 import { cleanMessage } from './evidence-line.ts';
 import type { DoctorFinding, EvidenceLog } from './finding.ts';
 
@@ -36,10 +36,7 @@ export function isRestartingOften({ restarts, running, lastExit }: PodFailure, n
  * Counts a pod's consecutive crashes from the kubelet's back-off delay, which doubles from 10 s. The delay is read from
  * the kubelet log, which is available even while Kubernetes is down.
  */
-export function countCrashesInLog(
-  id: string,
-  { node, now, getDetail }: Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'>,
-): number {
+export function countCrashesInLog(id: string, { node, now, getDetail }: NodeContext): number {
   const pod = ` pod=${id.split('/').toReversed().join('_')}(`;
   const line = getLastValue(getDetail('serviceLog', 'kubelet'))?.findLast((one) => one.includes(pod)) ?? '';
   const [, minutes = '0', seconds] = /back-off (?:(\d+)m)?(\d+)s restarting failed container/.exec(line) ?? [];

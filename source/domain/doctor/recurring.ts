@@ -13,6 +13,11 @@ const duplicateWindowMs = 1000;
 /** A series needs at least this much silence to count as over, because the doctor reads only once a minute. */
 const minIdleTimeoutMs = 3 * minuteMs;
 
+export function getMedianGapMs(times: readonly number[]): number {
+  const gaps = times.slice(1).map((at, index) => Math.abs(at - (times[index] ?? at)));
+  return gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
+}
+
 /** Returns the latest series with no gap over `maxGapMs`, or null if it has paused for twice its median gap. */
 export function findRecurrence(all: readonly number[], now: number, maxGapMs: number): Recurrence | null {
   const sorted = all.toSorted((a, b) => a - b);
@@ -21,9 +26,9 @@ export function findRecurrence(all: readonly number[], now: number, maxGapMs: nu
   const times = distinct.slice(Math.max(start, 0));
   const [since, last] = [times[0], times.at(-1)];
   if (since === undefined || last === undefined) return null;
-  const gaps = times.slice(1).map((at, index) => at - (times[index] ?? at));
-  const medianGapMs = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
-  return now - last > Math.max(2 * medianGapMs, minIdleTimeoutMs) ? null : { times, since, lastsMs: last - since };
+  return now - last > Math.max(2 * getMedianGapMs(times), minIdleTimeoutMs)
+    ? null
+    : { times, since, lastsMs: last - since };
 }
 
 /** Returns the same value for messages that differ only in numbers and IDs. */

@@ -1,4 +1,4 @@
-import type { DoctorFinding } from './finding.ts';
+import { type DoctorFinding, getEarliestTime } from './finding.ts';
 
 type MatchingFindings = readonly [DoctorFinding, ...DoctorFinding[]];
 type NodeNameLookup = (address: string) => string;
@@ -45,13 +45,12 @@ function mergeEvidence(same: MatchingFindings, getNodeName: NodeNameLookup): Non
 export function mergeFindings(same: MatchingFindings, getNodeName: NodeNameLookup): DoctorFinding {
   const [first] = same;
   if (same.length === 1) return first;
-  const times = same.flatMap(({ since }) => since ?? []);
   const runs = new Set(same.flatMap(({ run }) => run ?? []));
   const isOneText = same.every(({ text }) => text === first.text);
   return {
     ...first,
     text: isOneText ? first.text : maskNodeName(first.text, first.node, getNodeName),
-    ...(times.length > 0 && { since: Math.min(...times) }),
+    since: getEarliestTime(same.map(({ since }) => since)),
     ...(runs.size > 0 && { run: [...runs].join('\n') }),
     evidence: mergeEvidence(same, getNodeName),
   };

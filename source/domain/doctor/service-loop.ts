@@ -1,15 +1,14 @@
 import { minuteMs } from '../duration.ts';
 import { isServiceDown } from '../health.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import type { NodeRecord, TalosService } from '../node.ts';
 import { getBootTime } from '../transitions.ts';
-import type { DiagnosedNode, ServiceHistory } from './diagnosed-node.ts';
+import type { NodeContext, ServiceHistory } from './diagnosed-node.ts';
 import { memoizeByLog } from './kernel-log.ts';
-import { findRecurrence, type Recurrence } from './recurring.ts';
+import { findRecurrence, getMedianGapMs, type Recurrence } from './recurring.ts';
 
 type ServiceEvents = ServiceHistory['events'];
-type ServiceCheckInput = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
 
 /** Talos logs one of these messages whenever a process exits unexpectedly (system/runner/restart). */
 export const isUnexpectedExit = ({ message }: Pick<TalosService, 'message'>): boolean =>
@@ -51,8 +50,7 @@ function findLoopInEvents(
   const exits = listLatestExits(events);
   const [last] = exits;
   if (!last || exits.length < minLoopExits) return null;
-  const gaps = exits.slice(1, 6).map(({ at }, index) => (exits[index]?.at ?? at) - at);
-  const medianGapMs = gaps.toSorted((a, b) => a - b)[Math.floor((gaps.length - 1) / 2)] ?? 0;
+  const medianGapMs = getMedianGapMs(exits.slice(0, 6).map(({ at }) => at));
   const timeoutMs = Math.max(2 * medianGapMs, service.health === 'Fail' ? minuteMs : 20_000);
   // Events are read only once a minute, so the quiet time is measured up to the last read if that is recent.
   const quietMs = (now - readAt < 2 * minuteMs ? readAt : now) - last.at;
@@ -72,10 +70,7 @@ const parseKernelServiceEvents = memoizeByLog((lines: readonly string[]) => {
 });
 
 /** Looks for a loop in the service's events and in the kernel log, even if the service is running now. */
-export function findRestartLoop(
-  service: TalosService,
-  { node, now, getDetail }: ServiceCheckInput,
-): RestartLoop | null {
+export function findRestartLoop(service: TalosService, { node, now, getDetail }: NodeContext): RestartLoop | null {
   const own = getDetail('serviceHistory', service.id);
   const log = getDetail('kernelLog');
   const logged = (parseKernelServiceEvents(getLastValue(log) ?? []).get(service.id) ?? []).map((event) => ({
@@ -100,7 +95,7 @@ export interface RepeatedEvent extends Recurrence {
 
 function findRepeatedEvent(
   { id }: TalosService,
-  { node, now, getDetail }: ServiceCheckInput,
+  { node, now, getDetail }: NodeContext,
   minCount: number,
   isMatch: (event: ServiceEvents[number], before: ServiceEvents[number] | undefined) => boolean,
 ): RepeatedEvent | null {
@@ -111,10 +106,7 @@ function findRepeatedEvent(
     return series && matching[0] ? [{ ...series, message: matching[0].message }] : [];
   };
   const all = [
-    ...findSeries(
-      parseKernelServiceEvents(getLastValue(getDetail('kernelLog')) ?? []).get(id) ?? [],
-      node.clockDifferenceMs,
-    ),
+    ...findSeries(parseKernelServiceEvents(getLastList(getDetail('kernelLog'))).get(id) ?? [], node.clockDifferenceMs),
     ...findSeries(getLastValue(getDetail('serviceHistory', id))?.events ?? [], 0),
   ];
   return all.find(({ times }) => times.length >= minCount) ?? null;
@@ -124,14 +116,11 @@ function findRepeatedEvent(
 const userRequestPattern = /apply config request|MachineService\/Service(?:Restart|Stop)/;
 
 /** Detects a service that a controller keeps stopping and starting, even if it is healthy again within seconds. */
-export function findStopStartLoop(service: TalosService, machine: ServiceCheckInput): RepeatedEvent | null {
+export function findStopStartLoop(service: TalosService, machine: NodeContext): RepeatedEvent | null {
   const loop = findRepeatedEvent(service, machine, minLoopStops, ({ state }) => state === 'Finished');
   if (!loop) return null;
   const { node, now, getDetail, changes = [] } = machine;
-  const logged = [
-    ...(getLastValue(getDetail('kernelLog')) ?? []),
-    ...(getLastValue(getDetail('serviceLog', 'machined')) ?? []),
-  ]
+  const logged = [...getLastList(getDetail('kernelLog')), ...getLastList(getDetail('serviceLog', 'machined'))]
     .filter((line) => userRequestPattern.test(line))
     .map((line) => (parseLogLine(line, now).time ?? 0) - node.clockDifferenceMs);
   const requests = [...logged, ...changes.filter(({ kind }) => kind !== 'read').map(({ at }) => at)];
@@ -141,7 +130,7 @@ export function findStopStartLoop(service: TalosService, machine: ServiceCheckIn
 }
 
 /** Detects a service that keeps turning unhealthy without a restart. The failed check after a start is ignored. */
-export const findHealthFlapping = (service: TalosService, machine: ServiceCheckInput): RepeatedEvent | null =>
+export const findHealthFlapping = (service: TalosService, machine: NodeContext): RepeatedEvent | null =>
   findRepeatedEvent(
     service,
     machine,
@@ -163,7 +152,7 @@ export function listServicesToInspect(
 ): readonly { readonly id: string; readonly addresses: readonly string[] }[] {
   const suspects = nodes.flatMap((node) => {
     const from = Math.max(now - maxExitGapMs, (getBootTime(node) ?? 0) + bootSettleMs);
-    return (getLastValue(node.facts.services) ?? [])
+    return getLastList(node.facts.services)
       .filter(
         (one) =>
           isUnexpectedExit(one) || (one.state === 'Running' && (isServiceDown(one) || (one.changedAt ?? 0) > from)),

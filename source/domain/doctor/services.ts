@@ -1,10 +1,17 @@
 import type { FindingName } from '../finding-kinds.ts';
 import { countServices, describeServiceProblem, formatLastEvent, hasServiceFailed, isServiceDown } from '../health.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import type { TalosService } from '../node.ts';
 import { explainUnsupportedVerb } from '../service-verbs.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type EvidenceLog, type FindingLink, type NodeFinding } from './finding.ts';
+import type { NodeContext } from './diagnosed-node.ts';
+import {
+  buildNodeCheck,
+  type DoctorCheck,
+  type EvidenceLog,
+  type FindingLink,
+  type Findings,
+  type NodeFinding,
+} from './finding.ts';
 import { findKeyErrorLines } from './log-errors.ts';
 import type { Recurrence } from './recurring.ts';
 import {
@@ -16,8 +23,6 @@ import {
 } from './service-loop.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
 
-type ServiceCheckInput = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'changes'>;
-
 interface StartErrorRule {
   readonly words: RegExp;
   readonly name: FindingName;
@@ -26,13 +31,16 @@ interface StartErrorRule {
   readonly next: string;
 }
 
+export const imagePullRemedy =
+  'Check that the tag exists, and that the machine reaches the registry: gateway, name servers, mirror, credentials.';
+
 /** These rules match Talos and containerd messages that explain why a service is not up. */
 const startErrorRules: readonly StartErrorRule[] = [
   {
     words: /failed to pull|failed to resolve reference/,
     name: 'image-pull',
     text: 'cannot start: its image cannot be pulled',
-    next: 'Check that the tag exists, and that the machine reaches the registry: gateway, name servers, mirror, credentials.',
+    next: imagePullRemedy,
   },
   {
     words: /error mounting .*MS_BIND.*no space left on device/,
@@ -162,7 +170,7 @@ function getDownServiceRemedy(
       };
 }
 
-function buildDownFinding(service: TalosService, { node, getDetail }: ServiceCheckInput): NodeFinding {
+function buildDownFinding(service: TalosService, { node, getDetail }: NodeContext): NodeFinding {
   const { id, state, message, changedAt } = service;
   const known = startErrorRules.find(({ words }) => words.test(message));
   // After a restart, the last event is the start, and a failing health check adds no new event.
@@ -173,7 +181,7 @@ function buildDownFinding(service: TalosService, { node, getDetail }: ServiceChe
     gravity: hasServiceFailed(service) ? 'bad' : 'warning',
     // The whole event is in the evidence.
     text: known ? `${id} ${known.text}` : describeServiceProblem(service),
-    ...(known ? { next: known.next } : getDownServiceRemedy(service, getLastValue(node.facts.services) ?? [])),
+    ...(known ? { next: known.next } : getDownServiceRemedy(service, getLastList(node.facts.services))),
     opens: getServiceFindingLink(service),
     since: changedAt,
     evidence: [
@@ -199,39 +207,36 @@ function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrenc
   };
 }
 
-function findFlappingService(service: TalosService, machine: ServiceCheckInput): readonly NodeFinding[] {
+function findFlappingService(service: TalosService, machine: NodeContext): Findings {
   const { id } = service;
   const flaps = service.state === 'Running' ? findHealthFlapping(service, machine) : null;
   if (!flaps) return [];
-  return [
-    {
-      name: 'service',
-      key: `service:${id}`,
-      // Three failures may be just a few minutes of heavy load, so a warning needs more of them over a longer time.
-      gravity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * 60_000 ? 'warning' : 'notice',
-      text: `${id} is healthy now, but keeps failing its health check`,
-      next: `Check its log, and the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
-      opens: { log: id },
-      since: flaps.since,
-      evidence: [{ label: 'last failure', text: `${flaps.message} (${flaps.times.length} times)` }],
-    },
-  ];
+  return {
+    name: 'service',
+    key: `service:${id}`,
+    // Three failures may be just a few minutes of heavy load, so a warning needs more of them over a longer time.
+    gravity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * 60_000 ? 'warning' : 'notice',
+    text: `${id} is healthy now, but keeps failing its health check`,
+    next: `Check its log, and the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
+    opens: { log: id },
+    since: flaps.since,
+    evidence: [{ label: 'last failure', text: `${flaps.message} (${flaps.times.length} times)` }],
+  };
 }
 
-function findServiceProblems(service: TalosService, machine: ServiceCheckInput): readonly NodeFinding[] {
+function findServiceProblems(service: TalosService, machine: NodeContext): Findings {
   const loop = findRestartLoop(service, machine);
-  if (loop || isUnexpectedExit(service)) return [buildExitFinding(service, loop)];
+  if (loop || isUnexpectedExit(service)) return buildExitFinding(service, loop);
   const stopStartLoop = findStopStartLoop(service, machine);
-  if (stopStartLoop) return [buildStopStartFinding(service, stopStartLoop)];
-  if (isServiceDown(service)) return [buildDownFinding(service, machine)];
-  return findFlappingService(service, machine);
+  if (stopStartLoop) return buildStopStartFinding(service, stopStartLoop);
+  return isServiceDown(service) ? buildDownFinding(service, machine) : findFlappingService(service, machine);
 }
 
-export const checkServices = (machine: ServiceCheckInput): DoctorCheck =>
+export const checkServices = (machine: NodeContext): DoctorCheck =>
   buildNodeCheck(machine.node, {
     name: 'services',
     command: 'service',
     loaded: machine.node.facts.services,
-    findings: (services) => services.flatMap((service) => findServiceProblems(service, machine)),
+    findings: (services) => services.map((service) => findServiceProblems(service, machine)),
     fine: (services) => `${countServices(services).up} up`,
   });

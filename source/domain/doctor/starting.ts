@@ -2,7 +2,7 @@ import { getApiServerProblem } from '../api-server.ts';
 import { minuteMs } from '../duration.ts';
 import { type FindingName, findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
@@ -37,7 +37,7 @@ function isNormalDuring(name: FindingName, transition: NodeTransition): boolean 
 const indirectFindingNames: readonly FindingName[] = ['kubespan', 'virtual-ip', 'data-degraded', 'unknown', 'api-down'];
 
 function haveServicesRunFor({ facts }: NodeRecord, ms: number, now: number): boolean {
-  const needed = (getLastValue(facts.services) ?? []).filter(({ id }) => id === 'kubelet' || id === 'etcd');
+  const needed = getLastList(facts.services).filter(({ id }) => id === 'kubelet' || id === 'etcd');
   return needed.every(({ state, changedAt }) => state === 'Running' && !isRecent(changedAt, ms, now));
 }
 

@@ -1,12 +1,20 @@
 import { pluralize } from '../count-text.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { parseContainerId, staticPodNames } from '../logs/source.ts';
 import { getNodeRole, nodeName } from '../node.ts';
 import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
 import { getBootTime } from '../transitions.ts';
 import { apiServerFindingKey, checkApiServer } from './api-server.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type NodeFinding, toLocalClock } from './finding.ts';
+import {
+  buildNodeCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type Findings,
+  mapFindings,
+  type NodeFinding,
+  toLocalClock,
+} from './finding.ts';
 import {
   buildPodFindingFields,
   countCrashesInLog,
@@ -111,13 +119,12 @@ function withApiServerPodDetails(
 export function checkStaticPods(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
   const { node, now, getDetail } = diagnosed;
   if (getNodeRole(node) !== 'controlplane') return [];
-  const containers = getLastValue(getDetail('pods')) ?? [];
-  const server = checkApiServer({ node }).map((check) => ({
-    ...check,
-    findings: check.findings.map((one) => withApiServerPodDetails(one, diagnosed, containers)),
-  }));
+  const containers = getLastList(getDetail('pods'));
+  const server = checkApiServer({ node }).map((check) =>
+    mapFindings(check, (one) => withApiServerPodDetails(one, diagnosed, containers)),
+  );
   const isServerKnown = server.some(({ findings }) => findings.length > 0);
-  function findings(pods: readonly StaticPod[]): readonly NodeFinding[] {
+  function findings(pods: readonly StaticPod[]): Findings {
     const failing = pods.filter((pod) => pod.isReady === false || isInCrashLoop(pod, { node, now }));
     const podFindings =
       pods.length === 0

@@ -5,10 +5,9 @@ import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import { isUnresponsive } from '../node.ts';
 import { getStorageReadProblem } from '../storage/blockers.ts';
 import type { DataDamage, StorageReading } from '../storage/types.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { DoctorCheck, DoctorFinding } from './finding.ts';
+import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
+import { buildCheck, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 import { isDownForRestart } from './history.ts';
-import { hasJustBooted } from './machine.ts';
 
 /** A drained node is expected to restart within this time. */
 const maxDrainDurationMs = 30 * 60_000;
@@ -33,7 +32,7 @@ function damagesToFindings(
   system: string,
   damages: readonly DataDamage[],
   kind: SharedFindingFields,
-): readonly DoctorFinding[] {
+): Findings<DoctorFinding> {
   const findings = damages.map(({ key, message, remedy }): DoctorFinding => {
     const next = remedy ?? 'check the log of its operator';
     const sentence = `${next.charAt(0).toUpperCase()}${next.slice(1)}.`;
@@ -57,18 +56,8 @@ export function checkStorageData(
   diagnosedNodes: readonly DiagnosedNode[],
   changes: readonly PastChange[],
 ): readonly DoctorCheck[] {
-  const buildSystemCheck = (
-    name: string,
-    error: Failure | null,
-    findings: readonly DoctorFinding[] = [],
-  ): DoctorCheck => ({
-    name,
-    command: '',
-    state: error === null ? 'read' : 'not read',
-    fine: error === null ? 'no data is missing' : null,
-    error,
-    findings,
-  });
+  const buildSystemCheck = (name: string, error: Failure | null, found: Findings<DoctorFinding> = null) =>
+    buildCheck(name, '', found, error === null ? { fine: 'no data is missing' } : { state: 'not read', error });
   const [systems, error] = [getLastValue(storage) ?? [], getLoadError(storage)];
   if (systems.length === 0) return error === null ? [] : [buildSystemCheck('storage', error)];
   const inMaintenance = diagnosedNodes.filter((one) => isInMaintenance(one, changes));
@@ -90,10 +79,10 @@ export function checkStorageData(
       gravity === 'degraded' && (isPlanned || isRebuilding) ? 'expected' : gravity,
     );
     return buildSystemCheck(system.title, failure, [
-      ...damagesToFindings(system.id, unavailable, { name: 'data-unavailable', gravity: 'bad' }),
-      ...damagesToFindings(system.id, degraded, { name: 'data-degraded', gravity: 'warning', concerns }),
-      ...damagesToFindings(system.id, expected, { name: 'data-degraded', gravity: 'notice' }),
-      ...damagesToFindings(
+      damagesToFindings(system.id, unavailable, { name: 'data-unavailable', gravity: 'bad' }),
+      damagesToFindings(system.id, degraded, { name: 'data-degraded', gravity: 'warning', concerns }),
+      damagesToFindings(system.id, expected, { name: 'data-degraded', gravity: 'notice' }),
+      damagesToFindings(
         system.id,
         notice.filter(({ isUrgent }) => isUrgent && !isPlanned),
         { name: 'storage', gravity: 'warning' },

@@ -5,7 +5,7 @@ import { type FileSystem, listFileSystems } from '../file-systems.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type NodeFinding, toLocalClock } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type Findings, type NodeFinding, toLocalClock } from './finding.ts';
 import { buildDiskEvidence, createDiskResolver, formatDiskLabel, systemVolumeNames } from './kernel-devices.ts';
 import { isGoingDown } from './machine.ts';
 
@@ -15,7 +15,7 @@ const formatSize = (bytes: number | null): string => (bytes === null ? '–' : f
 const podVolumePrefix = '/var/lib/kubelet/';
 const userVolumePrefix = '/var/mnt/';
 
-function findDiskFullProblems(fileSystem: FileSystem): readonly NodeFinding[] {
+function findDiskFullProblems(fileSystem: FileSystem): Findings {
   const { fullness, places, usedPercent, availableBytes, totalBytes } = fileSystem;
   const [mountPoint = ''] = places;
   const isPodVolume = mountPoint.startsWith(podVolumePrefix);
@@ -25,17 +25,15 @@ function findDiskFullProblems(fileSystem: FileSystem): readonly NodeFinding[] {
   const filling = mountPoint.startsWith(userVolumePrefix) ? 'notice' : 'warning';
   const used = Math.round(usedPercent ?? 0);
   const words = fullness !== 'full' ? 'is filling up' : used < 100 ? 'is nearly full' : 'is full';
-  return [
-    {
-      name: 'disk-full',
-      key: `full:${mountPoint}`,
-      gravity: fullness !== 'full' ? filling : isPodVolume ? 'warning' : 'bad',
-      ...((isPodVolume || mountPoint.startsWith(userVolumePrefix)) && { isAlone: true }),
-      text: `${mountPoint} ${words}: ${used} % used, ${freeText}`,
-      next: 'Free some space. The usage command shows what fills it.',
-      opens: { tab: 'disks' },
-    },
-  ];
+  return {
+    name: 'disk-full',
+    key: `full:${mountPoint}`,
+    gravity: fullness !== 'full' ? filling : isPodVolume ? 'warning' : 'bad',
+    ...((isPodVolume || mountPoint.startsWith(userVolumePrefix)) && { isAlone: true }),
+    text: `${mountPoint} ${words}: ${used} % used, ${freeText}`,
+    next: 'Free some space. The usage command shows what fills it.',
+    opens: { tab: 'disks' },
+  };
 }
 
 export const checkFileSystems = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
@@ -43,7 +41,7 @@ export const checkFileSystems = ({ node, getDetail }: DiagnosedNode): DoctorChec
     name: 'file systems',
     command: 'mounts',
     loaded: getDetail('mounts'),
-    findings: (mounts) => listFileSystems(mounts).flatMap(findDiskFullProblems),
+    findings: (mounts) => listFileSystems(mounts).map(findDiskFullProblems),
     fine: (mounts) => `${pluralize(listFileSystems(mounts).length, 'file system')} with free space`,
   });
 

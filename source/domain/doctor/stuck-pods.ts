@@ -1,6 +1,6 @@
 import { kubectlLine } from '../command-line.ts';
 import { cleanMessage } from './evidence-line.ts';
-import type { DoctorFinding } from './finding.ts';
+import { type DoctorFinding, type Findings, getEarliestTime } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import type { PodWarning } from './kubernetes.ts';
 import { describeLastExit, isBetweenCrashes } from './pod-failure.ts';
@@ -129,7 +129,7 @@ function getRemedy({ state, id }: StuckPod, count: number): Pick<DoctorFinding, 
   };
 }
 
-function buildPodGroupFindings(group: readonly StuckPod[], key: string): readonly DoctorFinding[] {
+function buildPodGroupFindings(group: readonly StuckPod[], key: string): Findings<DoctorFinding> {
   const name = group[0] && isClusterProblem(group, group[0].state) ? 'pods' : 'application';
   const pods = name === 'pods' ? group : group.filter(({ isApplication }) => isApplication);
   const [first] = pods;
@@ -137,22 +137,19 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): readonl
   const { state, reason, node, id } = first;
   const nodeText = node !== '' && pods.every((one) => one.node === node) ? ` on ${node}` : '';
   const subject = pods.length === 1 ? `pod ${id}${nodeText} is` : `${pods.length} pods${nodeText} are`;
-  const times = pods.flatMap(({ since }) => since ?? []);
-  return [
-    {
-      name,
-      key: `${name}:${key}`,
-      subject: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
-      node: null,
-      gravity: 'warning',
-      text: `${subject} ${state}${reason && `: ${reason}`}`,
-      ...getRemedy(first, pods.length),
-      isAlone: true,
-      opens: { tab: 'containers' },
-      since: times.length > 0 ? Math.min(...times) : null,
-      evidence: pods.slice(0, 3).map((one) => ({ label: 'pod', text: `${one.id}: ${one.message}` })),
-    },
-  ];
+  return {
+    name,
+    key: `${name}:${key}`,
+    subject: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
+    node: null,
+    gravity: 'warning',
+    text: `${subject} ${state}${reason && `: ${reason}`}`,
+    ...getRemedy(first, pods.length),
+    isAlone: true,
+    opens: { tab: 'containers' },
+    since: getEarliestTime(pods.map(({ since }) => since)),
+    evidence: pods.slice(0, 3).map((one) => ({ label: 'pod', text: `${one.id}: ${one.message}` })),
+  };
 }
 
 /**
@@ -163,13 +160,13 @@ export function findStuckPodProblems(
   warnings: readonly PodWarning[],
   notReadyNodes: ReadonlySet<string>,
   now: number,
-): readonly DoctorFinding[] {
+): Findings<DoctorFinding> {
   const pods = findStuckPods(warnings, now).filter(({ node }) =>
     node === '' ? notReadyNodes.size === 0 : !notReadyNodes.has(node),
   );
   // Unready pods come last, because they often just wait for a pod that cannot run.
   const ordered = pods.toSorted((a, b) => Number(a.state === 'not ready') - Number(b.state === 'not ready'));
-  return [...Map.groupBy(ordered, ({ state, reason }) => `${state}:${reason}`)].flatMap(([key, group]) =>
+  return [...Map.groupBy(ordered, ({ state, reason }) => `${state}:${reason}`)].map(([key, group]) =>
     buildPodGroupFindings(group, key),
   );
 }
@@ -180,7 +177,7 @@ const platformObjectPattern =
 const handledElsewherePattern = /Rebooted|PodSecurity|failed calling webhook/;
 
 /** Reports warning events that Kubernetes has been repeating for minutes. */
-export function findRepeatedWarnings(warnings: readonly PodWarning[], now: number): readonly DoctorFinding[] {
+export function findRepeatedWarnings(warnings: readonly PodWarning[], now: number): Findings<DoctorFinding> {
   const lasting = warnings.filter(
     ({ object, reason, message, at, lastAt }) =>
       !object.startsWith('Pod/') &&
@@ -215,7 +212,7 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
 const minFailedRuns = 3;
 
 /** Kubernetes reports only once that it has given up on a job, and keeps that event for an hour. */
-export function findFailedJobs(warnings: readonly PodWarning[]): readonly DoctorFinding[] {
+export function findFailedJobs(warnings: readonly PodWarning[]): Findings<DoctorFinding> {
   const failed = warnings.filter(({ reason }) => reason === 'BackoffLimitExceeded');
   // A CronJob appends the scheduled time to the name of each run.
   const byJob = Map.groupBy(failed, ({ namespace, object }) => object.replace('Job', namespace).replace(/-\d{8}$/, ''));

@@ -1,15 +1,13 @@
 import { talosctlLine } from '../command-line.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { isAtLeastMinor } from '../minor-versions.ts';
 import { maxBootDurationMs } from '../transitions.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
+import type { NodeContext } from './diagnosed-node.ts';
 import { cleanLogLine } from './evidence-line.ts';
 import { type NodeFinding, toLocalClock } from './finding.ts';
 import { memoizeByLog } from './kernel-log.ts';
 import { cleanTalosError, listTalosMessages } from './talos-log.ts';
-
-type NodeContext = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail'>;
 
 /** A step of a boot, reboot, upgrade or reset that Talos has started but not finished. */
 interface OpenTask {
@@ -44,7 +42,7 @@ function collectEvidence(
   task: OpenTask | null,
   { node, getDetail }: NodeContext,
 ): NonNullable<NodeFinding['evidence']> {
-  const log = getLastValue(getDetail('kernelLog')) ?? [];
+  const log = getLastList(getDetail('kernelLog'));
   const from = toLocalClock(node, task?.startedAt) ?? Number.POSITIVE_INFINITY;
   // The task waits for work that a volume controller does, so that controller's error is relevant.
   const failure = listTalosMessages({ node, getDetail }).findLast(
@@ -102,14 +100,14 @@ const shutdownTimeoutMs = 10 * 60_000;
 export function findStuckShutdown(machine: NodeContext): NodeFinding | null {
   const { node, now, getDetail } = machine;
   const { stage = '', changedAt } = getLastValue(node.facts.machineStatus) ?? {};
-  const log = getLastValue(getDetail('kernelLog')) ?? [];
+  const log = getLastList(getDetail('kernelLog'));
   const open = findOpenTask(log).task;
   // An open "start…" task is left over from the boot, and means that the log predates the current stage.
   const task = open?.name.startsWith('start') ? null : open;
   // Service changes do not show when the shutdown began, because the drain comes first and changes no service.
   const startedAt = toLocalClock(node, task?.startedAt ?? getLastPhaseTime(log) ?? changedAt) ?? 0;
   // Health checks and restart loops continue while the machine hangs, so they do not count as progress.
-  const stops = (getLastValue(node.facts.services) ?? []).filter(
+  const stops = getLastList(node.facts.services).filter(
     ({ state }) => startedAt === 0 || (state !== 'Running' && state !== 'Waiting'),
   );
   const since = Math.max(startedAt, ...stops.map((one) => one.changedAt ?? 0));
@@ -130,7 +128,7 @@ export function findStuckShutdown(machine: NodeContext): NodeFinding | null {
 export function findStuckBoot(machine: NodeContext): NodeFinding | null {
   const { node, now, getDetail } = machine;
   if (getLastValue(node.facts.machineStatus)?.stage !== 'booting') return null;
-  const log = getLastValue(getDetail('kernelLog')) ?? [];
+  const log = getLastList(getDetail('kernelLog'));
   const { task } = findOpenTask(log);
   const since = toLocalClock(node, task?.startedAt);
   if (task === null || (since !== null && now - since < maxBootDurationMs)) return null;

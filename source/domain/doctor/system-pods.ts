@@ -1,8 +1,8 @@
 import { getKubernetesName } from '../kubernetes-nodes.ts';
-import { getLastValue, type Loaded } from '../loaded.ts';
+import { getLastList, getLastValue, type Loaded } from '../loaded.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanMessage } from './evidence-line.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 import type { PodWarning } from './kubernetes.ts';
 import {
   buildPodFindingFields,
@@ -27,10 +27,8 @@ const systemNamespacePattern =
 /** Only the logs of system pods are read, because those of the user's own pods may hold secrets. */
 export const isSystemPod = (id: string): boolean => {
   const [namespace = ''] = id.split('/');
-  return (
-    (systemNamespacePattern.test(namespace) || networkWorkloadPattern.test(namespace)) &&
-    getControlPlaneComponent(id) === undefined
-  );
+  const isSystemNamespace = systemNamespacePattern.test(namespace) || networkWorkloadPattern.test(namespace);
+  return isSystemNamespace && getControlPlaneComponent(id) === undefined;
 };
 
 /** A DaemonSet pod serves its node regardless of its namespace. */
@@ -77,9 +75,9 @@ function toFailingPods(
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 
-function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly FailingPod[]): readonly DoctorFinding[] {
+function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly FailingPod[]): Findings<DoctorFinding> {
   const { node, getDetail } = diagnosed;
-  const containers = getLastValue(getDetail('pods')) ?? [];
+  const containers = getLastList(getDetail('pods'));
   // A node lists containers even while Kubernetes is down. After a drain, they may be stopped on purpose.
   const exited = findExitedPods(getLastValue(node.facts.kubernetes)?.cordoned ? [] : containers)
     .filter(({ id }) => isSystemPod(id))

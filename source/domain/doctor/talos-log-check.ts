@@ -1,13 +1,14 @@
+import { getEtcdService } from '../bootstrap.ts';
 import { hourMs, minuteMs } from '../duration.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { decodeEscapes } from '../logs/format-fields.ts';
-import { isContainerNode, type TalosService } from '../node.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import { isContainerNode } from '../node.ts';
 import { errorKeywordPattern, findControllerProblems } from './controller-errors.ts';
-import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type DoctorFinding, type NodeFinding } from './finding.ts';
+import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
+import { assignToNode, buildNodeCheck, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 import { quoteKernelErrorsBefore } from './kernel.ts';
 import { getMessageSignature } from './recurring.ts';
+import { imagePullRemedy } from './services.ts';
 import {
   cleanTalosError,
   findCurrentStreak,
@@ -21,8 +22,6 @@ type TalosMessages = readonly TalosMessage[];
 const getLogLinkFields = ({ node }: DiagnosedNode) =>
   ({ opens: { log: isContainerNode(node) ? 'machined' : 'kernel' }, evidenceLogs: [] }) as const;
 
-const getServices = ({ node }: DiagnosedNode): readonly TalosService[] => getLastValue(node.facts.services) ?? [];
-
 const messageToEvidence = (message: TalosMessage | undefined) =>
   message ? [{ label: 'Talos log', text: formatTalosMessage(message) }] : [];
 
@@ -35,7 +34,7 @@ const installerStartPattern = /^starting (?:upgrade|installation)|running Talos 
 const sequenceStartPattern = /^\w+ sequence: \d+ phase|^starting (?:upgrade|installation)/;
 
 /** Reports a failure of Talos' latest sequence: a boot, an installation, an upgrade or a reset. */
-function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
+function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
   const own = messages.slice(messages.findLastIndex(({ text }) => sequenceStartPattern.test(text)) + 1);
   const matchFailure = ({ text }: TalosMessage) =>
     failedTaskPattern.exec(text) ??
@@ -55,44 +54,40 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): rea
     output ? decodeEscapes(output.text.replace(/^.*?Error: |"\}$/g, '')) : (error ?? failure.text),
   );
   const operation = task === 'upgrade' ? 'upgrade' : 'installation';
-  return [
-    {
-      name: 'task',
-      key: `task:${task}`,
-      gravity: isRunning ? 'warning' : 'bad',
-      text: `${isInstaller ? `the Talos ${operation}` : `the Talos task ${task}`} failed: ${reason}`,
-      next: isInstaller
-        ? 'Fix what the error names, then try again. The log of machined has the output of the installer.'
-        : 'Fix what the error names, usually in the machine config. A reboot alone is likely to fail the same way.',
-      hasFailed: true,
-      ...(isRunning && { isAlone: true }),
-      ...getLogLinkFields(diagnosed),
-      // Since Talos 1.13, the kernel log only has the installer's exit code.
-      ...(isInstaller && !output && { evidenceLogs: [{ kind: 'service', name: 'machined', about: 'Error: ' }] }),
-      since: failure.at,
-      evidence: quoteKernelErrorsBefore(failure.at, diagnosed),
-    },
-  ];
+  return {
+    name: 'task',
+    key: `task:${task}`,
+    gravity: isRunning ? 'warning' : 'bad',
+    text: `${isInstaller ? `the Talos ${operation}` : `the Talos task ${task}`} failed: ${reason}`,
+    next: isInstaller
+      ? 'Fix what the error names, then try again. The log of machined has the output of the installer.'
+      : 'Fix what the error names, usually in the machine config. A reboot alone is likely to fail the same way.',
+    hasFailed: true,
+    ...(isRunning && { isAlone: true }),
+    ...getLogLinkFields(diagnosed),
+    // Since Talos 1.13, the kernel log only has the installer's exit code.
+    ...(isInstaller && !output && { evidenceLogs: [{ kind: 'service', name: 'machined', about: 'Error: ' }] }),
+    since: failure.at,
+    evidence: quoteKernelErrorsBefore(failure.at, diagnosed),
+  };
 }
 
 /** Finds a failed etcd restore. `talosctl bootstrap` misses it, as it returns before the snapshot is opened. */
-function findFailedRestore(diagnosed: DiagnosedNode): readonly NodeFinding[] {
-  const etcd = getServices(diagnosed).find(({ id, state }) => id === 'etcd' && state === 'Failed');
+function findFailedRestore(diagnosed: DiagnosedNode): Findings {
+  const etcd = getEtcdService(diagnosed.node);
   const error = /error recovering from the snapshot: (.*)/s.exec(etcd?.message ?? '')?.[1];
-  if (!etcd || error === undefined) return [];
-  return [
-    {
-      name: 'task',
-      key: 'task:restore',
-      gravity: 'bad',
-      text: `the etcd restore failed: ${cleanTalosError(error).replace(/:$/, '')}`,
-      next: 'Keep the snapshot. Fix what the error names, then restore it again. Do not bootstrap without it: that creates an empty cluster.',
-      hasFailed: true,
-      opens: { tab: 'services' },
-      evidenceLogs: [],
-      since: etcd.changedAt,
-    },
-  ];
+  if (etcd?.state !== 'Failed' || error === undefined) return [];
+  return {
+    name: 'task',
+    key: 'task:restore',
+    gravity: 'bad',
+    text: `the etcd restore failed: ${cleanTalosError(error).replace(/:$/, '')}`,
+    next: 'Keep the snapshot. Fix what the error names, then restore it again. Do not bootstrap without it: that creates an empty cluster.',
+    hasFailed: true,
+    opens: { tab: 'services' },
+    evidenceLogs: [],
+    since: etcd.changedAt,
+  };
 }
 
 const parsePulledImage = ({ text }: TalosMessage): string | undefined =>
@@ -102,14 +97,11 @@ const parsePulledImage = ({ text }: TalosMessage): string | undefined =>
 const isImageOfService = (id: string, image: string | undefined): boolean =>
   image !== undefined && (id === 'kubelet' ? !/etcd|installer/.test(image) : image.includes(id));
 
-const imagePullRemedy =
-  'Check that the tag exists, and that the machine reaches the registry: gateway, name servers, mirror, credentials.';
-
 /** Talos retries a pull for 20 minutes while the service shows `Preparing`. It logs each distinct error once. */
-function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
-  const { node, now } = diagnosed;
-  const preparing = getServices(diagnosed).filter(({ state }) => state === 'Preparing');
-  return preparing.flatMap(({ id, changedAt }): readonly NodeFinding[] => {
+function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
+  const { now } = diagnosed;
+  const preparing = getLastList(diagnosed.node.facts.services).filter(({ state }) => state === 'Preparing');
+  return preparing.map(({ id, changedAt }): Findings => {
     const since = messages.filter(({ at }) => at > (changedAt ?? now) - minuteMs);
     // etcd only tries to join once it has its image.
     const pulled = id === 'etcd' ? since.findLastIndex(({ text }) => text.includes('waiting to join')) : -1;
@@ -117,26 +109,24 @@ function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNo
     const retried = failures.findLast(({ text }) => !text.startsWith('level='));
     const last = retried ?? failures.at(-1);
     // A slow download may follow an early failure, e.g. if a mirror lacks the image or the network is late.
-    const downloadMs = now - (getBootTime(node) ?? 0) < maxBootDurationMs ? 3 * minuteMs : minuteMs;
+    const downloadMs = hasJustBooted(diagnosed) ? 3 * minuteMs : minuteMs;
     const isStuck = retried !== undefined && now - retried.at > downloadMs;
-    if (!last || !(isStuck || (findCurrentStreak(failures, now)?.count ?? 0) >= 3)) return [];
-    return [
-      {
-        name: 'image-pull',
-        key: `image:${id}`,
-        gravity: 'bad',
-        text: `${id} cannot start: its image ${cleanTalosError(parsePulledImage(last) ?? '')} cannot be pulled`,
-        next: imagePullRemedy,
-        ...getLogLinkFields(diagnosed),
-        since: changedAt,
-        evidence: [{ label: 'Talos log', text: cleanTalosError(last.text.replace(/^level=\w+ msg=/, '')) }],
-      },
-    ];
+    if (!last || !(isStuck || findCurrentStreak(failures, now, 3))) return [];
+    return {
+      name: 'image-pull',
+      key: `image:${id}`,
+      gravity: 'bad',
+      text: `${id} cannot start: its image ${cleanTalosError(parsePulledImage(last) ?? '')} cannot be pulled`,
+      next: imagePullRemedy,
+      ...getLogLinkFields(diagnosed),
+      since: changedAt,
+      evidence: [{ label: 'Talos log', text: cleanTalosError(last.text.replace(/^level=\w+ msg=/, '')) }],
+    };
   });
 }
 
 /** Once the installer starts, its pull has succeeded. A successful upgrade reboots, which clears the log. */
-function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
+function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
   const started = messages.findLastIndex(({ text }) => installerStartPattern.test(text));
   const failures = messages.slice(started + 1).filter((one) => /installer/.test(parsePulledImage(one) ?? ''));
   // A mirror that lacks the image does not count as a failure.
@@ -145,23 +135,21 @@ function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedN
   // A slow download may follow an early failure if the network comes up late.
   const isBlocked = stage === 'installing' && diagnosed.now - (failures[0]?.at ?? 0) > 3 * minuteMs;
   if (!last || !(isBlocked || (stage === 'running' && diagnosed.now - last.at <= 20 * minuteMs))) return [];
-  return [
-    {
-      name: 'image-pull',
-      key: 'image:installer',
-      ...(isBlocked
-        ? { gravity: 'bad', text: 'cannot install Talos: the installer image cannot be pulled' }
-        : {
-            gravity: 'warning',
-            text: 'the installer image of an upgrade could not be pulled',
-            isAlone: true,
-          }),
-      next: imagePullRemedy,
-      ...getLogLinkFields(diagnosed),
-      since: last.at,
-      evidence: messageToEvidence(last),
-    },
-  ];
+  return {
+    name: 'image-pull',
+    key: 'image:installer',
+    ...(isBlocked
+      ? { gravity: 'bad', text: 'cannot install Talos: the installer image cannot be pulled' }
+      : {
+          gravity: 'warning',
+          text: 'the installer image of an upgrade could not be pulled',
+          isAlone: true,
+        }),
+    next: imagePullRemedy,
+    ...getLogLinkFields(diagnosed),
+    since: last.at,
+    evidence: messageToEvidence(last),
+  };
 }
 
 const dnsFailureFields = {
@@ -171,7 +159,7 @@ const dnsFailureFields = {
 } as const;
 
 /** Reports any other error that Talos keeps logging. Services and pulls have their own findings. */
-function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): readonly NodeFinding[] {
+function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
   const errors = messages.filter(
     (one) =>
       errorKeywordPattern.test(`${one.text} ${one.error}`) &&
@@ -179,23 +167,21 @@ function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): 
       parsePulledImage(one) === undefined,
   );
   const kinds = Map.groupBy(errors, ({ text }) => getMessageSignature(text));
-  return [...kinds].flatMap(([kind, all]): readonly NodeFinding[] => {
-    const streak = findCurrentStreak(all, diagnosed.now);
-    if (!streak || streak.count < 5 || streak.lastsMs < 5 * minuteMs) return [];
-    return [
-      {
-        name: 'controller',
-        key: `retry:${kind}`,
-        gravity: 'notice',
-        text: `Talos keeps logging an error: ${cleanTalosError(streak.last.text)}`,
-        evidence: streak.last.error === '' ? [] : messageToEvidence(streak.last),
-        next: 'No fix is known for this error. The lines around it in the log may say more.',
-        isAlone: true,
-        ...getLogLinkFields(diagnosed),
-        since: streak.since,
-        ...(streak.last.text === 'error serving dns request' && dnsFailureFields),
-      },
-    ];
+  return [...kinds].map(([kind, all]): Findings => {
+    const streak = findCurrentStreak(all, diagnosed.now, 5, 5 * minuteMs);
+    if (!streak) return [];
+    return {
+      name: 'controller',
+      key: `retry:${kind}`,
+      gravity: 'notice',
+      text: `Talos keeps logging an error: ${cleanTalosError(streak.last.text)}`,
+      evidence: streak.last.error === '' ? [] : messageToEvidence(streak.last),
+      next: 'No fix is known for this error. The lines around it in the log may say more.',
+      isAlone: true,
+      ...getLogLinkFields(diagnosed),
+      since: streak.since,
+      ...(streak.last.text === 'error serving dns request' && dnsFailureFields),
+    };
   });
 }
 
@@ -212,14 +198,14 @@ export function checkTalosLog(diagnosed: DiagnosedNode): DoctorCheck {
   });
   // These findings can come from any of the logs, even if the main one could not be read.
   const findings = [
-    ...findFailedRestore(diagnosed),
-    ...findFailedTasks(machinedMessages, diagnosed),
-    ...findServicePullFailures(machinedMessages, diagnosed),
-    ...findInstallerPullFailure(machinedMessages, diagnosed),
-    ...findControllerProblems(all, diagnosed),
-    ...findRepeatedErrors(machinedMessages, diagnosed),
+    findFailedRestore(diagnosed),
+    [findFailedTasks, findServicePullFailures, findInstallerPullFailure].map((find) =>
+      find(machinedMessages, diagnosed),
+    ),
+    findControllerProblems(all, diagnosed),
+    findRepeatedErrors(machinedMessages, diagnosed),
   ];
-  return { ...check, findings: findings.map((one) => ({ ...one, node: node.address })) };
+  return { ...check, findings: assignToNode(node, findings) };
 }
 
 /** Returns a predicate for the Talos messages that explain another check's finding, or null. */
@@ -243,11 +229,8 @@ function getEvidenceMatcher({ name, key, since }: DoctorFinding, now: number) {
 }
 
 /** Adds Talos log lines to findings about a clock, a volume, an etcd join or a stalled boot. */
-export function withTalosLogEvidence(check: DoctorCheck, diagnosed: DiagnosedNode): DoctorCheck {
-  const findings = check.findings.map((finding) => {
-    const explains = getEvidenceMatcher(finding, diagnosed.now);
-    const quotes = explains ? messageToEvidence(listTalosMessages(diagnosed).findLast(explains)) : [];
-    return quotes.length === 0 ? finding : { ...finding, evidence: [...quotes, ...(finding.evidence ?? [])] };
-  });
-  return { ...check, findings };
+export function withTalosLogEvidence(finding: DoctorFinding, diagnosed: DiagnosedNode): DoctorFinding {
+  const explains = getEvidenceMatcher(finding, diagnosed.now);
+  const quotes = explains ? messageToEvidence(listTalosMessages(diagnosed).findLast(explains)) : [];
+  return quotes.length === 0 ? finding : { ...finding, evidence: [...quotes, ...(finding.evidence ?? [])] };
 }

@@ -94,21 +94,13 @@ export const cleanTalosError = (text: string): string =>
 export const formatTalosMessage = ({ text, error }: TalosMessage): string =>
   cleanTalosError(text === 'controller failed' ? error : [text, error].filter(Boolean).join(': '));
 
-/** A series of repeated log errors that is still continuing. */
-export interface MessageStreak {
-  readonly since: number;
-  readonly last: TalosMessage;
-  readonly count: number;
-  readonly lastsMs: number;
-}
-
 /** Talos restarts a failed controller after 90 s at most, and the controller may need a minute to fail again. */
 const maxStreakGapMs = 150_000;
 /** A streak is over after this much silence, which allows for the doctor reading a log only once a minute. */
 const maxStreakIdleMs = 180_000;
 
-/** Returns the unbroken series at the end of these messages, or null if it has stopped. */
-export function findCurrentStreak(messages: readonly TalosMessage[], now: number): MessageStreak | null {
+/** Returns the unbroken series at the end of these messages, or null if it has stopped or is too short. */
+export function findCurrentStreak(messages: readonly TalosMessage[], now: number, minCount: number, minMs = 0) {
   const last = messages.at(-1);
   if (!last || now - last.at > maxStreakIdleMs) return null;
   let [since, count] = [last.at, 1];
@@ -116,5 +108,5 @@ export function findCurrentStreak(messages: readonly TalosMessage[], now: number
     if (since - at > maxStreakGapMs) break;
     if (since - at >= sameEntryWindowMs) [since, count] = [at, count + 1];
   }
-  return { since, last, count, lastsMs: last.at - since };
+  return count >= minCount && last.at - since >= minMs ? { since, last } : null;
 }

@@ -8,7 +8,7 @@ import { getLastValue } from '../loaded.ts';
 import { captureKernelLogHint, failedBootHint } from '../timeline/absence-entries.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 import { listKernelMessagesBefore } from './kernel-log.ts';
 import type { PodWarning } from './kubernetes.ts';
 
@@ -28,23 +28,21 @@ const singleStopTemplate = {
 /** Talos gives up on a boot after 70 minutes, so a machine in such a loop reboots within this time. */
 const bootTimeoutMs = 75 * minuteMs;
 
-function findFailedBoots({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
+function findFailedBoots({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): Findings<DoctorFinding> {
   const last = boots.at(-1);
   if (!last || now - last.at > bootTimeoutMs) return [];
   const times = boots.filter(({ at }) => now - at < 24 * hourMs).length;
   const isUp = getLastValue(node.facts.machineStatus)?.stage === 'running';
-  return [
-    {
-      ...rebootFindingFields,
-      key: 'reboots:failed',
-      node: node.address,
-      ...(isUp ? { gravity: 'notice' } : { gravity: 'warning', hasFailed: true }),
-      text: `Talos rebooted itself${times > 1 ? ` ${times} times` : ''}: ${last.detail}`,
-      next: failedBootHint,
-      run: talosTuiLine('logs', node.address, '--previous'),
-      since: last.at,
-    },
-  ];
+  return {
+    ...rebootFindingFields,
+    key: 'reboots:failed',
+    node: node.address,
+    ...(isUp ? { gravity: 'notice' } : { gravity: 'warning', hasFailed: true }),
+    text: `Talos rebooted itself${times > 1 ? ` ${times} times` : ''}: ${last.detail}`,
+    next: failedBootHint,
+    run: talosTuiLine('logs', node.address, '--previous'),
+    since: last.at,
+  };
 }
 
 /** @param boots - the boots that followed an unexpected stop or a Talos failure, oldest first */
@@ -53,17 +51,17 @@ export function checkUnexpectedStops(
   boots: readonly KnownBoot[] = [],
 ): readonly DoctorCheck[] {
   const { failed = [], stopped = [] } = Object.groupBy(boots, ({ cause }) => (cause === 'failed' ? cause : 'stopped'));
-  const findings = [...findFailedBoots(diagnosed, failed), ...findUnexpectedStops(diagnosed, stopped)];
+  const findings = [findFailedBoots(diagnosed, failed), findUnexpectedStops(diagnosed, stopped)];
   return buildCheckIfFound('earlier boots', 'read /var/log/kernel.log', findings);
 }
 
-function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): readonly DoctorFinding[] {
+function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): Findings<DoctorFinding> {
   const recent = boots.filter(({ at }) => now - at < maxStopAgeMs);
   const [first, last] = [recent[0], recent.at(-1)];
   const isRare = recent.length < minRepeatedStops;
   if (!first || !last || (isRare && now - last.at >= hourMs)) return [];
   const reasons = [...new Set(recent.flatMap(({ hardware, detail }) => hardware ?? detail ?? []))];
-  const finding: DoctorFinding = {
+  return {
     ...rebootFindingFields,
     node: node.address,
     gravity: now - last.at < 24 * hourMs ? 'bad' : 'notice',
@@ -84,7 +82,6 @@ function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly Known
       ...reasons.map((text) => ({ label: 'reason', text })),
     ],
   };
-  return [finding];
 }
 
 /**
@@ -101,7 +98,7 @@ export function findRebootsInEvents(
   diagnosed: DiagnosedNode,
   warnings: readonly PodWarning[],
   changes: readonly PastChange[],
-): readonly DoctorFinding[] {
+): Findings<DoctorFinding> {
   const { node, now } = diagnosed;
   const name = `Node/${getKubernetesName(node)}`;
   const events = warnings.filter(({ object, reason }) => reason === 'Rebooted' && object === name);
@@ -118,9 +115,8 @@ export function findRebootsInEvents(
       'Unless somebody rebooted it on purpose, check its power, cooling and watchdog. Watch its console, or follow its kernel log until the next reboot.';
     // Without an XFS recovery, the reboot was clean, so someone must have requested it.
     const failure = text ? ({ gravity: 'bad', hasFailed: true } as const) : ({ gravity: 'notice' } as const);
-    return [{ ...base, ...failure, text: 'keeps rebooting', next, evidence }];
+    return { ...base, ...failure, text: 'keeps rebooting', next, evidence };
   }
-  return text
-    ? [{ ...base, ...singleStopTemplate, isAlone: true, evidence: [...evidence, { label: 'kernel', text }] }]
-    : [];
+  if (!text) return null;
+  return { ...base, ...singleStopTemplate, isAlone: true, evidence: [...evidence, { label: 'kernel', text }] };
 }

@@ -7,8 +7,8 @@ import { assessNodeInDetail, hasServiceFailed, isServiceDown } from '../health.t
 import { getLoadError, type Loaded } from '../loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
-import { listEtcdMemberProblems } from './etcd.ts';
-import type { DoctorFinding } from './finding.ts';
+import { listEtcdMemberProblems, lostQuorumFields } from './etcd.ts';
+import { type DoctorFinding, type Findings, flattenFindings } from './finding.ts';
 
 /** The data from which the live view assesses the cluster's health. */
 interface LiveClusterState {
@@ -25,29 +25,27 @@ const listAddresses = (nodes: readonly NodeRecord[]): readonly string[] => nodes
 export const isAwaitingResponse = (node: NodeRecord): boolean =>
   !isUnresponsive(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
 
-function findUnexplainedOnNode(node: NodeRecord): readonly DoctorFinding[] {
+function findUnexplainedOnNode(node: NodeRecord): Findings<DoctorFinding> {
   const { health, reasons } = assessNodeInDetail(node);
   if (health === 'healthy' || (health === 'unknown' && isAwaitingResponse(node))) return [];
   const isUnknown = health === 'unknown';
   const name = isUnknown ? 'unknown' : 'unexplained';
-  return [
-    {
-      name,
-      key: name,
-      node: node.address,
-      gravity: 'warning',
-      text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
-      next: isUnknown ? tryAgainRemedy : 'The cause is unknown. Check the events of the node.',
-      opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
-    },
-  ];
+  return {
+    name,
+    key: name,
+    node: node.address,
+    gravity: 'warning',
+    text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
+    next: isUnknown ? tryAgainRemedy : 'The cause is unknown. Check the events of the node.',
+    opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
+  };
 }
 
 /** Even if no member reports a status, the service lists may show that too few members are left. */
 function explainMissingEtcdStatus(
   { nodes, etcd }: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
-): readonly DoctorFinding[] {
+): Findings<DoctorFinding> {
   // With `--nodes`, the other members are left out on purpose.
   const isPart = nodes.some(({ sources }) => sources.includes('configuration'));
   if (controlPlanes.every(isUnresponsive) || etcd.notAllowed || etcd.isPending || (isPart && etcd.error === null))
@@ -58,39 +56,29 @@ function explainMissingEtcdStatus(
   });
   const voters = etcd.memberCount ?? (isPart ? null : controlPlanes.length);
   const isLost = voters !== null && down.some(hasServiceFailed) && !computeQuorum(voters, voters - down.length).held;
-  const common = {
-    node: null,
-    gravity: 'bad',
-    opens: { tab: 'etcd' },
-    concerns: listAddresses(controlPlanes),
-  } as const;
-  return [
-    isLost
-      ? {
-          ...common,
-          name: 'etcd-quorum',
-          key: 'etcd:quorum',
-          text: `etcd has no quorum: it is down on ${down.length} of ${pluralize(voters, 'control plane')}`,
-          next: 'Kubernetes is down until enough members are back. Fix what stops etcd, and do not bootstrap again.',
-        }
-      : {
-          ...common,
-          name: 'unknown',
-          key: 'etcd:unknown',
-          text: etcd.error ? 'no etcd member reports its status' : describeUnknownEtcd(etcd),
-          evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
-          next: 'etcd may have lost its quorum. Check the etcd service and its log on each control plane.',
-          // Talos' own etcd health check needs a quorum, so etcd probably has one if no service is down.
-          ...(etcd.error?.kind === 'timeout' && down.length === 0 && { gravity: 'warning', next: tryAgainRemedy }),
-        },
-  ];
+  const common = { ...lostQuorumFields, concerns: listAddresses(controlPlanes) };
+  if (isLost) {
+    const text = `etcd has no quorum: it is down on ${down.length} of ${pluralize(voters, 'control plane')}`;
+    const next = 'Kubernetes is down until enough members are back. Fix what stops etcd, and do not bootstrap again.';
+    return { ...common, text, next };
+  }
+  return {
+    ...common,
+    name: 'unknown',
+    key: 'etcd:unknown',
+    text: etcd.error ? 'no etcd member reports its status' : describeUnknownEtcd(etcd),
+    evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
+    next: 'etcd may have lost its quorum. Check the etcd service and its log on each control plane.',
+    // Talos' own etcd health check needs a quorum, so etcd probably has one if no service is down.
+    ...(etcd.error?.kind === 'timeout' && down.length === 0 && { gravity: 'warning', next: tryAgainRemedy }),
+  };
 }
 
 function findUnexplainedInEtcd(
   view: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
   findings: readonly DoctorFinding[],
-) {
+): Findings<DoctorFinding> {
   const isReported = findings.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
   if (view.etcd.members === null) return isReported ? [] : explainMissingEtcdStatus(view, controlPlanes);
   const unhealthy = new Set(findings.map(({ node }) => node));
@@ -98,7 +86,7 @@ function findUnexplainedInEtcd(
     ({ name, member: { address } }) => name !== 'etcd-alarm' && (address === null || !unhealthy.has(address)),
   );
   if (isReported || unreported.length === 0) return [];
-  const finding: DoctorFinding = {
+  return {
     name: 'unexplained',
     key: 'etcd:unexplained',
     node: null,
@@ -107,13 +95,12 @@ function findUnexplainedInEtcd(
     next: 'The cause is unknown. Check the members and the etcd log.',
     opens: { tab: 'etcd' },
   };
-  return [finding];
 }
 
 function findApiOutage(
   { nodes, etcd, machines }: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
-): readonly DoctorFinding[] {
+): Findings<DoctorFinding> {
   const common = {
     name: 'api-down',
     key: 'api-down',
@@ -123,7 +110,7 @@ function findApiOutage(
   } as const;
   if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
     const next = 'Check the kube-apiserver log on each control plane.';
-    return [{ ...common, gravity: 'bad', text: noApiServerMessage, next }];
+    return { ...common, gravity: 'bad', text: noApiServerMessage, next };
   }
   const error = getLoadError(machines);
   if (!isEndpointFailure(error) || controlPlanes.every(isUnresponsive)) return [];
@@ -145,10 +132,9 @@ export function findUnexplainedProblems(
 ): readonly DoctorFinding[] {
   const controlPlanes = view.nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const unhealthy = new Set(findings.map(({ node }) => node));
-  const ofNodes = view.nodes.filter(({ address }) => !unhealthy.has(address)).flatMap(findUnexplainedOnNode);
-  return [
-    ...ofNodes,
-    ...findUnexplainedInEtcd(view, controlPlanes, [...findings, ...ofNodes]),
-    ...findApiOutage(view, controlPlanes),
-  ];
+  const ofNodes = flattenFindings(
+    view.nodes.map((node) => !unhealthy.has(node.address) && findUnexplainedOnNode(node)),
+  );
+  const ofEtcd = findUnexplainedInEtcd(view, controlPlanes, [...findings, ...ofNodes]);
+  return flattenFindings([ofNodes, ofEtcd, findApiOutage(view, controlPlanes)]);
 }

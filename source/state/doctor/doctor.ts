@@ -5,7 +5,7 @@ import { isComponentFinding, type KubernetesRollback, type PodWarning } from '..
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
-import { loadingState, withError, withValue } from '../../domain/loaded.ts';
+import { loadingState, withError } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { isUnresponsive } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -156,15 +156,12 @@ export function createDoctor(options: DoctorOptions): DoctorController {
   }
 
   async function loadPodWarnings(signal: AbortSignal): Promise<void> {
-    const updateWarnings = (next: (before: DoctorState['warnings']) => DoctorState['warnings']): void => {
-      if (!signal.aborted) store.setState({ warnings: next(store.getState().warnings) });
-    };
-    try {
-      const warnings = await readWarnings(signal, selectNodes(cluster.getState().nodes).length <= maxSmallClusterSize);
-      updateWarnings((before) => withValue(before, warnings, now(), () => false));
-    } catch (error) {
-      updateWarnings((before) => withError(before, toFailure(error), now()));
-    }
+    const isSmall = cluster.getState().nodes.ids.length <= maxSmallClusterSize;
+    const warnings = await readWarnings(signal, isSmall).then(
+      (value) => ({ status: 'ok', value, at: now() }) as const,
+      (error) => (signal.aborted ? loadingState : withError(store.getState().warnings, toFailure(error), now())),
+    );
+    if (!signal.aborted) store.setState({ warnings });
   }
 
   async function read(signal: AbortSignal, check?: DoctorOptions['checkApiServers']): Promise<void> {

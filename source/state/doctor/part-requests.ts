@@ -16,12 +16,10 @@ const isNotReadyInKubernetes = ({ facts }: NodeRecord): boolean => getLastValue(
 /** Above this many nodes, some data is read only from the control planes, since every machine lists all the others. */
 export const maxSmallClusterSize = 30;
 
-interface NodeFilterContext {
-  readonly all: readonly NodeRecord[];
-  readonly read: TabsState;
-}
+type NodeFilter = (node: NodeRecord, context: { all: readonly NodeRecord[]; read: TabsState }) => boolean;
 
-type NodeFilter = (node: NodeRecord, context: NodeFilterContext) => boolean;
+const isSmallCluster: NodeFilter = (_, { all }) => all.length <= maxSmallClusterSize;
+const isKeyNode: NodeFilter = (node, context) => isSmallCluster(node, context) || isControlPlane(node);
 
 /** The number is capped, because each kernel log is read in full and many failing nodes usually share one cause. */
 const getFirstSymptomaticNodes = memoize(
@@ -34,8 +32,7 @@ const getFirstSymptomaticNodes = memoize(
 );
 
 const shouldReadKernelLog: NodeFilter = (node, { all, read }) =>
-  all.length <= maxSmallClusterSize ||
-  isControlPlane(node) ||
+  isKeyNode(node, { all, read }) ||
   getFirstSymptomaticNodes(all).has(node) ||
   // A log that was read before is refreshed, or it would keep showing a problem that is gone.
   getPartReading(read, 'kernelLog').loaded.status !== 'loading';
@@ -51,15 +48,19 @@ const hasDiskErrors: NodeFilter = (_, { read }) =>
   (getLastValue(getPartReading(read, 'diskHealth').loaded) ?? []).some(({ isHealthy }) => !isHealthy);
 
 /** In a large cluster, a node that is not Ready is compared with the control planes. */
-const shouldCompareNode: NodeFilter = (node, { all }) =>
-  all.length <= maxSmallClusterSize || isControlPlane(node) || isNotReadyInKubernetes(node);
+const shouldCompareNode: NodeFilter = (node, context) => isKeyNode(node, context) || isNotReadyInKubernetes(node);
 
 /** A part to read, a filter for the nodes to read it from (all by default), and the part's argument. */
 export type DoctorPartRequest = readonly [
   part: NodeDetailName & PartName,
-  isAsked?: NodeFilter,
-  word?: string | undefined,
+  filter?: NodeFilter,
+  argument?: string | undefined,
 ];
+
+const only =
+  (addresses: readonly string[]): NodeFilter =>
+  ({ address }) =>
+    addresses.includes(address);
 
 /** The most informative parts come first. */
 const firstPassRequests: readonly DoctorPartRequest[] = [
@@ -71,7 +72,7 @@ const firstPassRequests: readonly DoctorPartRequest[] = [
   ['mounts'],
   ['volumes'],
   ['staticPods', isControlPlane],
-  ['pods', (node, { all }) => all.length <= maxSmallClusterSize || isControlPlane(node)],
+  ['pods', isKeyNode],
   ['kubeletLog', isNotReadyInKubernetes],
   ['wantedLinks'],
   ['links'],
@@ -79,33 +80,27 @@ const firstPassRequests: readonly DoctorPartRequest[] = [
   ['addresses', shouldCompareNode],
   ['clusterEndpoint', shouldCompareNode],
   ['nameServers'],
-  ['kubeSpanPeers', (node, { all }) => all.length <= maxSmallClusterSize || isControlPlane(node)],
+  ['kubeSpanPeers', isKeyNode],
   ['memoryActions'],
   ['etcdLog', isControlPlane],
   ['diskHealth'],
   ['bootedEntry'],
-  ['serviceLog', (_, { all }) => all.length <= maxSmallClusterSize, 'kubelet'],
-  ['serviceLog', (_, { all }) => all.length <= maxSmallClusterSize, 'cri'],
+  ['serviceLog', isSmallCluster, 'kubelet'],
+  ['serviceLog', isSmallCluster, 'cri'],
   // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
   ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
 ];
 
-/** Requests the log of each node whose cluster endpoint differs from the others', to see if that endpoint works. */
-function buildEndpointLogRequest(patients: readonly DiagnosedNode[]): DoctorPartRequest {
-  const odd = findEndpointOutliers(patients);
-  return ['serviceLog', ({ address }) => odd.has(address), 'controller-runtime'];
-}
-
 /** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
 const listDefaultVersionRequests = (
-  patients: readonly DiagnosedNode[],
+  diagnosedNodes: readonly DiagnosedNode[],
   unhealthy: ReadonlySet<string>,
 ): readonly DoctorPartRequest[] =>
-  patients
+  diagnosedNodes
     .filter(({ getDetail }) => getLastValue(getDetail('bootedEntry')))
-    .filter(({ node }) => patients.length <= maxSmallClusterSize || unhealthy.has(node.address))
+    .filter(({ node }) => diagnosedNodes.length <= maxSmallClusterSize || unhealthy.has(node.address))
     .slice(0, maxSmallClusterSize)
-    .map(({ node }): DoctorPartRequest => ['defaultVersion', ({ address }) => address === node.address]);
+    .map(({ node }): DoctorPartRequest => ['defaultVersion', only([node.address])]);
 
 /** The second pass sends these requests only to nodes that have a problem. */
 const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
@@ -120,13 +115,13 @@ const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
 export const planFirstPass = (nodes: readonly NodeRecord[], now: number): readonly DoctorPartRequest[] => [
   ...firstPassRequests,
   ...listServicesToInspect(nodes, now).map(
-    ({ id, addresses }): DoctorPartRequest => ['serviceHistory', ({ address }) => addresses.includes(address), id],
+    ({ id, addresses }): DoctorPartRequest => ['serviceHistory', only(addresses), id],
   ),
 ];
 
 /** `unhealthy` holds the addresses of the nodes that have a problem after the first pass. */
 export const planSecondPass = (
-  patients: readonly DiagnosedNode[],
+  diagnosedNodes: readonly DiagnosedNode[],
   unhealthy: ReadonlySet<string>,
 ): readonly DoctorPartRequest[] => [
   ...unhealthyNodeRequests.map(
@@ -136,12 +131,9 @@ export const planSecondPass = (
       argument,
     ],
   ),
-  buildEndpointLogRequest(patients),
-  ...listDefaultVersionRequests(patients, unhealthy),
+  // The log of a node whose cluster endpoint differs from the others' shows whether that endpoint works.
+  ['serviceLog', only(findEndpointOutliers(diagnosedNodes)), 'controller-runtime'],
+  ...listDefaultVersionRequests(diagnosedNodes, unhealthy),
 ];
 
-export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [
-  part,
-  ({ address }) => addresses.includes(address),
-  name,
-];
+export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [part, only(addresses), name];

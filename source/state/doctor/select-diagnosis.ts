@@ -82,9 +82,9 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
   ].flatMap(({ finding, addresses }) =>
     addresses.flatMap((one) => findingByKeyAndNode.get(`${finding.key} ${one}`) ?? []),
   );
-  const patients = selectDiagnosedNodes(cluster, read);
+  const diagnosedNodes = selectDiagnosedNodes(cluster, read);
   // Logs of running services are read only if nothing serious is wrong, because in an outage they all have errors.
   const seemsHealthy = !shown.some(({ gravity }) => gravity === 'bad');
-  const running = seemsHealthy && round === 0 ? listStormLogsToRead(patients, shown) : [];
-  return [...planLogReads(shown, patients, round), ...running];
+  const running = seemsHealthy && round === 0 ? listStormLogsToRead(diagnosedNodes, shown) : [];
+  return [...planLogReads(shown, diagnosedNodes, round), ...running];
 }

@@ -118,44 +118,37 @@ const parseServiceHistories: OutputParser<ServiceHistory> = (stdout, requested, 
 /** Only the date is printed, because the configuration has secrets. */
 const configDateCommand = ['get', 'machineconfig', 'v1alpha1', '-o', 'jsonpath={.node}{.metadata.updated}'];
 
-const createLogPart = (service: string, lines: number) =>
-  createPolledPart(createProxiedReader(['logs', service, '--tail', String(lines)], parseLogLines));
+const createResourcePart = <T>(type: string, read: ResourceReader<T>, options?: { readonly since: string }) =>
+  createPolledPart(createResourceReader(type, read, 'null-when-none'), options);
+
+const readLog = (lines: number, ...source: string[]) =>
+  createProxiedReader(['logs', ...source, '--tail', String(lines)], parseLogLines);
 
 /** This many lines are enough to reach the error above a stack trace or a usage text. */
-const evidenceTailFlags = ['--tail', '300'];
+const evidenceLineCount = 300;
 
 export const doctorParts = {
-  kubeSpanPeers: createPolledPart(createResourceReader('kubespanpeerstatuses', readKubeSpanPeers, 'null-when-none')),
-  memoryActions: createPolledPart(createResourceReader('oomactions', readOomActions, 'null-when-none'), {
-    since: '1.12',
-  }),
-  nameServers: createPolledPart(createResourceReader('dnsupstreams', readNameServers, 'null-when-none'), {
-    since: '1.7',
-  }),
-  wantedLinks: createPolledPart(createResourceReader('linkspecs', readDesiredLinks, 'null-when-none')),
-  sharedAddresses: createPolledPart(createResourceReader('operatorspecs', readVirtualIps, 'null-when-none')),
-  clusterEndpoint: createPolledPart(createResourceReader('kubeprismendpoints', readClusterEndpoint, 'null-when-none')),
-  bootedEntry: createPolledPart(createResourceReader('bootedentry', readBootedEntry, 'null-when-none'), {
-    since: '1.11',
-  }),
+  kubeSpanPeers: createResourcePart('kubespanpeerstatuses', readKubeSpanPeers),
+  memoryActions: createResourcePart('oomactions', readOomActions, { since: '1.12' }),
+  nameServers: createResourcePart('dnsupstreams', readNameServers, { since: '1.7' }),
+  wantedLinks: createResourcePart('linkspecs', readDesiredLinks),
+  sharedAddresses: createResourcePart('operatorspecs', readVirtualIps),
+  clusterEndpoint: createResourcePart('kubeprismendpoints', readClusterEndpoint),
+  bootedEntry: createResourcePart('bootedentry', readBootedEntry, { since: '1.11' }),
   defaultVersion: createPolledPart(defaultVersionReader),
   configurationAt: createPolledPart({
     command: configDateCommand,
     fanOut: 'sequential',
     parse: parseConfigurationDates,
   }),
-  etcdLog: createLogPart('etcd', 200),
-  kubeletLog: createLogPart('kubelet', 50),
+  etcdLog: createPolledPart(readLog(200, 'etcd')),
+  kubeletLog: createPolledPart(readLog(50, 'kubelet')),
   /** These two parts take a service ID. */
-  serviceLog: createPolledPart(([id = '']) => createProxiedReader(['logs', id, ...evidenceTailFlags], parseLogLines)),
+  serviceLog: createPolledPart(([id = '']) => readLog(evidenceLineCount, id)),
   serviceHistory: createPolledPart(([id = '']) => createProxiedReader(['service', id], parseServiceHistories)),
   /** These two parts take the ID of a Kubernetes container. */
-  containerLog: createPolledPart(([id = '']) =>
-    createProxiedReader(['logs', '-k', id, ...evidenceTailFlags], parseLogLines),
-  ),
-  containerLogEnd: createPolledPart(([id = '']) =>
-    createProxiedReader(['logs', '-k', id, '--tail', '1'], parseLogLines),
-  ),
+  containerLog: createPolledPart(([id = '']) => readLog(evidenceLineCount, '-k', id)),
+  containerLogEnd: createPolledPart(([id = '']) => readLog(1, '-k', id)),
   /** This reads the whole log since the last boot, because talosctl cannot print just its tail and exit. */
   kernelLog: createPolledPart(createProxiedReader(['dmesg'], parseLogLines)),
 } as const;
