@@ -20,20 +20,34 @@ export interface FindingKindRules<Name extends string = string> {
   readonly causes?: readonly Name[];
   /** The mildest transition in which the finding is normal. Booting includes joining etcd and restarting the kubelet. */
   readonly normalWhile?: 'reconfigured' | 'joining' | 'booting';
-  /** Clusters often run with this problem for a long time, so it is listed last unless it causes others. */
-  readonly isLasting?: true;
+  readonly traits?: readonly FindingTrait[];
 }
+
+type FindingTrait =
+  /** Clusters often run with this problem for a long time, so it is listed last unless it causes others. */
+  | 'lasting'
+  /** A machine usually survives it, so it only explains problems that started at about the same time. */
+  | 'incident'
+  /** Its start time is reliable. Others may be dated from a log that has lost its oldest lines. */
+  | 'dated'
+  /** It is reported for another node or the cluster, but is about the machines in its `concerns`. */
+  | 'indirect'
+  /** As an effect, it only repeats that something else is down. */
+  | 'echo'
+  /** A node shows it when its pod network fails. */
+  | 'pod network'
+  /** The kernel may log it once at every boot. Disk and link errors repeat, so they show even in a wrapped log. */
+  | 'logged once';
 
 const defineKind = <const Name extends string = never>(
   health: FindingKindRules['health'],
   beforeDown: FindingKindRules['beforeDown'],
   afterStep: FindingKindRules['afterStep'],
   duringRun: FindingKindRules['duringRun'],
-  more: Pick<FindingKindRules<Name>, 'causes' | 'normalWhile' | 'isLasting'> = {},
+  more: Pick<FindingKindRules<Name>, 'causes' | 'normalWhile' | 'traits'> = {},
 ): FindingKindRules<Name> => ({ health, beforeDown, afterStep, duringRun, ...more });
 
 const noticeKind = defineKind('notice', 'ignore', 'ignore', 'ignore');
-const lastingOption = { isLasting: true } as const;
 
 const accessCauses = ['talosconfig', 'access'] as const;
 const nodeDownCauses = [...accessCauses, 'maintenance', 'other-secrets', 'stuck', 'not-responding'] as const;
@@ -51,39 +65,44 @@ const machineCauses = [
 ] as const;
 const startupCauses = [...machineCauses, 'image-pull'] as const;
 const etcdFaultCauses = ['etcd-split', 'etcd-data', 'etcd-peers'] as const;
+const etcdStartCauses = [...machineCauses, ...etcdFaultCauses, 'image-pull'] as const;
 const etcdCauses = [...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-alarm', 'etcd-join', 'etcd-member'] as const;
 const controlPlaneCauses = [...etcdCauses, 'static-pods', 'api-down'] as const;
 
 /** Causes are listed before their effects. The names are those used by `doctor.muted` in config.json. */
 const rulesByName = {
-  talosconfig: defineKind('unknown', 'guard', 'ignore', 'ignore', lastingOption),
+  talosconfig: defineKind('unknown', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),
   access: defineKind('unknown', 'guard', 'wait', 'ignore'),
   'other-secrets': defineKind('unhealthy', 'guard', 'wait', 'pause', { causes: accessCauses }),
   maintenance: defineKind('degraded', 'guard', 'wait', 'pause', { causes: accessCauses }),
-  stuck: defineKind('degraded', 'guard', 'wait', 'pause'),
+  stuck: defineKind('degraded', 'guard', 'wait', 'pause', { traits: ['dated'] }),
   'etcd-leftover': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'not-responding': defineKind('unhealthy', 'guard', 'wait', 'pause', {
+    traits: ['dated'],
     causes: [...accessCauses, 'stuck', 'etcd-leftover'],
   }),
-  reboots: defineKind('degraded', 'warn', 'ignore', 'pause', lastingOption),
-  hardware: defineKind('degraded', 'warn', 'stop', 'ignore'),
+  reboots: defineKind('degraded', 'warn', 'ignore', 'pause', { traits: ['lasting'] }),
+  hardware: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident', 'logged once'] }),
   disk: defineKind('unhealthy', 'warn', 'stop', 'ignore'),
   'file-system': defineKind('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
-  'network-card': defineKind('degraded', 'warn', 'stop', 'ignore'),
+  'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident'] }),
   'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore'),
   clock: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['network-card', 'link', 'dns'] }),
-  'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', lastingOption),
+  'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['lasting'] }),
   volume: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['stuck', ...diskCauses, 'disk-full'] }),
-  link: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lastingOption }),
-  bond: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], ...lastingOption }),
+  link: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], traits: ['lasting'] }),
+  bond: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], traits: ['lasting'] }),
   dns: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: ['network-card', 'address-overlap', 'link'],
     normalWhile: 'booting',
-    ...lastingOption,
+    traits: ['lasting'],
   }),
-  'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore'),
+  'out-of-memory': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['incident'] }),
   memory: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['out-of-memory'] }),
-  kernel: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: [...hardwareCauses, 'out-of-memory'] }),
+  kernel: defineKind('degraded', 'warn', 'stop', 'ignore', {
+    traits: ['incident', 'logged once'],
+    causes: [...hardwareCauses, 'out-of-memory'],
+  }),
   task: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: [...diskCauses, 'disk-full'] }),
   setting: defineKind('degraded', 'warn', 'ignore', 'ignore'),
   'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore'),
@@ -96,7 +115,7 @@ const rulesByName = {
   }),
   controller: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...diskCauses, 'clock', 'disk-full', 'volume', 'link', 'dns', 'task', 'image-pull'],
-    ...lastingOption,
+    traits: ['lasting'],
   }),
   extension: defineKind('degraded', 'warn', 'wait', 'ignore', {
     causes: ['stuck', ...diskCauses, 'volume', 'task', 'controller', 'clock', 'link', 'dns', 'service', 'extension'],
@@ -123,19 +142,11 @@ const rulesByName = {
   }),
   'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'etcd-join': defineKind('degraded', 'guard', 'wait', 'ignore', {
-    causes: [...machineCauses, ...etcdFaultCauses, 'image-pull', 'bootstrap', 'etcd-quorum', 'etcd-join'],
+    causes: [...etcdStartCauses, 'bootstrap', 'etcd-quorum', 'etcd-join'],
     normalWhile: 'joining',
   }),
   'etcd-member': defineKind('degraded', 'guard', 'wait', 'pause', {
-    causes: [
-      ...machineCauses,
-      ...etcdFaultCauses,
-      'image-pull',
-      'service',
-      'etcd-quorum',
-      ...nodeDownCauses,
-      'etcd-slow',
-    ],
+    causes: [...etcdStartCauses, 'service', 'etcd-quorum', ...nodeDownCauses, 'etcd-slow'],
     normalWhile: 'joining',
   }),
   'etcd-quorum': defineKind('unhealthy', 'guard', 'wait', 'pause', {
@@ -150,9 +161,11 @@ const rulesByName = {
     ],
   }),
   'virtual-ip': defineKind('unhealthy', 'warn', 'ignore', 'ignore', {
+    traits: ['indirect'],
     causes: ['bootstrap', 'etcd-quorum', 'link'],
   }),
   kubespan: defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    traits: ['indirect'],
     causes: [...nodeDownCauses, 'network-card', 'clock', 'link'],
     normalWhile: 'booting',
   }),
@@ -166,9 +179,11 @@ const rulesByName = {
     normalWhile: 'reconfigured',
   }),
   'api-down': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
+    traits: ['indirect', 'echo'],
     causes: [...etcdCauses, 'static-pods', 'virtual-ip', 'service', ...nodeDownCauses, 'unknown'],
   }),
   'api-access': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    traits: ['echo'],
     causes: [
       'setting',
       ...startupCauses,
@@ -184,13 +199,15 @@ const rulesByName = {
   'kubelet-certificate': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
     causes: ['clock', 'etcd-quorum'],
     normalWhile: 'booting',
-    ...lastingOption,
+    traits: ['lasting'],
   }),
   'network-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
+    traits: ['pod network'],
     causes: [...machineCauses, ...controlPlaneCauses, 'network-pod', 'mtu'],
     normalWhile: 'booting',
   }),
   cni: defineKind('degraded', 'guard', 'wait', 'ignore', {
+    traits: ['pod network'],
     causes: ['address-overlap', 'controller', 'image-pull', ...controlPlaneCauses, 'network-pod'],
     normalWhile: 'joining',
   }),
@@ -212,11 +229,13 @@ const rulesByName = {
     normalWhile: 'reconfigured',
   }),
   'system-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
+    traits: ['pod network'],
     causes: [...machineCauses, ...controlPlaneCauses, 'network-pod', 'cni', 'kubernetes', 'pod-security', 'mtu'],
     normalWhile: 'booting',
   }),
   'node-condition': defineKind('degraded', 'warn', 'ignore', 'ignore', { normalWhile: 'booting' }),
   condition: defineKind('degraded', 'block', 'wait', 'ignore', {
+    traits: ['echo', 'pod network'],
     causes: [
       'stuck',
       ...machineCauses,
@@ -237,18 +256,22 @@ const rulesByName = {
     normalWhile: 'reconfigured',
   }),
   diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['clock', 'dns'] }),
-  driver: defineKind('degraded', 'warn', 'stop', 'ignore'),
+  driver: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['logged once'] }),
   'log-errors': noticeKind,
   storage: defineKind('degraded', 'guard', 'ignore', 'ignore'),
   events: defineKind('degraded', 'ignore', 'ignore', 'ignore'),
   pods: defineKind('degraded', 'warn', 'ignore', 'ignore'),
-  'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', lastingOption),
+  'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),
   'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore'),
-  'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', lastingOption),
+  'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
   // This kind has no causes, so that neither a muted cause nor a restart hides it.
   'data-unavailable': defineKind('unhealthy', 'guard', 'ignore', 'ignore'),
-  'data-degraded': defineKind('degraded', 'guard', 'ignore', 'ignore', { causes: nodeDownCauses }),
+  'data-degraded': defineKind('degraded', 'guard', 'ignore', 'ignore', {
+    traits: ['indirect'],
+    causes: nodeDownCauses,
+  }),
   unknown: defineKind('unknown', 'guard', 'wait', 'ignore', {
+    traits: ['indirect'],
     causes: [...nodeDownCauses, ...startupCauses, ...etcdFaultCauses, 'service', 'etcd-join', 'etcd-member'],
     normalWhile: 'booting',
   }),
@@ -264,6 +287,9 @@ export type FindingName = keyof typeof rulesByName;
 
 /** The type also checks that every cause has a row. */
 export const findingRulesByName: Readonly<Record<FindingName, FindingKindRules<FindingName>>> = rulesByName;
+
+export const hasTrait = (name: FindingName, trait: FindingTrait): boolean =>
+  findingRulesByName[name].traits?.includes(trait) === true;
 
 export const findingNames = Object.keys(rulesByName) as [FindingName, ...FindingName[]];
 

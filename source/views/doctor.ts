@@ -12,7 +12,7 @@ import {
   listEvidence,
 } from '../domain/doctor/finding.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
-import { type FindingName, isApplicationFinding } from '../domain/finding-kinds.ts';
+import { hasTrait, isApplicationFinding } from '../domain/finding-kinds.ts';
 import { listReleaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
 import { type DoctorState, selectDiagnosis } from '../state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict } from '../state/findings.ts';
@@ -351,15 +351,11 @@ function getSeeMoreCommand({ opens }: DoctorFinding, [address]: readonly string[
   return ['events', 'overview'].includes(opens.tab) ? null : talosTuiLine(opens.tab, address);
 }
 
-/** When another problem causes one of these findings, the finding only repeats that something else is down. */
-const redundantFindingNames: readonly FindingName[] = ['condition', 'api-down', 'api-access'];
-
 /** A cause gets full details. A consequence gets at most its first piece of evidence, which may be the decisive clue. */
 function reportRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   if (!row.isCause) {
     const isInformative =
-      isPermanentFailure(row.finding) ||
-      !(row.group.cause.evidence?.length || redundantFindingNames.includes(row.finding.name));
+      isPermanentFailure(row.finding) || !(row.group.cause.evidence?.length || hasTrait(row.finding.name, 'echo'));
     const quoted = row.group.cause.evidence?.map(({ text }) => text) ?? [];
     const [first] = isInformative ? listUnquotedEvidence(row.finding) : [];
     return first === undefined || quoted.includes(first.text) ? [] : [first];

@@ -108,9 +108,9 @@ describe('the live view and snapshots', () => {
     expect(healthOf(cluster)).toEqual(['unhealthy', 1, 1]);
     expect(buildNodesTableOutput(cluster, readAt).text).toMatch(/✖ unhealthy\n/);
     expect(healthOf(withStorage(longhornWith(degraded)))).toEqual(['degraded', 1, 1]);
+    expect(healthOf(withStorage(unreadable))).toEqual(['unknown', 1, 1]);
     for (const state of [
       withStorage(longhornWith({ ...degraded, isRebuilding: true })),
-      withStorage(unreadable),
       { ...cluster, muted: ['data-unavailable', 'data-degraded'] },
     ]) {
       expect(healthOf(state)).toEqual(['healthy', 0, 0]);

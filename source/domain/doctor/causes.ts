@@ -2,6 +2,7 @@ import {
   type FindingName,
   findingNames,
   findingRulesByName,
+  hasTrait,
   isApplicationFinding,
   isProblemFinding,
 } from '../finding-kinds.ts';
@@ -37,7 +38,7 @@ function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
     gravity === 'bad' && name !== 'dns' && name !== 'unknown';
   if (isApplicationFinding(cause)) return 3;
   if ([cause, ...follows].some(isBad)) return 0;
-  return follows.length === 0 && findingRulesByName[cause.name].isLasting ? 2 : 1;
+  return follows.length === 0 && hasTrait(cause.name, 'lasting') ? 2 : 1;
 }
 
 /**

@@ -24,6 +24,7 @@ import {
   type DoctorFinding,
   flattenFindings,
   isPermanentFailure,
+  mapFindings,
 } from './finding.ts';
 import { checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
 import { checkKernelLog } from './kernel.ts';

@@ -1,5 +1,5 @@
 import { minuteMs } from '../duration.ts';
-import type { FindingName } from '../finding-kinds.ts';
+import { hasTrait } from '../finding-kinds.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { getNodeRole } from '../node.ts';
@@ -146,9 +146,6 @@ function findStormInLog(
 
 const coreServices = ['kubelet', 'cri', 'etcd'].map((id): RunningComponent => ({ id, part: 'serviceLog', name: id }));
 
-/** A node shows these findings when its pod network fails. */
-const podNetworkFindingNames: readonly FindingName[] = ['system-pod', 'network-pod', 'cni', 'condition'];
-
 /** Finds recurring errors on otherwise healthy nodes. During a cluster outage, every node logs errors. */
 export function findLogStorms(
   diagnosedNodes: readonly DiagnosedNode[],
@@ -157,7 +154,7 @@ export function findLogStorms(
   if (findings.some(({ gravity }) => gravity === 'bad')) return [];
   const explaining = findings.filter(({ isAlone }) => !isAlone);
   const unhealthy = new Set(explaining.map(({ node }) => node));
-  const down = new Set(explaining.filter(({ name }) => !podNetworkFindingNames.includes(name)).map(({ node }) => node));
+  const down = new Set(explaining.filter(({ name }) => !hasTrait(name, 'pod network')).map(({ node }) => node));
   const failing = new Set(findings.map(({ node, key }) => `${node} ${key}`));
   // While pods are stuck, the kubelet, the runtime and the control plane only log errors about those pods.
   const arePodsStuck = findings.some(({ name }) => name === 'pods');

@@ -1,5 +1,5 @@
 import { hourMs } from '../duration.ts';
-import type { FindingName } from '../finding-kinds.ts';
+import { hasTrait } from '../finding-kinds.ts';
 import { type DoctorFinding, isPermanentFailure } from './finding.ts';
 
 const joinEvidenceText = ({ evidence = [] }: DoctorFinding): string => evidence.map(({ text }) => text).join('\n');
@@ -56,19 +56,14 @@ function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean
   return !isEtcdFinding(effect) || !servicesUnrelatedToEtcd.includes(getServiceId(cause) ?? '');
 }
 
-/** A machine usually survives these incidents, so they only explain problems that started at about the same time. */
-const incidentFindingNames: readonly FindingName[] = ['out-of-memory', 'kernel', 'network-card', 'hardware'];
-/** These findings have a reliable start time. Others may be dated from a log that has lost its oldest lines. */
-const reliablyDatedNames: readonly FindingName[] = ['not-responding', 'stuck'];
-
 function isPlausibleByTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
   // A volume's time is unreliable: if it cannot be closed, it keeps the time of its last phase change.
   if (cause.since == null || effect.since == null || effect.name === 'volume') return true;
   const lead = effect.since - cause.since;
   // A process that is killed repeatedly started failing long before the latest kill.
   if (cause.name === 'out-of-memory' && effect.evidenceLogs?.some(({ wasKilled }) => wasKilled)) return lead < hourMs;
-  if (cause.gravity !== 'bad' && incidentFindingNames.includes(cause.name)) return Math.abs(lead) < hourMs;
-  return !reliablyDatedNames.includes(cause.name) || lead > -hourMs;
+  if (cause.gravity !== 'bad' && hasTrait(cause.name, 'incident')) return Math.abs(lead) < hourMs;
+  return !hasTrait(cause.name, 'dated') || lead > -hourMs;
 }
 
 const isKubeProxyFinding = ({ key }: DoctorFinding): boolean => key.endsWith(':kube-proxy');

@@ -1,6 +1,6 @@
 import { getApiServerProblem } from '../api-server.ts';
 import { minuteMs } from '../duration.ts';
-import { type FindingName, findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
+import { type FindingName, findingRulesByName, hasTrait, isProblemFinding } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
@@ -32,9 +32,6 @@ function isNormalDuring(name: FindingName, transition: NodeTransition): boolean 
   const { normalWhile } = findingRulesByName[name];
   return normalWhile !== undefined && transitionOrder.indexOf(normalWhile) <= transitionOrder.indexOf(transition);
 }
-
-/** These findings are reported for another node or the cluster, but are about the machines in their `concerns`. */
-const indirectFindingNames: readonly FindingName[] = ['kubespan', 'virtual-ip', 'data-degraded', 'unknown', 'api-down'];
 
 function haveServicesRunFor({ facts }: NodeRecord, ms: number, now: number): boolean {
   const needed = getLastList(facts.services).filter(({ id }) => id === 'kubelet' || id === 'etcd');
@@ -147,7 +144,7 @@ export function withoutTransientFindings(
     if (name === 'access') return silent.length > 0 && silent.every(isTransitioning);
     const own = node === null ? undefined : transitioning.get(node);
     if (own && isExpectedFinding(finding, own.diagnosedNode, own.transition)) return true;
-    if (!indirectFindingNames.includes(name) || concerns.length === 0 || isPermanentFailure(finding)) return false;
+    if (!hasTrait(name, 'indirect') || concerns.length === 0 || isPermanentFailure(finding)) return false;
     // One restarting machine explains the warning, as a virtual IP stays with it while its API server restarts.
     return name === 'api-down' && gravity === 'warning'
       ? concerns.some(isTransitioning)

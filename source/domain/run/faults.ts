@@ -2,7 +2,7 @@ import { runAllNodeChecks } from '../doctor/diagnose.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { type DoctorCheck, type DoctorFinding, toLocalClock } from '../doctor/finding.ts';
 import { parseKernelMessages } from '../doctor/kernel-log.ts';
-import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
+import { findingRulesByName, hasTrait, isProblemFinding } from '../finding-kinds.ts';
 import { getLastValue } from '../loaded.ts';
 import { getBootTime } from '../transitions.ts';
 import type { DoctorFindingsBaseline, WorkloadReport } from './types.ts';
@@ -27,13 +27,10 @@ const getKernelLogLines = ({ getDetail }: DiagnosedNode): readonly string[] =>
 const findLastBootMessage = (diagnosed: DiagnosedNode) =>
   parseKernelMessages(getKernelLogLines(diagnosed)).findLast(({ isDuringBoot }) => isDuringBoot);
 
-/**
- * Whether this may be an error that the kernel logs once at every boot. Disk and link errors never qualify, since they
- * repeat and so would have shown even in a wrapped log. An oops is too serious to excuse.
- */
+/** Checks whether this may be an error that the kernel logs once at every boot. An oops is too serious to excuse. */
 function isBootError({ name, since, cannotBeMuted }: DoctorFinding, diagnosed: DiagnosedNode): boolean {
   const bootEnd = toLocalClock(diagnosed.node, findLastBootMessage(diagnosed)?.at);
-  const isLoggedOnce = ['driver', 'hardware', 'kernel'].includes(name) && !cannotBeMuted;
+  const isLoggedOnce = hasTrait(name, 'logged once') && !cannotBeMuted;
   return isLoggedOnce && since != null && bootEnd != null && since <= bootEnd;
 }
 
