@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { inSource } from '../helpers/in-source.ts';
 import { closeLabs, type Lab, type LabOptions, openLab } from '../helpers/lab.ts';
 import { quit, selectNode, typeName, whenHealthy } from '../helpers/live-view.ts';
 import { runProgram } from '../helpers/program.ts';
@@ -159,7 +160,7 @@ describe.concurrent('talos-tui etcd', () => {
     const { exitCode, stderr } = await runProgram(openSandbox(), args);
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('the client certificate expires in 12 days')]);
     expect(stderr).toContain('→ renew it with an os:admin talosconfig: talosctl -n 192.168.1.101 config new');
-    expect(stderr).not.toContain('belong to another cluster');
+    expect(stderr).not.toContain(inSource('another cluster'));
   });
 
   it.concurrent('a snapshot that breaks off everywhere leaves nothing', async () => {

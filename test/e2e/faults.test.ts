@@ -18,6 +18,9 @@ import { openSandbox } from '../helpers/sandbox.ts';
 import { waitForScreen } from '../helpers/terminal-state.ts';
 
 // Concurrent: each waits for the next poll most of the time.
+const noRoute = 'no route to host';
+const noRouteLinePattern = new RegExp(`^ ✖ not responding since \\d\\d:\\d\\d: ${noRoute}`, 'm');
+
 afterAll(closeLabs);
 
 const size = { columns: 150, rows: 30 };
@@ -41,14 +44,14 @@ describe.concurrent('a node that reboots', () => {
     reboot.goesAway();
     await terminal.waitFor(/intel .*✖ not responding /);
     terminal.write('\x1b');
-    await terminal.waitFor(/^ ✖ not responding since \d\d:\d\d: no route to host/m);
+    await terminal.waitFor(noRouteLinePattern);
     await terminal.waitFor(/ ✖ 1 unhealthy$/m);
     await terminal.waitFor(/ ✖ no response from 192\.168\.1\.102; trying again$/m);
     reboot.isBack();
     // Its boot falls between two tries.
     await terminal.waitFor(healthyRow('192.168.1.102'));
     await terminal.waitFor(/intel .* <10 min$/m);
-    expect(terminal.text()).not.toContain('no route to host');
+    expect(terminal.text()).not.toContain(noRoute);
     await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy$/m);
     // Talos keeps logs in memory: nothing joins what was before the reboot and what is now.
     await terminal.waitFor(/── intel rebooted/);
@@ -93,10 +96,10 @@ describe.concurrent('a node that goes down while it is watched', () => {
     await terminal.waitFor(/m1mac .*v1\.13\.1 .* 11\/11 /);
     lab.practice.applyFault({ name: 'node-down', node: 'm1mac' });
     await terminal.waitFor(/m1mac +192\.168\.1\.103 +control plane +✖ not responding .*v1\.13\.1 .* 11\/11 /);
-    await terminal.waitFor(/^ ✖ not responding since \d\d:\d\d: no route to host/m);
+    await terminal.waitFor(noRouteLinePattern);
     lab.practice.clearFaults();
     await terminal.waitFor(healthyRow('192.168.1.103'));
-    expect(terminal.text()).not.toContain('no route to host');
+    expect(terminal.text()).not.toContain(noRoute);
     await quit(terminal);
   });
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { backgroundColourQuery } from '../../source/terminal/queries.ts';
+import { inSource } from '../helpers/in-source.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import { addresses, quit, whenHealthy } from '../helpers/live-view.ts';
 import { isRunning } from '../helpers/program.ts';
@@ -185,7 +186,7 @@ describe.concurrent('the log page', () => {
     // Each line once and in order: their times are unique.
     expect(written.length).toBeGreaterThan(5);
     expect(written).toEqual([...new Set(written)].toSorted());
-    expect(all.join('\n')).not.toContain('may be missing');
+    expect(all.join('\n')).not.toContain(inSource('lines may be missing'));
     terminal.write('\x03');
     await terminal.waitForExit();
   });

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
+import { inSource } from '../helpers/in-source.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { logPane, newestLogLine, quit, selectedNode, whenHealthy, whenLogShown } from '../helpers/live-view.ts';
 import { isRunning } from '../helpers/program.ts';
@@ -87,7 +88,7 @@ describe.concurrent('the log pane', () => {
     expect(lines).toContain(before);
     // Each line once and in order (their times are unique), with no gap: the node itself went on writing.
     expect(lines).toEqual([...new Set(lines)].toSorted((a, b) => (a.slice(1) < b.slice(1) ? -1 : 1)));
-    expect(all.join('\n')).not.toContain('may be missing');
+    expect(all.join('\n')).not.toContain(inSource('lines may be missing'));
     await quit(terminal);
   });
 

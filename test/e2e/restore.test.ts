@@ -70,8 +70,9 @@ it('a silent control plane is given up by name before anything is wiped, and wha
   writeFileSync(path.join(lab.sandbox.workingDirectory, 'backup.db'), backup);
   const terminal = lab.view({ args: ['etcd', 'restore', 'backup.db'] });
   await terminal.waitFor(/m1mac .*is not responding\.\s+First try to start it again/, patience);
-  expect(terminal.text()).not.toContain('Type ryzen to wipe');
-  await answerPlainly(terminal, /Type m1mac to continue without it/, 'm1mac', /Type ryzen to wipe/);
+  const wipePattern = /Type ryzen to wipe/;
+  expect(terminal.text()).not.toMatch(wipePattern);
+  await answerPlainly(terminal, /Type m1mac to continue without it/, 'm1mac', wipePattern);
   expect(terminal.text()).toContain('Nothing could be saved on ryzen');
   expect(terminal.text()).toContain('nothing of its data was saved');
   expect(lab.talosctl.calls().filter((call) => / (reset|bootstrap) /.test(call))).toEqual([]);

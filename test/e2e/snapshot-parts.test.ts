@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createHomelabScenario } from '../../source/simulator/practice.ts';
+import { inSource } from '../helpers/in-source.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { nodeAt, readSnapshot, replaySnapshot, unknownFacts } from '../helpers/snapshot.ts';
 
@@ -124,7 +125,7 @@ describe('--json, when talosctl cannot be trusted', () => {
     expect(exitCode).toBe(1);
     // Three members there are: fewer would be a lie, and so would a lost quorum.
     expect([3, null]).toContain(cluster.etcd.members);
-    expect(cluster.reasons).not.toContain('etcd has no quorum');
+    expect(cluster.reasons).not.toContain(inSource('etcd has no quorum'));
     for (const { services } of seen) expect([11, null]).toContain(services.total);
     expect(errors.map(({ kind }) => kind)).toContain('parse');
   });

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { inSource } from '../helpers/in-source.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { expectRestored, waitForScreen } from '../helpers/terminal-state.ts';
 
@@ -56,7 +57,7 @@ describe('a terminal that stops reading', () => {
     for (const name of ['ryzen', 'intel', 'm1mac']) {
       expect(screen.filter((line) => new RegExp(`^ [▸ ] ${name} `).test(line))).toHaveLength(1);
     }
-    expect(screen.join('\n')).not.toContain('─ keys of this page');
+    expect(screen.join('\n')).not.toContain(inSource('keys of this page'));
     // It did stall, and of the frames that were drawn meanwhile only the newest came.
     expect(terminal.bytes() - before.bytes).toBeGreaterThan(buffered);
     expect(terminal.bytes() - before.bytes).toBeLessThan(3 * buffered);

@@ -1,6 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { palettesByContrast } from '../../source/terminal/theme.ts';
+import { inSource } from '../helpers/in-source.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { quit, whenHealthy } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -26,7 +27,8 @@ it('follows the background of the terminal, however late and torn its answer com
   terminal.write('f6/e3e3\x1b\\');
   await terminal.waitFor(() => healthColour(terminal) === palettesByContrast.normal.light.green);
   // No letter of the answer was a key.
-  expect(terminal.text()).not.toMatch(/does nothing here|filter:/);
+  expect(terminal.text()).not.toContain(inSource('does nothing here'));
+  expect(terminal.screen().at(-1)).toMatch(/↵ open .*q quit/);
   expect(terminal.text()).toMatch(/^ ▸ ryzen/m);
   await quit(terminal);
 });

@@ -6,7 +6,8 @@ afterAll(cleanUp);
 
 it.concurrent('tells the night on the first screen, and leads to the last lines before the reboot', async () => {
   const terminal = openProgram(openSandbox(), ['--demo'], { columns: 120, rows: 40 });
-  await terminal.waitFor(/▲ m1mac +out of memory:[\s\S]*default\/web/);
+  const otherEvent = 'out of memory';
+  await terminal.waitFor(new RegExp(`▲ m1mac +${otherEvent}:[\\s\\S]*default/web`));
   expect(terminal.text()).toMatch(
     /since you last looked[\s\S]*✖ intel +down for up to 4 min[\s\S]*● ryzen +configuration changed[\s\S]*not watched for 9 h/,
   );
@@ -16,7 +17,7 @@ it.concurrent('tells the night on the first screen, and leads to the last lines 
   await terminal.waitFor(/▸ .* intel +✖ down/);
   terminal.write('\r');
   await terminal.waitFor(/↵ log before the reboot/);
-  expect(terminal.text()).not.toContain('out of memory');
+  expect(terminal.text()).not.toContain(otherEvent);
   terminal.write('\r');
   await terminal.waitFor(/intel · earlier-boot log/);
   terminal.write('q');

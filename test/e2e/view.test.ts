@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
+import { inSource } from '../helpers/in-source.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import { logPane, quit, selectedNode, whenLogShown } from '../helpers/live-view.ts';
 import { isRunning, openProgram } from '../helpers/program.ts';
@@ -207,7 +208,7 @@ describe.concurrent('pasted text', () => {
     // What comes behind it does, so all of it has been read.
     terminal.write('G');
     await waitForSelected(terminal, 'm1mac');
-    expect(terminal.text()).not.toContain('─ keys of this page');
+    expect(terminal.text()).not.toContain(inSource('keys of this page'));
     expect(terminal.isAlternateScreen()).toBe(true);
     await quit(terminal);
   });

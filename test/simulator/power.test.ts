@@ -4,6 +4,7 @@ import { createHomelabScenario, type Scenario } from '../../source/simulator/sce
 import { getWorldAt } from '../../source/simulator/world.ts';
 import type { SimulatedNodeState } from '../../source/simulator/world-state.ts';
 import { all, on } from '../helpers/fault-actions.ts';
+import { inSource } from '../helpers/in-source.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 import { type Run, simulateOverTime } from '../helpers/simulate-over-time.ts';
 
@@ -101,7 +102,7 @@ describe('shutdown', () => {
     const hung = await run('shutdown --timeout 60s', { actions: [on('shutdown-hangs', address)] });
     expect(hung.exitCode).toBe(1);
     expect(hung.now - start).toBeGreaterThanOrEqual(60 * second);
-    expect(hung.stderr).not.toContain('events check condition met');
+    expect(hung.stderr).not.toContain(inSource('events check condition met'));
     expect(stateAfter(hung)).toMatchObject({ reachability: 'answers', goingDown: 'shutting down' });
     const again = await run('reboot --wait', { actions: hung.actions, now: hung.now });
     expect(again.exitCode).toBe(0);

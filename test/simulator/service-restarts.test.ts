@@ -3,6 +3,7 @@ import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { listServiceRestarts } from '../../source/simulator/service-restarts.ts';
 import { all, minute, on } from '../helpers/fault-actions.ts';
+import { inSource } from '../helpers/in-source.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenario = { ...createHomelabScenario(start), life: true };
@@ -79,7 +80,7 @@ describe('a living cluster', () => {
     const lab = { scenario, actions, now: restart.at + 20_000 };
     const { stdout } = await simulate(`events --duration 30s -n ${restart.address}`, lab);
     expect(stdout.match(/exit code \d+/g)?.slice(0, 2)).toEqual(['exit code 255', 'exit code 1']);
-    expect(stdout).not.toContain('Health check successful');
+    expect(stdout).not.toContain(inSource('Health check successful'));
   });
 
   it('writes the kubelet’s log every 4 to 10 s, the same lines live and afterwards', async () => {

@@ -98,7 +98,7 @@ describe('talosctl events', () => {
       'intel initialize: STOP',
       'intel boot: START',
     ]);
-    expect(reported(stdout)).not.toContain('intel boot: STOP');
+    expect(reported(stdout).filter((line) => line.startsWith('intel boot: '))).toEqual(['intel boot: START']);
     expect(reported(stdout).filter((line) => line.startsWith('intel kubelet: '))).toHaveLength(2);
     expect(stdout).not.toContain('REBOOTING');
   });

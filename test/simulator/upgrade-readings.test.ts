@@ -251,7 +251,8 @@ describe('health', () => {
     const { stderr } = await simulate(command, during(on(fault, 'm1mac')));
     expect(stderr).toContain(`waiting for ${step}: ...`);
     expect(stderr).toContain(words);
-    expect(stderr).not.toContain(`waiting for ${step}: OK`);
+    expect(stderr.match(/^waiting for [^:]+/gm)?.at(-1)).toBe(`waiting for ${step}`);
+    expect(stderr).not.toContain(`${step}: OK`);
   });
 
   it('looks at the nodes that are named, and at one node only through itself', async () => {

@@ -210,9 +210,10 @@ describe('search', () => {
     await app.press('N');
     expect(cursorOf(app)).toBe(28);
     await app.press('nn');
-    expect(footerOf(app)).toBe('no more matches below; N searches up');
+    const note = 'no more matches';
+    expect(footerOf(app)).toBe(`${note} below; N searches up`);
     await app.press('k');
-    expect(footerOf(app)).not.toContain('no more matches');
+    expect(footerOf(app)).not.toContain(note);
     await app.press('G');
     await app.press('/nowhere\rn');
     // It follows: there is nothing below.

@@ -81,12 +81,13 @@ describe('sorting', () => {
     const others = fleet(29);
     if (!worker) expect.unreachable();
     const app = await renderApp(clusterOf([...others, { ...worker, contact: failingContact(2) }]));
-    expect(app.lastFrame()).toContain('press s to sort by health');
+    const hint = 'to sort by health';
+    expect(app.lastFrame()).toContain(`press s ${hint}`);
     await app.press('?');
-    expect(app.lastFrame()).not.toContain('to sort by health');
+    expect(app.lastFrame()).not.toContain(hint);
     await app.press('q');
     await app.press('s');
-    expect(app.lastFrame()).not.toContain('to sort by health');
+    expect(app.lastFrame()).not.toContain(hint);
     const cardRow = () =>
       app
         .lastFrame()
@@ -99,6 +100,6 @@ describe('sorting', () => {
     await app.press('\r');
     expect([whole > 8, cardRow()]).toEqual([true, 8]);
     expect(app.lastFrame()).toContain('1 shown, 30 total');
-    expect(app.lastFrame()).not.toContain('to sort by health');
+    expect(app.lastFrame()).not.toContain(hint);
   });
 });

@@ -72,8 +72,11 @@ describe('containers', () => {
     const full = await chosen(both, '-k', 'default/apiserver-test:web:44');
     expect(full).toEqual({ keys: ['container b default/apiserver-test:web:44'], isOne: true, notes: [] });
     const begun = await chosen(both, '-k', 'kube-system');
-    expect(begun.keys).toHaveLength(3);
-    expect(begun.keys).not.toContain('container b default/kube-system:web:55');
+    expect(begun.keys).toEqual([
+      'container a kube-system/kube-apiserver-a:kube-apiserver:11',
+      'container a kube-system/kube-proxy-x1:kube-proxy:22',
+      'container b kube-system/kube-proxy-x2:kube-proxy:33',
+    ]);
     const part = await chosen(both, '-k', 'apiserver');
     expect(part.keys).toEqual([
       'container a kube-system/kube-apiserver-a:kube-apiserver:11',

@@ -162,10 +162,11 @@ describe('what has happened in a run', () => {
       phase: 'ended',
       outcome: 'complete',
     };
+    const advice = 'For the next one';
     // Once: the report comes a moment after the end.
-    expect(news(ours({ ...ended, phase: 'working' }), ours(ended)).join(' ')).not.toMatch(/For the next one/);
+    expect(news(ours({ ...ended, phase: 'working' }), ours(ended)).join(' ')).not.toContain(advice);
     expect(news(ours(ended), ours(ended, { report: '# Report' })).at(-1)).toMatch(
-      /For the next one, run: talos-tui upgrade --to v1\.15\.0$/,
+      new RegExp(`${advice}, run: talos-tui upgrade --to v1\\.15\\.0$`),
     );
   });
 

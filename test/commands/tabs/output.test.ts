@@ -5,6 +5,7 @@ import type { Mount } from '../../../source/domain/file-systems.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { inSource } from '../../helpers/in-source.ts';
 import { failingContact, homelabNode, makeNode, readAt } from '../../helpers/nodes.ts';
 import { notTold, type Readings, reported } from '../../helpers/tabs.tsx';
 
@@ -135,7 +136,7 @@ describe('a tab without the screen', () => {
     });
     const { text, exitCode } = buildTabTextOutput([intel, dead], { ...command, tab: 'diagnostics' }, cluster, readAt);
     expect(text).toMatch(/^m1mac {2}✖ not responding: /m);
-    expect(text).not.toContain('no problems found');
+    expect(text).not.toContain(inSource('no problems found'));
     expect(exitCode).toBe(1);
   });
 

@@ -390,7 +390,14 @@ describe('a reset', () => {
     const partial = { ...etcd, members: null, quorum: null, healthyVoters: null };
     const plan = planOf(reset, [shown.address], { nodes: [shown], etcd: partial });
     expect(plan.nodes[0]?.confirmation).toBe('name');
-    expect(plan.nodes[0]?.does.join(' ')).not.toContain('the last control plane');
+    expect(plan.nodes[0]?.does).toEqual([
+      'Its pods are evicted (cordon and drain).',
+      'Its etcd member leaves the cluster.',
+      'The whole system disk is wiped, including Talos.',
+      'User disks are kept, because none is named.',
+      'The machine powers off.',
+      'This cannot be undone.',
+    ]);
     expect(check(plan, 'quorum').summary).toBe('unknown whether etcd keeps quorum');
     expect(check(plan, 'etcd')).toMatchObject({
       status: 'blocked',
@@ -407,8 +414,14 @@ describe('a reset', () => {
   it('that ends the cluster speaks of no other control plane, and of no Kubernetes after it', () => {
     const nodes = controlPlanes(1);
     const plan = planOf({ ...reset, graceful: false } as PowerTask, ['10.0.0.1'], { nodes });
-    expect(plan.nodes[0]?.does).toContain('It is the last control plane, so etcd and the cluster are lost.');
-    expect(plan.nodes[0]?.does.join(' ')).not.toContain('another control plane');
+    expect(plan.nodes[0]?.does).toEqual([
+      'The node is not drained; its pods stop with it.',
+      'It is the last control plane, so etcd and the cluster are lost.',
+      'The whole system disk is wiped, including Talos.',
+      'User disks are kept, because none is named.',
+      'The machine powers off.',
+      'This cannot be undone.',
+    ]);
     expect(plan.afterwards.map(({ words }) => words)).toEqual([
       'The cluster is gone. To start a new one, run talosctl bootstrap -n ADDRESS on one control plane; to restore an etcd snapshot, add --recover-from=FILE.',
     ]);

@@ -76,7 +76,7 @@ describe.each([
     run.end(exit(0), 'not known');
     run.see(unchanged);
     expect(run.state().nodes[0]).toMatchObject({ state: 'working' });
-    expect(shown(run, reported, false)).not.toContain('verify done');
+    expect(shown(run, reported, false)).toMatch(/, verify (waiting|running)$/);
   });
 
   it('has gone down in the end, and is verified', () => {

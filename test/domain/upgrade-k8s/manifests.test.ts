@@ -12,6 +12,7 @@ import { toActionOutcome } from '../../../source/talosctl/action-client.ts';
 import { toTerminationFailure } from '../../../source/talosctl/runner.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 import { on } from '../../helpers/fault-actions.ts';
+import { inSource } from '../../helpers/in-source.ts';
 import { simulate } from '../../helpers/simulate.ts';
 
 const node = (
@@ -127,7 +128,7 @@ describe('the manifests after an upgrade of Kubernetes', () => {
   it('do not claim that nothing is staged if Talos does not report it', () => {
     const said = lines([node('intel', old, 'unknown')]).join('\n');
     expect(said).toMatch(/does not report .* Continue only if none is on intel/);
-    expect(said).not.toMatch(/Nothing is staged/);
+    expect(said).not.toContain(inSource('Nothing is staged'));
   });
 });
 

@@ -8,6 +8,7 @@ import type { ProgramRunner } from '../../../source/talosctl/child-process.ts';
 import { publicKeyOf, recorded } from '../../helpers/configurations.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { copyOf } from '../../helpers/folders.ts';
+import { inSource } from '../../helpers/in-source.ts';
 
 let copy: ReturnType<typeof copyOf>;
 afterEach(() => copy.remove());
@@ -62,7 +63,8 @@ it('writes nothing for a machine that was invalid before, and does not call that
     'talosctl refuses the configuration of ryzen even before the conversion: something is wrong',
   );
   expect(text).toContain('1 part in the old form cannot be converted yet');
-  expect(text).not.toMatch(/nothing to convert|talosctl accepts/);
+  expect(text).not.toContain(inSource('nothing to convert'));
+  expect(text).not.toContain(inSource('talosctl accepts'));
 });
 
 it('says that nothing is proved with an older talosctl, even if that accepts the result', async () => {

@@ -8,6 +8,7 @@ import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { deployExitMessage } from '../../../source/ui/deploy-screen.tsx';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';
+import { inSource } from '../../helpers/in-source.ts';
 import { diskOf, imageOf, machineOf } from '../../helpers/machines.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 
@@ -110,14 +111,15 @@ async function openPages(opened: Opened = {}) {
 
 describe('the keys of a deployment', () => {
   it('show the whole details of a row, and scroll them', async () => {
+    const row = 'ready for a configuration';
     const { press, page, text } = await openPages();
-    expect(text()).toContain('ready for a configuration');
+    expect(text()).toContain(row);
     await press('d');
-    expect(text()).not.toContain('ready for a configuration');
+    expect(text()).not.toContain(row);
     await press('c');
     expect(text()).toContain('press d first to go back to the list');
     await press('q');
-    expect(text()).toContain('ready for a configuration');
+    expect(text()).toContain(row);
     expect(page()).toBe('deploy-machines');
   });
 
@@ -216,7 +218,7 @@ describe('the keys of a deployment', () => {
     expect(text()).toContain('ready for a configuration');
     await press(':', 'choose');
     expect(text()).toMatch(/▸ +continue +c +choose what the machines become/);
-    expect(text()).not.toContain('tab of the selected node');
+    expect(text()).not.toContain(inSource('tab of the selected node'));
     await press('\r');
     expect(page()).toBe('deploy-choices');
   });
@@ -258,8 +260,10 @@ describe('the run of a deployment', () => {
     await press('\r');
     // A paste also takes what was typed before.
     await press('ryz');
+    const typed = 'on it: ryz';
+    expect(text()).toContain(typed);
     await app.paste('en');
-    expect(text()).not.toContain('on it: ryz');
+    expect(text()).not.toContain(typed);
     await press('ryzen\r');
     expect(events).toEqual([]);
     expect(text()).toContain('press Enter again to confirm');
@@ -279,15 +283,16 @@ describe('the run of a deployment', () => {
   });
 
   it('has other keys while the question is closed', async () => {
+    const hint = 'To exclude a machine, press Esc';
     const { app, press, text, events } = await openPages({ state: asked });
     await app.elapse(readMs);
     await press('intel', '\r');
     expect(text()).toContain('"intel" does not match');
     expect(text()).toContain('Type ryzen to ');
-    expect(text()).toContain('To exclude a machine, press Esc');
+    expect(text()).toContain(hint);
     await press(esc);
     expect(text()).toContain('x exclude');
-    expect(text()).not.toContain('To exclude a machine, press Esc');
+    expect(text()).not.toContain(hint);
     await press('\r');
     expect(text()).toContain('on it:');
     expect(events).toEqual([]);

@@ -231,14 +231,15 @@ describe('a key on it', () => {
   });
 
   it('/ keeps the rows of a node', async () => {
+    const otherRow = 'on trial: it';
     const app = await openDrift(differing);
     await app.press('/');
     await app.press('intel');
     await app.press('\r');
     expect(app.lastFrame()).toContain('machine.token');
-    expect(app.lastFrame()).not.toContain('on trial: it');
+    expect(app.lastFrame()).not.toContain(otherRow);
     await app.press('\x1b');
-    expect(app.lastFrame()).toContain('on trial: it');
+    expect(app.lastFrame()).toContain(otherRow);
   });
 
   it('v shows the lines that an upgrade has left behind, and writes them after a yes', async () => {
@@ -337,10 +338,11 @@ describe('the table of nodes', () => {
     expect(wide).toMatch(/DRIFT/);
     expect(wide).toMatch(/ryzen .* 1 difference\b/);
     expect(wide).toMatch(/m1mac .* on trial\b/);
-    expect(wide).not.toContain('have config drift');
+    const notice = 'have config drift';
+    expect(wide).not.toContain(notice);
     const narrow = await table(80);
     expect(narrow).not.toContain('DRIFT');
-    expect(narrow).toContain(' 2 nodes have config drift, 1 on trial: c lists them');
+    expect(narrow).toContain(` 2 nodes ${notice}, 1 on trial: c lists them`);
   });
 
   it.each<[string, Partial<DriftState>]>([

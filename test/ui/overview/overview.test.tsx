@@ -7,6 +7,7 @@ import { selectPlannedOutage } from '../../../source/ui/overview/planned-outage.
 import { defaultApplyTask } from '../../../source/ui/power/tasks.ts';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf } from '../../helpers/cluster.ts';
+import { inSource } from '../../helpers/in-source.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { fakeRun } from '../../helpers/runs.ts';
@@ -75,7 +76,8 @@ describe('a node that a run has taken down', () => {
     const frame = await open(homelab(away('intel')), runViews.working);
     expect(frame).toMatch(/ ◆ upgrading intel, 2 of 3 *$/m);
     expect(frame).toMatch(/intel +◆ upgrading /);
-    expect(frame).not.toMatch(/unhealthy|is not responding/);
+    expect(frame).not.toContain('unhealthy');
+    expect(frame).not.toContain(inSource('is not responding'));
   });
 
   it('includes the reboot that a staged configuration needs', () => {

@@ -7,6 +7,7 @@ import type { RunView } from '../../../source/state/run/run-view.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { inSource } from '../../helpers/in-source.ts';
 import { homelabMembers, homelabNode, ok } from '../../helpers/nodes.ts';
 import { talosctl, workers } from '../../helpers/plans.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -294,7 +295,7 @@ describe('options', () => {
   it('of a worker say nothing of etcd, and take no snapshot', async () => {
     const { app } = await open('W', { nodes: workers(2) });
     expect(app.lastFrame()).not.toMatch(/etcd leader|leaves etcd ·|snapshot/);
-    expect(app.lastFrame()).not.toContain('two are left');
+    expect(app.lastFrame()).not.toContain(inSource('two are left'));
   });
 
   it('are no rows of nodes and checks', async () => {

@@ -9,6 +9,7 @@ import { lineToText, toLine } from '../../../source/ui/text/lines.ts';
 import { unchanged } from '../../domain/run/run-lab.ts';
 import { type AppFrame, renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { inSource } from '../../helpers/in-source.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
 import { askedFor, type FakeRun, fakeRun, homelabPlan, progressOf } from '../../helpers/runs.ts';
@@ -117,7 +118,7 @@ describe('the question', () => {
     await type(app, 'intel\r');
     expect(confirms(run)).toHaveLength(1);
     expect(phase(run)).toBe('working');
-    expect(footer(app)).not.toContain('gone on');
+    expect(footer(app)).not.toContain(inSource('the run has moved on'));
   });
 
   it('says whole at 80 columns how it is answered', async () => {
@@ -271,6 +272,8 @@ describe('the run', () => {
     expect(reported(run)).toEqual([]);
   });
 
+  const showHint = 'press u to see it';
+
   it('is looked for when the wizard opens, and shown when it is found', async () => {
     const { app, run } = await open({ kind: 'looking' }, '', {
       unfinished: 'an upgrade of homelab is unfinished',
@@ -278,7 +281,7 @@ describe('the run', () => {
     expect(run.asked).toEqual(['open']);
     expect(app.lastFrame()).toContain('▸1 target');
     expect(app.lastFrame()).toContain('is unfinished');
-    expect(app.lastFrame()).not.toContain('press u to see it');
+    expect(app.lastFrame()).not.toContain(showHint);
     run.store.setState(runViews.confirming, true);
     await app.press('');
     expect(app.lastFrame()).toContain('▸5 run');
@@ -287,7 +290,7 @@ describe('the run', () => {
 
   it('that is unfinished is told at the start, until it is shown', async () => {
     const { app, run } = await start({ kind: 'looking' }, { unfinished: 'an upgrade of homelab is unfinished' });
-    expect(app.lastFrame()).toContain('▲ an upgrade of homelab is unfinished; press u to see it');
+    expect(app.lastFrame()).toContain(`▲ an upgrade of homelab is unfinished; ${showHint}`);
     run.store.setState(runViews.confirming, true);
     await app.press('');
     expect(app.lastFrame()).not.toContain('is unfinished');
@@ -458,13 +461,15 @@ describe('the logs of the run', () => {
 
 describe('the report', () => {
   it('is behind its summary, scrolls, is copied, is written, and put away', async () => {
+    const last = 'line 40 of the report';
     const { app, run } = await open(runViews.ended);
-    expect(app.lastFrame()).not.toContain('line 1 of the report');
+    const first = 'line 1 of the report';
+    expect(app.lastFrame()).not.toContain(first);
     await app.press('\r');
-    expect(app.lastFrame()).toContain('· line 1 of the report');
-    expect(app.lastFrame()).not.toContain('line 40 of the report');
+    expect(app.lastFrame()).toContain(`· ${first}`);
+    expect(app.lastFrame()).not.toContain(last);
     await app.press('G');
-    expect(app.lastFrame()).toContain('line 40 of the report');
+    expect(app.lastFrame()).toContain(last);
     await app.press('y');
     expect(app.asked.at(-1)).toContain('copy # Upgrade of homelab');
     await app.press('w');

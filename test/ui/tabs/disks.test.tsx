@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { Mount } from '../../../source/domain/file-systems.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
+import { inSource } from '../../helpers/in-source.ts';
 import { failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { unmountAllFrames } from '../../helpers/render.tsx';
@@ -49,7 +50,7 @@ describe('what is not there', () => {
     const frame = (await renderTab('disks', Object.fromEntries(failed), { state })).lastFrame();
     expect(frame.match(/the node is not responding/g)).toHaveLength(1);
     expect(frame).toMatch(/why +no route to host/);
-    expect(frame).not.toContain('could not be read');
+    expect(frame).not.toContain(inSource('could not be read'));
   });
 
   it('stays from before, with its age', async () => {

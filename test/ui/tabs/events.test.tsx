@@ -55,8 +55,10 @@ describe('events', () => {
 
   it('can be filtered by type and words', async () => {
     const app = await renderTab('events', events, { columns: 80, rows: 20 });
+    const otherEvent = 'Running pre state';
+    expect(app.lastFrame()).toContain(otherEvent);
     for (const key of '/machine ready') await app.press(key);
     expect(app.lastFrame()).toContain('unmet conditions');
-    expect(app.lastFrame()).not.toContain('Running pre state');
+    expect(app.lastFrame()).not.toContain(otherEvent);
   });
 });

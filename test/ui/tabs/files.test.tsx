@@ -119,15 +119,16 @@ describe('a file', () => {
     expect(app.lastFrame()).toContain('▲ /system/state/config.yaml may hold secrets.');
     // Another file is another question.
     await press(app, 'j', '\r');
-    expect(app.lastFrame()).toContain('▲ /system/state/node-identity.yaml may hold secrets.');
+    const warning = 'may hold secrets.';
+    expect(app.lastFrame()).toContain(`▲ /system/state/node-identity.yaml ${warning}`);
     // So is the same one after the tab was left.
     await press(app, '\t', '\x1b[Z');
-    expect(app.lastFrame()).not.toContain('may hold secrets. A pager');
+    expect(app.lastFrame()).not.toContain(warning);
     await app.press('\r');
     expect(app.tabs.asked.filter((one) => one.startsWith('read'))).toEqual([]);
     await app.press('\r');
     await app.waitFor('closed /system/state/node-identity.yaml');
-    expect(app.lastFrame()).not.toContain('may hold secrets. A pager');
+    expect(app.lastFrame()).not.toContain(warning);
     expect(app.tabs.asked.filter((one) => one.startsWith('read'))).toEqual(['read /system/state/node-identity.yaml']);
   });
 

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
+import { inSource } from '../../helpers/in-source.ts';
 import { denied, failingContact, homelabNode } from '../../helpers/nodes.ts';
 import { expectAtEverySize } from '../../helpers/pictures.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -103,6 +104,6 @@ describe('keys', () => {
     expect(headings.slice(0, 5)).toEqual(['node: services', 'node', 'pages', 'everywhere', 'nodes']);
     const keysOfTab = lines.filter((line) => /^ {2}Tab\b/.test(line));
     expect(keysOfTab[0]).toContain('go to the next tab');
-    expect(keysOfTab.join('\n')).not.toContain('the next pane');
+    expect(keysOfTab.join('\n')).not.toContain(inSource('the next pane'));
   });
 });

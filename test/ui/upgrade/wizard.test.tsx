@@ -455,12 +455,13 @@ describe('the preflight', () => {
 
   it('pulls the images after a y, and nothing after any other key', async () => {
     const { app, upgrade } = await open('3P');
-    expect(app.lastFrame()).toContain('pull the image on 3 nodes?');
+    const question = 'pull the image';
+    expect(app.lastFrame()).toContain(`${question} on 3 nodes?`);
     for (const node of [ryzen, intel, m1mac]) {
       expect(app.lastFrame()).toContain(`talosctl -e 192.168.1.101 -n ${node} image pull`);
     }
     await app.press('\r');
-    expect(app.lastFrame()).not.toContain('pull the image');
+    expect(app.lastFrame()).not.toContain(question);
     await app.press('Pn');
     await app.press(`P${escapeKey}`);
     expect(upgrade.asked).toEqual(['start']);

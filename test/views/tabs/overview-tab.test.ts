@@ -5,6 +5,7 @@ import type { DeviceCounters, NetworkLink } from '../../../source/domain/tabs/ne
 import type { ClusterState } from '../../../source/state/cluster.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
+import { inSource } from '../../helpers/in-source.ts';
 import { metersEnding } from '../../helpers/meters.ts';
 import { etcdStatusOf, failingContact, homelabNode, memberId, readAt } from '../../helpers/nodes.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
@@ -80,7 +81,7 @@ describe('the state in the overview', () => {
     expect(text).toContain('role | control plane');
     expect(text).toContain('announced | ryzen, 192.168.1.101, fd00::1');
     expect(text).toContain('listed by | Talos discovery (members), the etcd members');
-    expect(text).not.toContain('last known values');
+    expect(text).not.toContain(inSource('last known values'));
     for (const label of ['stage', 'uptime', 'Talos', 'services', 'kubelet', 'etcd', 'schematic']) {
       expect(text).toContain(`\n${label} | –\n`);
     }

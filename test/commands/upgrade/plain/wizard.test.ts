@@ -147,7 +147,8 @@ describe('the plan in lines', () => {
     find(checksWith(check('quorum', [], 'etcd')));
     await type('1');
     expect(lines().at(-1)).not.toBe(preflightPrompt);
-    expect(lines().join('\n')).not.toContain('check quorum stays');
+    const heading = 'check quorum stays';
+    expect(lines().join('\n')).not.toContain(heading);
     news();
     await type('');
     expect(news()).toEqual(['still loading: quorum stays']);
@@ -156,7 +157,7 @@ describe('the plan in lines', () => {
     find(checksWith());
     await vi.advanceTimersByTimeAsync(aMoment);
     const known = news();
-    expect(known[0]).toBe('check quorum stays: passed: nothing blocks it');
+    expect(known[0]).toBe(`${heading}: passed: nothing blocks it`);
     expect(known.at(-1)).toBe(preflightPrompt);
   });
 
