@@ -13,7 +13,7 @@ import {
   parsePartialCommandLine,
   type sharedOptions,
 } from './options.ts';
-import { createUsageError, parseOptionChoice, splitCommaLists, withCommandHelpHint } from './usage.ts';
+import { parseOptionChoice, splitCommaLists, usageError, withCommandHelpHint } from './usage.ts';
 import { liveViewCommand } from './view/command.ts';
 
 type SharedOptionValues = OptionValues<typeof sharedOptions>;
@@ -33,7 +33,7 @@ function parseDemoOption(name: string | undefined): DemoChoice | null {
   if (name.includes('/') || name.endsWith('.json')) return { snapshot: name };
   const known = demoNames.find((candidate) => candidate === name);
   if (known) return known;
-  throw createUsageError(
+  throw usageError(
     `unknown practice cluster ${JSON.stringify(sanitizeLine(name))}; use ${demoNames.join(', ')} or FILE.json`,
   );
 }
@@ -45,7 +45,7 @@ function parseFramesPerSecond(text: string | undefined): number {
   if (text === undefined) return defaultFramesPerSecond;
   const requested = /^\d*\.?\d+$/.test(text) ? Number(text) : Number.NaN;
   if (requested >= 0.1 && requested <= 30) return requested;
-  throw createUsageError(`--fps takes a number from 0.1 to 30, not ${JSON.stringify(sanitizeLine(text))}`);
+  throw usageError(`--fps takes a number from 0.1 to 30, not ${JSON.stringify(sanitizeLine(text))}`);
 }
 
 const commandNames = allCommands.map(({ name }) => name);
@@ -54,7 +54,7 @@ function findCommand([name]: readonly string[]): AnyCommand {
   if (name === undefined) return liveViewCommand;
   const known = allCommands.find((one) => one.name === name);
   if (known) return known;
-  throw createUsageError(
+  throw usageError(
     `unknown command ${JSON.stringify(sanitizeLine(name))}`,
     unknownCommandHint(name, commandNames) ?? undefined,
   );
@@ -67,13 +67,13 @@ function rejectOtherCommandsOptions(command: AnyCommand, values: object): void {
     if (owners.length > 0 && !Object.hasOwn(command.options, option)) {
       const alone = Object.hasOwn(liveViewCommand.options, option) ? 'without a command, or ' : '';
       const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(owners.map(({ name }) => name));
-      throw createUsageError(`--${option} works only ${alone}with the command ${names}`);
+      throw usageError(`--${option} works only ${alone}with the command ${names}`);
     }
   }
 }
 
 function rejectOnceOption({ name, refusesOnce = 'it always prints once and exits' }: AnyCommand): void {
-  if (refusesOnce !== null) throw createUsageError(`--once does not work with ${name}: ${refusesOnce}`);
+  if (refusesOnce !== null) throw usageError(`--once does not work with ${name}: ${refusesOnce}`);
 }
 
 function toConfigFlags(values: SharedOptionValues, command: AnyCommand): SettingsFlags {
@@ -93,7 +93,7 @@ function toConfigFlags(values: SharedOptionValues, command: AnyCommand): Setting
 
 function toProgramOptions(values: SharedOptionValues, command: AnyCommand): ProgramOptions {
   const demo = parseDemoOption(values.demo);
-  if (values.fault && !demo) throw createUsageError('--fault works only with --demo');
+  if (values.fault && !demo) throw usageError('--fault works only with --demo');
   return {
     flags: toConfigFlags(values, command),
     framesPerSecond: parseFramesPerSecond(values.fps),

@@ -4,7 +4,7 @@ import { demoNames } from '../program/program-options.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { allCommands } from './all.ts';
 import type { OptionSpec, OptionSpecs, OptionValues } from './command.ts';
-import { createUsageError } from './usage.ts';
+import { usageError } from './usage.ts';
 
 export const sharedOptions = {
   nodes: {
@@ -182,7 +182,7 @@ export function parseOptions(argv: readonly string[], own: OptionSpecs): ParsedO
   const { tokens } = parseArgs({ ...config, strict: false, tokens: true });
   for (const token of tokens) {
     const problem = token.kind === 'option' ? findOptionError(token, own) : null;
-    if (problem !== null) throw createUsageError(problem);
+    if (problem !== null) throw usageError(problem);
   }
   const { values, positionals } = parseArgs({ ...config, strict: true });
   return { values: values as ParsedOptions['values'], words: positionals };

@@ -5,7 +5,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 class SeeHelpError extends AppError {}
 
 /** A usage error ends the program with exit code 64. */
-export function createUsageError(message: string, hint?: string): AppError {
+export function usageError(message: string, hint?: string): AppError {
   if (hint === undefined) return new SeeHelpError('configuration', message, 'see talos-tui --help');
   return new AppError('configuration', message, hint);
 }
@@ -13,7 +13,7 @@ export function createUsageError(message: string, hint?: string): AppError {
 /** Changes an error's hint from the general help to the help of the command `name`, unless `name` is null. */
 export function withCommandHelpHint(error: AppError, name: string | null): AppError {
   return error instanceof SeeHelpError && name !== null
-    ? createUsageError(error.message, `see talos-tui ${name} --help`)
+    ? usageError(error.message, `see talos-tui ${name} --help`)
     : error;
 }
 
@@ -30,7 +30,7 @@ export function parseNodeArguments(words: readonly string[]): readonly string[] 
 /** @throws AppError `configuration` if `words` is not empty */
 export function rejectExtraArguments(command: string, words: readonly string[], hint: string): void {
   if (words.length === 0) return;
-  throw createUsageError(`${command} does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}${hint}`);
+  throw usageError(`${command} does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}${hint}`);
 }
 
 /** @throws AppError `configuration` if the value is not in `known` */
@@ -41,7 +41,7 @@ export function parseOptionChoice<T extends string>(
 ): T | null {
   if (given === undefined) return null;
   const match = known.find((one) => one === given);
-  if (match === undefined) throw createUsageError(`--${option} takes ${known.join(', ')}`);
+  if (match === undefined) throw usageError(`--${option} takes ${known.join(', ')}`);
   return match;
 }
 
@@ -51,9 +51,9 @@ export const hasTerminal = (): boolean => process.stdin.isTTY === true && proces
 export const canMoveCursor = (): boolean => process.env.TERM !== 'dumb';
 
 export function requireTerminal(message: string): void {
-  if (!hasTerminal()) throw createUsageError(message);
+  if (!hasTerminal()) throw usageError(message);
 }
 
 export function requireCursorControl(message: string): void {
-  if (!canMoveCursor()) throw createUsageError(message);
+  if (!canMoveCursor()) throw usageError(message);
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { expandPath, getEnvVariable, type HostEnvironment } from './paths.ts';
+import { expandPath, getEnvVariable, type HostEnv } from './paths.ts';
 import { readConfigurationFile } from './read-file.ts';
 import { parseContextNames } from './talosconfig.ts';
 
@@ -18,7 +18,7 @@ export interface SearchedLocation {
 
 export const formatSearchedLocation = ({ place, found }: SearchedLocation): string => `${place}: ${found}`;
 
-export interface TalosconfigSearchResult {
+export interface TalosconfigSearch {
   /** The path is absolute. `file` is null if no talosconfig was found. */
   readonly file: { readonly path: string; readonly text: string } | null;
   readonly searched: readonly SearchedLocation[];
@@ -39,10 +39,7 @@ export interface TalosconfigPathOptions {
  * but here a named file must exist, because the next one could be for another cluster.
  * @throws AppError `configuration` if a named file does not exist, or a file cannot be read
  */
-export async function findTalosconfig(
-  places: HostEnvironment,
-  names: TalosconfigPathOptions,
-): Promise<TalosconfigSearchResult> {
+export async function findTalosconfig(places: HostEnv, names: TalosconfigPathOptions): Promise<TalosconfigSearch> {
   const searched: SearchedLocation[] = [];
   const named: [string, string | null | undefined, string][] = [
     ['--talosconfig', names.flag, 'not given'],
@@ -66,33 +63,30 @@ export async function findTalosconfig(
 }
 
 /** Considers only `--talosconfig`, because a practice cluster must never find a real talosconfig. */
-export async function findNamedTalosconfig(
-  places: HostEnvironment,
-  flag: string | undefined,
-): Promise<TalosconfigSearchResult> {
+export async function findNamedTalosconfig(places: HostEnv, flag: string | undefined): Promise<TalosconfigSearch> {
   if (!flag) return { file: null, searched: [{ place: '--talosconfig', found: 'not given' }] };
   return { file: await readExplicitTalosconfig(places, flag, '--talosconfig', []), searched: [] };
 }
 
 /** Returns talosctl's default path, which is `$TALOS_HOME/config` or `~/.talos/config`. */
-export function getDefaultTalosconfigPath(places: HostEnvironment): string {
+export function getDefaultTalosconfigPath(places: HostEnv): string {
   const talosHome = getEnvVariable(places, 'TALOS_HOME') ?? '~/.talos';
   return join(expandPath(talosHome, places.workingDirectory, places.homeDirectory), 'config');
 }
 
 /** Returns the path that `--talosconfig` or `TALOSCONFIG` names, whether or not the file exists. */
-export function getExplicitTalosconfigPath(places: HostEnvironment, flag: string | undefined): string | undefined {
+export function getExplicitTalosconfigPath(places: HostEnv, flag: string | undefined): string | undefined {
   const name = flag || getEnvVariable(places, 'TALOSCONFIG');
   return name ? expandPath(name, places.workingDirectory, places.homeDirectory) : undefined;
 }
 
-function listDefaultPaths(places: HostEnvironment, configDirectory: string | undefined): string[] {
+function listDefaultPaths(places: HostEnv, configDirectory: string | undefined): string[] {
   const defaultPaths = [getDefaultTalosconfigPath(places), serviceAccountConfigPath];
   return configDirectory === undefined ? defaultPaths : [...defaultPaths, join(configDirectory, 'talosconfig')];
 }
 
 async function readExplicitTalosconfig(
-  places: HostEnvironment,
+  places: HostEnv,
   name: string,
   namedBy: string,
   before: readonly SearchedLocation[],

@@ -2,10 +2,10 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
 import { toCanonicalHost } from '../domain/address.ts';
-import { expandPath, getEnvVariable, type HostEnvironment } from './paths.ts';
+import { expandPath, getEnvVariable, type HostEnv } from './paths.ts';
 
 /** Returns the absolute paths that kubectl reads, which are those in $KUBECONFIG or else ~/.kube/config. */
-export function listKubeconfigPaths(places: HostEnvironment): readonly string[] {
+export function listKubeconfigPaths(places: HostEnv): readonly string[] {
   const named = (getEnvVariable(places, 'KUBECONFIG') ?? '').split(path.delimiter).filter(Boolean);
   const { workingDirectory, homeDirectory } = places;
   const all = named.length > 0 ? named : ['~/.kube/config'];
@@ -47,7 +47,7 @@ const loopbackHostPattern = /^(?:localhost$|127\.|::1$)/;
  * @param name - the name of the context in the talosconfig
  * @param addresses - the cluster's endpoints and nodes, as this machine reaches them
  */
-export function chooseKubectlContext(name: string, addresses: readonly string[], places: HostEnvironment): string {
+export function chooseKubectlContext(name: string, addresses: readonly string[], places: HostEnv): string {
   const defaultName = `admin@${name}`;
   const hosts = addresses.map(toCanonicalHost).filter((host) => !loopbackHostPattern.test(host));
   const all = hosts.length === 0 ? [] : listKubeconfigPaths(places).flatMap(readKubeContexts);

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { parseJsonWithComments } from './json.ts';
-import { expandPath, getEnvVariable, getUserConfigPath, type HostEnvironment } from './paths.ts';
+import { expandPath, getEnvVariable, getUserConfigPath, type HostEnv } from './paths.ts';
 import { readConfigurationFile } from './read-file.ts';
 import type { Config, ConfigInput } from './schema.ts';
 
@@ -37,7 +37,7 @@ export interface ConfigFile {
  * @param flag - the value of `--config`
  * @throws AppError `configuration` if a named file does not exist, or the file has errors (one line each)
  */
-export async function findConfigFile(places: HostEnvironment, flag: string | undefined): Promise<ConfigFile | null> {
+export async function findConfigFile(places: HostEnv, flag: string | undefined): Promise<ConfigFile | null> {
   const fromEnvironment = getEnvVariable(places, 'TALOS_TUI_CONFIG');
   if (flag !== undefined) return readExplicitConfigFile(places, flag, '--config');
   if (fromEnvironment) return readExplicitConfigFile(places, fromEnvironment, 'TALOS_TUI_CONFIG');
@@ -48,7 +48,7 @@ export async function findConfigFile(places: HostEnvironment, flag: string | und
 }
 
 /** Returns null if the working directory has no config.json, or if it belongs to another program. */
-export async function findWorkingDirectoryConfig(places: HostEnvironment): Promise<ConfigFile | null> {
+export async function findWorkingDirectoryConfig(places: HostEnv): Promise<ConfigFile | null> {
   const path = join(places.workingDirectory, 'config.json');
   // A read error is ignored, because this config.json may belong to another program.
   const text = await readConfigurationFile(path, 'configuration file').catch(() => null);
@@ -62,7 +62,7 @@ async function isTalosTuiCheckout(folder: string): Promise<boolean> {
   return text !== null && /^\s*\{\s*"name"\s*:\s*"talos-tui"/.test(text);
 }
 
-async function readExplicitConfigFile(places: HostEnvironment, named: string, namedBy: string): Promise<ConfigFile> {
+async function readExplicitConfigFile(places: HostEnv, named: string, namedBy: string): Promise<ConfigFile> {
   const path = expandPath(named, places.workingDirectory, places.homeDirectory);
   const text = await readConfigurationFile(path, 'configuration file');
   if (text === null) {
@@ -157,7 +157,7 @@ export function getDefaultLoadedConfig(): LoadedConfig {
  * Finds and reads config.json (see `findConfigFile` for the search order and errors). From an untrusted working
  * directory only `keysAllowedWithoutTrust` apply, and a warning lists the other keys.
  */
-export async function loadConfig(places: HostEnvironment, flag: string | undefined): Promise<LoadedConfig> {
+export async function loadConfig(places: HostEnv, flag: string | undefined): Promise<LoadedConfig> {
   const file = await findConfigFile(places, flag);
   if (!file) return getDefaultLoadedConfig();
   const { resolveConfigFile } = await import('./resolve-config-file.ts');
@@ -166,7 +166,7 @@ export async function loadConfig(places: HostEnvironment, flag: string | undefin
 
 /** A practice cluster uses only the key bindings from config.json. An error in the file becomes a warning. */
 export async function loadPracticeKeyBindings(
-  places: HostEnvironment,
+  places: HostEnv,
   flag: string | undefined,
 ): Promise<Pick<Config, 'keys'> & Pick<LoadedConfig, 'warnings'>> {
   try {

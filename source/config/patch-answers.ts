@@ -5,9 +5,9 @@ import type { NodesByPatch } from '../domain/drift/assignment.ts';
 import { AppError } from '../text/errors.ts';
 import { withJsonKey } from './json.ts';
 import { type ConfigFile, findConfigFile } from './load.ts';
-import { expandPath, getUserConfigPath, type HostEnvironment } from './paths.ts';
+import { expandPath, getUserConfigPath, type HostEnv } from './paths.ts';
 import { replaceFileAtomically } from './private-file.ts';
-import { getConfigTrustStatus, trustConfigFile } from './trust.ts';
+import { getTrustStatus, trustConfigFile } from './trust.ts';
 
 /** Stores `configPatches` in config.json. The file is read each time, so a change needs no restart. */
 export interface PatchAssignmentStore {
@@ -17,14 +17,14 @@ export interface PatchAssignmentStore {
 }
 
 /** `configPath` is the config.json in use, or null if there is none yet. */
-export function createPatchAssignmentStore(places: HostEnvironment, configPath: string | null): PatchAssignmentStore {
+export function createPatchAssignmentStore(places: HostEnv, configPath: string | null): PatchAssignmentStore {
   // Tries the default search first, because only that search marks a file in the working directory as needing trust.
   async function find(): Promise<ConfigFile | null> {
     const defaultFile = await findConfigFile(places, undefined).catch(() => null);
     return defaultFile?.path === configPath ? defaultFile : findConfigFile(places, configPath ?? undefined);
   }
   const isTrusted = async ({ fromWorkingDirectory, folder, text }: ConfigFile): Promise<boolean> =>
-    !fromWorkingDirectory || (await getConfigTrustStatus(places, folder, text)) === 'trusted';
+    !fromWorkingDirectory || (await getTrustStatus(places, folder, text)) === 'trusted';
   const findFolderKey = (file: ConfigFile | null, folder: string): string =>
     Object.keys(file?.value.configPatches ?? {}).find(
       (key) => file && path.resolve(expandPath(key, file.folder, places.homeDirectory)) === path.resolve(folder),

@@ -2,14 +2,14 @@ import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 
 /** The process environment is passed as a parameter, so that tests and the practice cluster can supply their own. */
-export interface HostEnvironment {
+export interface HostEnv {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly workingDirectory: string;
   readonly homeDirectory: string;
 }
 
 /** Returns null if the variable is unset or empty. */
-export function getEnvVariable(host: HostEnvironment, name: string): string | null {
+export function getEnvVariable(host: HostEnv, name: string): string | null {
   return host.environment[name] || null;
 }
 
@@ -25,22 +25,22 @@ export function expandProgramPath(program: string, folder: string, homeDirectory
 }
 
 /** Returns `$XDG_CONFIG_HOME/talos-tui/config.json`, where the variable defaults to ~/.config. */
-export function getUserConfigPath(host: HostEnvironment): string {
+export function getUserConfigPath(host: HostEnv): string {
   return join(getXdgFolder(host, 'XDG_CONFIG_HOME', '.config'), 'talos-tui', 'config.json');
 }
 
 /** Returns the private folder `$XDG_STATE_HOME/talos-tui`, where the variable defaults to ~/.local/state. */
-export function getStateFolder(host: HostEnvironment): string {
+export function getStateFolder(host: HostEnv): string {
   return join(getXdgFolder(host, 'XDG_STATE_HOME', '.local/state'), 'talos-tui');
 }
 
 /** The XDG base directory specification requires relative paths to be ignored. */
-function getXdgFolder(host: HostEnvironment, name: string, fallback: string): string {
+function getXdgFolder(host: HostEnv, name: string, fallback: string): string {
   const value = getEnvVariable(host, name);
   return value && isAbsolute(value) ? value : join(host.homeDirectory, fallback);
 }
 
-export function getHostEnvironment(): HostEnvironment {
+export function getHostEnv(): HostEnv {
   return {
     environment: process.env,
     workingDirectory: process.cwd(),

@@ -1,12 +1,12 @@
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ConfigFile, findWorkingDirectoryConfig, type LoadedConfig } from './load.ts';
-import { expandPath, expandProgramPath, type HostEnvironment } from './paths.ts';
+import { expandPath, expandProgramPath, type HostEnv } from './paths.ts';
 import { type Config, type ConfigInput, configSchema, keysAllowedWithoutTrust } from './schema.ts';
-import { getConfigTrustStatus, trustConfigFile } from './trust.ts';
+import { getTrustStatus, trustConfigFile } from './trust.ts';
 
 /** Returns the file's settings that may be used, with defaults for the rest. */
-export async function resolveConfigFile(places: HostEnvironment, file: ConfigFile): Promise<LoadedConfig> {
+export async function resolveConfigFile(places: HostEnv, file: ConfigFile): Promise<LoadedConfig> {
   const { value, warnings } = await filterByTrust(places, file);
   return { path: file.path, config: withAbsolutePaths(configSchema.parse(value), file.folder, places), warnings };
 }
@@ -16,7 +16,7 @@ export async function resolveConfigFile(places: HostEnvironment, file: ConfigFil
  * @returns its path and the keys that take effect from now on
  * @throws AppError `configuration` if there is no talos-tui config.json there, or it is invalid
  */
-export async function trustWorkingDirectory(places: HostEnvironment): Promise<{ path: string; keys: string[] }> {
+export async function trustWorkingDirectory(places: HostEnv): Promise<{ path: string; keys: string[] }> {
   const file = await findWorkingDirectoryConfig(places);
   if (!file) {
     throw new AppError(
@@ -29,12 +29,9 @@ export async function trustWorkingDirectory(places: HostEnvironment): Promise<{ 
   return { path: file.path, keys: splitByTrust(file.value).needTrust };
 }
 
-async function filterByTrust(
-  places: HostEnvironment,
-  file: ConfigFile,
-): Promise<{ value: ConfigInput; warnings: string[] }> {
+async function filterByTrust(places: HostEnv, file: ConfigFile): Promise<{ value: ConfigInput; warnings: string[] }> {
   if (!file.fromWorkingDirectory) return { value: file.value, warnings: [] };
-  const trust = await getConfigTrustStatus(places, file.folder, file.text);
+  const trust = await getTrustStatus(places, file.folder, file.text);
   const { allowed, needTrust } = splitByTrust(file.value);
   if (trust === 'trusted' || needTrust.length === 0) return { value: file.value, warnings: [] };
   const reason = trust === 'changed' ? 'has changed since it was trusted' : 'is not trusted';
@@ -63,7 +60,7 @@ function splitByTrust(value: ConfigInput): { allowed: ConfigInput; needTrust: st
 }
 
 /** Relative paths start at the file's folder. The jump host's talosctl path is remote, so it is unchanged. */
-function withAbsolutePaths(config: Config, folder: string, places: HostEnvironment): Config {
+function withAbsolutePaths(config: Config, folder: string, places: HostEnv): Config {
   const path = (value: string) => expandPath(value, folder, places.homeDirectory);
   const program = (value: string) => expandProgramPath(value, folder, places.homeDirectory);
   const { talosctl, upgrade, notify, talosconfig, configDirectory, configCommand } = config;

@@ -1,10 +1,10 @@
 import { quoteForShell } from '../domain/shell-quote.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { findNamedTalosconfig, findTalosconfig, type TalosconfigSearchResult } from './find-talosconfig.ts';
+import { findNamedTalosconfig, findTalosconfig, type TalosconfigSearch } from './find-talosconfig.ts';
 import { getDefaultLoadedConfig, type LoadedConfig, loadConfig } from './load.ts';
 import { cleanAddresses, findSimilarName, jumpDestinationPattern } from './names.ts';
-import { expandPath, expandProgramPath, type HostEnvironment } from './paths.ts';
+import { expandPath, expandProgramPath, type HostEnv } from './paths.ts';
 import type { Config } from './schema.ts';
 import type { JumpHostSettings, Settings, SettingsFlags } from './settings.ts';
 import { parseContextNames, parseTalosconfigText, type RequestedContext, type Talosconfig } from './talosconfig.ts';
@@ -84,12 +84,12 @@ const omniWarnings = ({ nodesFrom }: Pick<Settings, 'nodesFrom'>): readonly stri
   'Omni allows reading, reboots and service restarts, but no upgrades, resets, configurations, kubeconfig or restores (talos-tui docs install)',
 ];
 
-export interface ResolveSettingsInput extends HostEnvironment {
+export interface ResolveSettingsInput extends HostEnv {
   readonly flags: SettingsFlags;
   /** For a practice cluster, no config.json is read, and only the talosconfig from the flag is used. */
   readonly practice?: boolean;
   /** Reads the talosconfig on the jump host. If it is omitted, the jump host is not searched. @throws AppError */
-  readonly readRemote?: (jumpHost: JumpHostSettings) => Promise<NonNullable<TalosconfigSearchResult['file']>>;
+  readonly readRemote?: (jumpHost: JumpHostSettings) => Promise<NonNullable<TalosconfigSearch['file']>>;
   /** The path of the named talosconfig, if the command can create it. */
   readonly newTalosconfig?: string | undefined;
 }
@@ -286,7 +286,7 @@ function describeContext({ contextName, path }: Talosconfig): string {
  * Lists the available contexts, even if none of them is current.
  * @throws AppError `configuration` for an error in config.json, or if a named talosconfig cannot be read
  */
-export async function loadContextNames(host: HostEnvironment, flags: SettingsFlags): Promise<readonly string[]> {
+export async function loadContextNames(host: HostEnv, flags: SettingsFlags): Promise<readonly string[]> {
   const { config } = await loadConfig(host, flags.config);
   const { talosconfig, configDirectory } = config;
   const names = { flag: flags.talosconfig, config: talosconfig, configDirectory };

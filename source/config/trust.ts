@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { getStateFolder, type HostEnvironment } from './paths.ts';
+import { getStateFolder, type HostEnv } from './paths.ts';
 import { makePrivateFolder, replaceFileAtomically } from './private-file.ts';
 import { readConfigurationFile } from './read-file.ts';
 
@@ -22,14 +22,13 @@ const trustEntrySchema = z.object({ sha256: z.string(), others: z.array(z.string
 /** The keys are the real paths of the folders. */
 const trustListSchema = z.object({ version: z.literal(1), folders: z.record(z.string(), trustEntrySchema) });
 
-export const getTrustListPath = (host: HostEnvironment, { file }: TrustListFile): string =>
-  join(getStateFolder(host), file);
+export const getTrustListPath = (host: HostEnv, { file }: TrustListFile): string => join(getStateFolder(host), file);
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 /** A missing or corrupt list counts as empty, so nothing is trusted. */
 async function readTrustList(
-  host: HostEnvironment,
+  host: HostEnv,
   list: TrustListFile,
 ): Promise<Map<string, z.infer<typeof trustEntrySchema>>> {
   const text = await readConfigurationFile(getTrustListPath(host, list), list.what);
@@ -42,7 +41,7 @@ async function readTrustList(
 
 /** Returns true if all these texts are trusted in the folder, or null if the folder has no entry. */
 async function isTrustedIn(
-  host: HostEnvironment,
+  host: HostEnv,
   list: TrustListFile,
   folder: string,
   texts: readonly string[],
@@ -60,7 +59,7 @@ async function isTrustedIn(
  * @throws AppError `configuration` if the list cannot be written
  */
 async function saveTrustedTexts(
-  host: HostEnvironment,
+  host: HostEnv,
   list: TrustListFile,
   folder: string,
   texts: readonly string[],
@@ -83,17 +82,13 @@ async function saveTrustedTexts(
 }
 
 /** `changed` means that the folder's config.json had different content when it was trusted. */
-type ConfigTrustStatus = 'trusted' | 'changed' | 'unknown';
+type TrustStatus = 'trusted' | 'changed' | 'unknown';
 
 /** `$XDG_STATE_HOME/talos-tui/trusted.json` records each trusted folder with a hash of its config.json. */
 export const trustedFoldersFile = { file: 'trusted.json', what: 'list of trusted folders' } as const;
 
 /** `text` is the current content of the folder's config.json. */
-export async function getConfigTrustStatus(
-  host: HostEnvironment,
-  folder: string,
-  text: string,
-): Promise<ConfigTrustStatus> {
+export async function getTrustStatus(host: HostEnv, folder: string, text: string): Promise<TrustStatus> {
   const isTrusted = await isTrustedIn(host, trustedFoldersFile, folder, [text]);
   if (isTrusted === null) return 'unknown';
   return isTrusted ? 'trusted' : 'changed';
@@ -103,7 +98,7 @@ export async function getConfigTrustStatus(
  * Trusts the current content (`text`) of the folder's config.json. Any change to the file ends the trust.
  * @throws AppError `configuration` if the list cannot be written
  */
-export const trustConfigFile = (host: HostEnvironment, folder: string, text: string): Promise<void> =>
+export const trustConfigFile = (host: HostEnv, folder: string, text: string): Promise<void> =>
   saveTrustedTexts(host, trustedFoldersFile, folder, [text]);
 
 const trustedCommandsFile = { file: 'trusted-commands.json', what: 'list of trusted commands' } as const;
@@ -118,15 +113,12 @@ function commandToTrustTexts(command: readonly string[]): readonly string[] {
 }
 
 /** Returns true if the user has allowed exactly this command in this folder. */
-export const isCommandTrusted = async (
-  host: HostEnvironment,
-  folder: string,
-  command: readonly string[],
-): Promise<boolean> => (await isTrustedIn(host, trustedCommandsFile, folder, commandToTrustTexts(command))) === true;
+export const isCommandTrusted = async (host: HostEnv, folder: string, command: readonly string[]): Promise<boolean> =>
+  (await isTrustedIn(host, trustedCommandsFile, folder, commandToTrustTexts(command))) === true;
 
 /**
  * Allows the command in this folder, replacing the one that was allowed before.
  * @throws AppError `configuration` if the list cannot be written
  */
-export const trustCommand = (host: HostEnvironment, folder: string, command: readonly string[]): Promise<void> =>
+export const trustCommand = (host: HostEnv, folder: string, command: readonly string[]): Promise<void> =>
   saveTrustedTexts(host, trustedCommandsFile, folder, commandToTrustTexts(command));

@@ -243,7 +243,7 @@ export function getBootMarker(node: NodeRecord | undefined): string | null {
   return (node && getLastValue(node.facts.machineStatus)?.bootMarker) ?? null;
 }
 
-export function hasBootMarkerChanged(before: NodeRecord | undefined, now: NodeRecord | undefined): boolean {
+export function hasNewBootMarker(before: NodeRecord | undefined, now: NodeRecord | undefined): boolean {
   const [old, current] = [getBootMarker(before), getBootMarker(now)];
   return Boolean(old && current && old !== current);
 }

@@ -41,7 +41,7 @@ const extensionNameByAlias: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns the same name whether the extension comes from a node, a schematic or the factory's list. */
-export function normalizeExtensionName(name: string): string {
+export function normalizeExtension(name: string): string {
   const short = name.replace(/^siderolabs\//, '').replace('fabric-manager', 'fabricmanager');
   return extensionNameByAlias.get(short) ?? short;
 }
@@ -50,23 +50,20 @@ export function normalizeExtensionName(name: string): string {
 export const listEditedExtensions = (edits: readonly SchematicEdit[], isAdded: boolean): readonly string[] =>
   edits
     .filter((one) => one.kind === 'extension' && one.isAdded === isAdded)
-    .map(({ name }) => normalizeExtensionName(name));
+    .map(({ name }) => normalizeExtension(name));
 
 /** Returns a node's extension names after the edits. A name in `extensions` may be followed by its version. */
 export function applyExtensionEdits(extensions: readonly string[], edits: readonly SchematicEdit[]): readonly string[] {
   const removed = listEditedExtensions(edits, false);
   const names = extensions.map((one) => one.replace(/ .*/, ''));
-  return [
-    ...names.filter((name) => !removed.includes(normalizeExtensionName(name))),
-    ...listEditedExtensions(edits, true),
-  ];
+  return [...names.filter((name) => !removed.includes(normalizeExtension(name))), ...listEditedExtensions(edits, true)];
 }
 
 /** Returns e.g. "add iscsi-tools, remove the kernel argument nomodeset". */
 export const describeSchematicEdits = (edits: readonly SchematicEdit[]): string =>
   edits
     .map(({ kind, name, isAdded }) => {
-      const what = kind === 'extension' ? normalizeExtensionName(name) : `the kernel argument ${name}`;
+      const what = kind === 'extension' ? normalizeExtension(name) : `the kernel argument ${name}`;
       return `${isAdded ? 'add' : 'remove'} ${what}`;
     })
     .join(', ');

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expandPath, getStateFolder, type HostEnvironment } from '../config/paths.ts';
+import { expandPath, getStateFolder, type HostEnv } from '../config/paths.ts';
 import { createFileAtomically, makePrivateFolder, pathExists, replaceFileAtomically } from '../config/private-file.ts';
 import { buildClipboardSequence } from '../terminal/clipboard.ts';
 import { describeFileError, formatDisplayPath } from '../text/file-text.ts';
@@ -21,7 +21,7 @@ type SaveResult = { readonly sentence: string } | { readonly problem: string };
  * Writes the lines to a new file. An existing file is never replaced.
  * @param typed - the path as typed, which may be relative or start with `~/`; surrounding spaces are ignored
  */
-async function saveLines(places: HostEnvironment, typed: string, lines: ExportedLines): Promise<SaveResult> {
+async function saveLines(places: HostEnv, typed: string, lines: ExportedLines): Promise<SaveResult> {
   const name = typed.trim();
   if (name === '') return { problem: 'not saved: type a file name' };
   const path = expandPath(name, places.workingDirectory, places.homeDirectory);
@@ -58,7 +58,7 @@ async function isFolder(path: string): Promise<boolean> {
  * @returns a sentence that says which of the two succeeded
  */
 async function copyText(
-  places: HostEnvironment,
+  places: HostEnv,
   text: string,
   write: (sequence: string) => void,
   label?: string,

@@ -1,6 +1,6 @@
 import { type FileHandle, mkdtemp, open, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import type { HostEnvironment } from '../config/paths.ts';
+import type { HostEnv } from '../config/paths.ts';
 import { describeFileError } from '../text/file-text.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { ForegroundProgram, ProgramExit, StartProgram } from './foreground-program.ts';
@@ -58,7 +58,7 @@ const isFile = (path: string): Promise<boolean> =>
 export type ProgramKind = 'pager' | 'editor';
 
 export interface OpenerOptions {
-  readonly places: HostEnvironment;
+  readonly places: HostEnv;
   /** This is normally `os.tmpdir()`. */
   readonly temporaryFolder: string;
   /** Releases the terminal while the callback runs. The callback is skipped if another program has the terminal. */
@@ -239,10 +239,7 @@ function buildFileArguments(command: string, path: string, startLine: number): r
 }
 
 /** Returns an error message instead if the variable's value cannot be parsed. */
-function resolveCommands(
-  lookup: ProgramLookup,
-  environment: HostEnvironment['environment'],
-): CommandCandidates | string {
+function resolveCommands(lookup: ProgramLookup, environment: HostEnv['environment']): CommandCandidates | string {
   for (const variable of lookup.variables) {
     const text = environment[variable] ?? '';
     const command = splitCommand(text);

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import type { PatchAssignments } from '../domain/drift/assignment.ts';
 import type { ConfigDifference } from '../domain/drift/difference.ts';
-import type { FolderConfiguration, FolderFileError, FolderLocation } from '../domain/drift/drift-state.ts';
+import type { FolderConfig, FolderFileError, FolderLocation } from '../domain/drift/drift-state.ts';
 import type { ParsedFile } from './list-files.ts';
 import type { PatchFile } from './patches.ts';
 import { type FileReadResult, isParsedFile } from './read-files.ts';
@@ -80,7 +80,7 @@ export interface PatchDestination {
 }
 
 /** Finds where values are defined in a folder, and where new ones belong. */
-export interface FolderSourceLocator {
+export interface SourceLocator {
   /**
    * Returns the full path and line that set a value of a node, or null if they are unknown.
    * @param file - the file that the node was compared with
@@ -114,12 +114,12 @@ export interface PatchFolder {
 }
 
 /** Handles folders of complete configurations and folders of talosctl patches. */
-export function createFileSourceLocator(
+export function createFileLocator(
   folder: string,
   plain: PatchFolder | null,
-  entries: readonly FolderConfiguration[],
+  entries: readonly FolderConfig[],
   nodes: readonly RunningNode[],
-): FolderSourceLocator {
+): SourceLocator {
   return {
     place(address, file, difference) {
       const entry = entries.find((one) => (plain ? one.addresses.includes(address) : one.file === file));

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { getConfigurationFacts } from '../domain/drift/configuration-facts.ts';
-import type { FolderConfiguration } from '../domain/drift/drift-state.ts';
+import { getConfigFacts } from '../domain/drift/configuration-facts.ts';
+import type { FolderConfig } from '../domain/drift/drift-state.ts';
 import { quoteForShell } from '../domain/shell-quote.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { createEmptyEntry, type FolderEntries } from './complete-configs.ts';
@@ -38,11 +38,11 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     folder: string,
     { hostname, address }: RunningNode,
     signal: AbortSignal,
-  ): Promise<FolderConfiguration> {
+  ): Promise<FolderConfig> {
     const name = hostname?.split('.', 1)[0] ?? '';
     const [file = '', ...args] = command.map((word) => word.replaceAll(nodePlaceholder, name));
     const origin = { file: sanitizeLine(quoteForShell([file, ...args])), addresses: [address] };
-    const fail = (problem: string): FolderConfiguration => createEmptyEntry({ ...origin, problem });
+    const fail = (problem: string): FolderConfig => createEmptyEntry({ ...origin, problem });
     if (name === '' || name.startsWith('-')) return fail('the command needs the host name of the node');
     const program = { file, arguments: args, folder, timeoutMs: commandTimeoutMs };
     const rendered = await renderer.render(
@@ -51,7 +51,7 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     );
     if (!('documents' in rendered)) return fail(rendered.reason);
     const { documents } = rendered;
-    const facts = getConfigurationFacts(documents);
+    const facts = getConfigFacts(documents);
     if (facts.role === null) return fail('the command does not print a machine configuration');
     return { ...facts, hostname: null, ...origin, documents };
   }
@@ -61,7 +61,7 @@ export function createCommandFolder(command: readonly string[], renderer: Render
     folder: string,
     nodes: readonly RunningNode[],
     signal: AbortSignal,
-  ): Promise<readonly FolderConfiguration[]> {
+  ): Promise<readonly FolderConfig[]> {
     const first = await Promise.all(nodes.slice(0, 2).map((node) => renderNode(folder, node, signal)));
     const others = nodes.slice(2);
     const [one, other] = first;

@@ -2,18 +2,9 @@ import path from 'node:path';
 import { talosTuiLine } from '../domain/command-line.ts';
 import { actionKeyLabel } from '../domain/custom-keys.ts';
 import { compareConfigurations } from '../domain/drift/compare.ts';
-import {
-  type ConfigurationFacts,
-  getConfigurationFacts,
-  getDocumentValue,
-} from '../domain/drift/configuration-facts.ts';
-import type { ConfigDifference, ConfigurationDocument } from '../domain/drift/difference.ts';
-import type {
-  FolderConfiguration,
-  FolderFileError,
-  FolderLocation,
-  PartialReadReason,
-} from '../domain/drift/drift-state.ts';
+import { type ConfigFacts, getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
+import type { ConfigDifference, ConfigDocument } from '../domain/drift/difference.ts';
+import type { FolderConfig, FolderFileError, FolderLocation, PartialReadReason } from '../domain/drift/drift-state.ts';
 import { withPatchLayers } from '../domain/drift/merge-patches.ts';
 import type { ParsedFile } from './list-files.ts';
 import { guessPatchTarget, mayHavePatches, type PatchTarget, parsePatchTarget } from './patches.ts';
@@ -86,7 +77,7 @@ function findLineInConfig(file: LocatableDocuments, difference: ConfigDifference
 }
 
 export interface FolderEntries {
-  readonly entries: readonly FolderConfiguration[];
+  readonly entries: readonly FolderConfig[];
   readonly mistakes: readonly FolderFileError[];
   readonly given: readonly string[];
 }
@@ -103,7 +94,7 @@ export const formatRefreshHint = (): string => `press ${actionKeyLabel('refresh'
 /** Names the keys that lead to the prompt for allowing the folder's program. */
 export const formatAllowKeys = (): string => `${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('allow', 't')}`;
 
-export const formatAllowProgramRemedy = (program: string): string =>
+export const formatTrustRemedy = (program: string): string =>
   `Allow ${program}: press ${formatAllowKeys()}, or run ${talosTuiLine('trust', '--folder')}.`;
 
 export const toPartialReadReason = (mistake: FolderFileError): PartialReadReason => ({
@@ -112,7 +103,7 @@ export const toPartialReadReason = (mistake: FolderFileError): PartialReadReason
   reportedAt: mistake.file,
 });
 
-const emptyConfigFacts: ConfigurationFacts = {
+const emptyConfigFacts: ConfigFacts = {
   role: null,
   hostname: null,
   addresses: [],
@@ -121,11 +112,13 @@ const emptyConfigFacts: ConfigurationFacts = {
 };
 
 /** Creates an entry that has no usable configuration. */
-export const createEmptyEntry = (
-  entry: Pick<FolderConfiguration, 'file'> & Partial<FolderConfiguration>,
-): FolderConfiguration => ({ ...emptyConfigFacts, documents: [], ...entry });
+export const createEmptyEntry = (entry: Pick<FolderConfig, 'file'> & Partial<FolderConfig>): FolderConfig => ({
+  ...emptyConfigFacts,
+  documents: [],
+  ...entry,
+});
 
-function createUnreadableEntry({ file, mistake }: UnreadableFile): FolderConfiguration {
+function createUnreadableEntry({ file, mistake }: UnreadableFile): FolderConfig {
   const role = /(?:^|[\\/])(controlplane|worker)\.ya?ml$/i.exec(file)?.[1]?.toLowerCase();
   return createEmptyEntry({
     file,
@@ -140,14 +133,14 @@ const mainDocumentId = { kind: 'v1alpha1', name: null } as const;
 const otherMainDocumentKeys = ['version', 'debug', 'persist', 'cluster', '$patch', 'sops'];
 
 /** Tells Talos documents from Kubernetes ones (other API versions) and Helm values (`cluster` among unrelated keys). */
-export const isTalosDocument = ({ value }: ConfigurationDocument): boolean =>
+export const isTalosDocument = ({ value }: ConfigDocument): boolean =>
   value.apiVersion === 'v1alpha1' ||
   'machine' in value ||
   ('cluster' in value && Object.keys(value).every((name) => otherMainDocumentKeys.includes(name)));
 
 /** Marks a file with an invalid `machine.type` as broken, but only if it otherwise looks like a Talos configuration. */
 function rejectInvalidMachineType(file: FileReadResult): FileReadResult {
-  if (!isParsedFile(file) || getConfigurationFacts(file.documents).role !== null) return file;
+  if (!isParsedFile(file) || getConfigFacts(file.documents).role !== null) return file;
   const [type, version, cluster] = [['machine', 'type'], ['version'], ['cluster']].map((path) =>
     getDocumentValue(file.documents, mainDocumentId.kind, ...path),
   );
@@ -189,11 +182,11 @@ export function findCompleteConfigs(allFiles: readonly FileReadResult[]): Folder
   );
   // Some folders keep the credentials in one shared file, and the machine type in each machine's file.
   const hasBase = files.some(
-    (one) => isParsedFile(one) && hasCredentials(one) && getConfigurationFacts(one.documents).role === null,
+    (one) => isParsedFile(one) && hasCredentials(one) && getConfigFacts(one.documents).role === null,
   );
-  const entries = files.filter(isParsedFile).flatMap((one): readonly FolderConfiguration[] => {
+  const entries = files.filter(isParsedFile).flatMap((one): readonly FolderConfig[] => {
     const { file, documents } = one;
-    const facts = getConfigurationFacts(documents);
+    const facts = getConfigFacts(documents);
     if (facts.role === null || !(hasBase || hasCredentials(one) || isGenConfigOutput(one))) return [];
     const locate = (difference: ConfigDifference) => ({ file, line: findLineInConfig(one, difference) });
     isEncrypted ||= hasSopsMetadata(documents);
@@ -207,7 +200,7 @@ export function findCompleteConfigs(allFiles: readonly FileReadResult[]): Folder
 }
 
 /** Returns true if a patch may be for the machine with this file. A patch with an unknown target always may. */
-function canPatchApply(target: PatchTarget | null, { file, hostname, role, addresses }: FolderConfiguration): boolean {
+function canPatchApply(target: PatchTarget | null, { file, hostname, role, addresses }: FolderConfig): boolean {
   if (typeof target !== 'object') return target === 'all' || target === role;
   const name = hostname ?? path.parse(file).name;
   const isShared = /^(?:controlplane|worker)$/.test(name);
@@ -224,7 +217,7 @@ export function withAdjacentPatches(
   whole: FolderEntries,
   files: readonly FileReadResult[],
   unlisted: readonly FolderFileError[],
-  isFor: (file: string, entry: FolderConfiguration) => boolean | undefined,
+  isFor: (file: string, entry: FolderConfig) => boolean | undefined,
 ): FolderEntries {
   const patches = files.filter(
     (one) =>
@@ -233,7 +226,7 @@ export function withAdjacentPatches(
   );
   const lost = unlisted.find(mayHavePatches);
 
-  function isUnapplied(entry: FolderConfiguration, patch: FileReadResult): boolean {
+  function isUnapplied(entry: FolderConfig, patch: FileReadResult): boolean {
     const isLikely = /patch/i.test(patch.file) && canPatchApply(guessPatchTarget(patch.file), entry);
     if (!(isFor(patch.file, entry) ?? isLikely)) return false;
     if (!isParsedFile(patch)) return true;
@@ -241,7 +234,7 @@ export function withAdjacentPatches(
     return compareConfigurations(merged, entry.documents, () => null).length > 0;
   }
 
-  const entries = whole.entries.map((entry): FolderConfiguration => {
+  const entries = whole.entries.map((entry): FolderConfig => {
     const unapplied = entry.problem === undefined ? patches.filter((patch) => isUnapplied(entry, patch)) : [];
     const parsed = unapplied.filter(isParsedFile);
     const mistake = lost ?? unapplied.find((one): one is UnreadableFile => !isParsedFile(one))?.mistake;

@@ -5,7 +5,7 @@ import { toCanonicalHost } from '../domain/address.ts';
 import type { ClusterToJoin } from '../domain/deploy/choices.ts';
 import { extractSharedSettings } from '../domain/deploy/shared-settings.ts';
 import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import type { ConfigDocument } from '../domain/drift/difference.ts';
 import { getPersistedDocuments } from '../domain/drift/node-drift.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { DiscoveryMember } from '../domain/kubernetes-nodes.ts';
@@ -24,7 +24,7 @@ export interface DiscoveredCluster extends ClusterToJoin {
 
 const requestTimeoutMs = 10_000;
 
-function isFolderOfOtherCluster(folder: string, documents: readonly ConfigurationDocument[]): boolean {
+function isFolderOfOtherCluster(folder: string, documents: readonly ConfigDocument[]): boolean {
   const file = path.join(folder, 'secrets.yaml');
   if (!existsSync(file)) return false;
   const secrets = parse(readFileSync(file, 'utf8')) as {
@@ -65,7 +65,7 @@ async function listTakenHostnames(
 async function readClusterInfo(
   client: TalosClient,
   node: string,
-  documents: readonly ConfigurationDocument[],
+  documents: readonly ConfigDocument[],
   folder: string,
   via: RequestOptions,
 ): Promise<DiscoveredCluster | null> {

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { getConfigurationFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
+import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { SecretsFile } from '../domain/talosconfig.ts';
 import { clusterValuesFileName, type PatchFolder } from './cluster-values.ts';
 import { findConfigFolder } from './find-folder.ts';
@@ -11,8 +11,7 @@ import { hasSopsMetadata } from './sops.ts';
 const toUnencryptedText = (value: unknown): string | null =>
   typeof value === 'string' && value !== '' && !value.startsWith('ENC[') ? value : null;
 
-const isControlPlaneConfig = ({ documents }: ParsedFile): boolean =>
-  getConfigurationFacts(documents).role === 'controlplane';
+const isControlPlaneConfig = ({ documents }: ParsedFile): boolean => getConfigFacts(documents).role === 'controlplane';
 
 /** Only a control plane configuration with the CA key has the cluster's secrets. A redacted copy has no keys. */
 const hasCaKey = ({ documents }: ParsedFile): boolean =>
@@ -24,7 +23,7 @@ function secretsFromConfigs(files: readonly FileReadResult[]): SecretsFile | nul
   if (!found) return null;
   const { path, documents } = found;
   const getValue = (...steps: readonly string[]): unknown => getDocumentValue(documents, 'v1alpha1', ...steps);
-  const own = all.flatMap((one) => getConfigurationFacts(one.documents).addresses);
+  const own = all.flatMap((one) => getConfigFacts(one.documents).addresses);
   return {
     path,
     isEncrypted: hasSopsMetadata(documents),

@@ -1,4 +1,4 @@
-import { getConfigurationFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
+import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { ConfigDocuments } from '../domain/drift/difference.ts';
 import type { FolderNote } from '../domain/drift/drift-state.ts';
 import type { ValuesLeftToNode } from '../domain/drift/left-to-node.ts';
@@ -82,7 +82,7 @@ export function getGenConfigInputs({
   talos,
   kubernetes,
 }: NodeConfigReport): GenConfigInputs | { readonly missing: string } {
-  const { kubeletImage, installImage } = getConfigurationFacts(documents);
+  const { kubeletImage, installImage } = getConfigFacts(documents);
   const values = {
     clusterName: getClusterName(documents),
     endpoint: getClusterEndpoint(documents),
@@ -137,7 +137,7 @@ export function describeInferredInputs(
     [written.endpoint !== undefined || isSet(getClusterEndpoint), `endpoint ${given.endpoint}`],
     [written.talosVersion !== undefined, `Talos version ${given.talosVersion}`],
     [
-      written.kubernetesVersion !== undefined || isSet((documents) => getConfigurationFacts(documents).kubeletImage),
+      written.kubernetesVersion !== undefined || isSet((documents) => getConfigFacts(documents).kubeletImage),
       `Kubernetes version ${given.kubernetesVersion}`,
     ],
   ]);

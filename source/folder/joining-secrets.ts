@@ -1,6 +1,6 @@
 import { parse, stringify } from 'yaml';
-import { getConfigurationFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import { getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
+import type { ConfigDocument } from '../domain/drift/difference.ts';
 import { parseConfigDocuments, stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 
@@ -22,8 +22,7 @@ interface SecretsBundle {
 }
 
 /** @param documents - the documents of secrets.yaml */
-export const toSecretsBundle = (documents: readonly ConfigurationDocument[]): SecretsBundle =>
-  documents[0]?.value ?? {};
+export const toSecretsBundle = (documents: readonly ConfigDocument[]): SecretsBundle => documents[0]?.value ?? {};
 
 /** Returns the text of a secrets.yaml that talosctl accepts, or null if it accepts the bundle unchanged. */
 export function fillBundlePlaceholders(bundle: SecretsBundle): string | null {
@@ -49,17 +48,17 @@ const encryptionSettings = {
 };
 const discoverySettings = { fields: ['discovery'], kinds: ['DiscoveryServiceConfig'] };
 
-export const getConfiguredClusterId = (documents: readonly ConfigurationDocument[]): unknown =>
+export const getConfiguredClusterId = (documents: readonly ConfigDocument[]): unknown =>
   getDocumentValue(documents, 'v1alpha1', 'cluster', 'id') ??
   getDocumentValue(documents, 'DiscoveryIdentityConfig', 'clusterID');
 
-function parseDocumentsOrThrow(text: string): readonly ConfigurationDocument[] {
+function parseDocumentsOrThrow(text: string): readonly ConfigDocument[] {
   const read = parseConfigDocuments(text);
   if ('documents' in read) return read.documents;
   throw new AppError('other', `a machine configuration cannot be read: ${read.reason}`);
 }
 
-const listClusterEntries = (documents: readonly ConfigurationDocument[]) =>
+const listClusterEntries = (documents: readonly ConfigDocument[]) =>
   Object.entries(getDocumentValue(documents, 'v1alpha1', 'cluster') ?? {});
 
 /**
@@ -67,11 +66,11 @@ const listClusterEntries = (documents: readonly ConfigurationDocument[]) =>
  * values never come from a node, because a comparison must reveal a node that has different ones.
  */
 export function withBundleSecrets(
-  generated: readonly ConfigurationDocument[],
+  generated: readonly ConfigDocument[],
   { secrets = {} }: SecretsBundle,
-): readonly ConfigurationDocument[] {
+): readonly ConfigDocument[] {
   const hasKeyFields =
-    getConfigurationFacts(generated).role === 'controlplane' &&
+    getConfigFacts(generated).role === 'controlplane' &&
     !generated.some(({ kind }) => encryptionSettings.kinds.includes(kind));
   const keys = hasKeyFields ? encryptionSettings.fields.map((name) => [name, secrets[name.toLowerCase()]]) : [];
   const cluster = Object.fromEntries(

@@ -1,7 +1,7 @@
 import { type Dirent, type FSWatcher, watch } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
-import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import type { ConfigDocument } from '../domain/drift/difference.ts';
 import type { FolderFileError } from '../domain/drift/drift-state.ts';
 import type { LineFinder } from '../talosctl/parse/configuration-documents.ts';
 import { explainError } from '../text/file-text.ts';
@@ -200,7 +200,7 @@ export function watchFolder(folder: string, onChange: () => void): () => void {
 export interface ParsedFile extends ListedFile {
   /** This stamp changes whenever the file changes. */
   readonly state: string;
-  readonly documents: readonly ConfigurationDocument[];
+  readonly documents: readonly ConfigDocument[];
   readonly lineOf: LineFinder;
   /** If true, the file is a list of operations, and `documents` only shows which fields it sets. */
   readonly isJsonPatch: boolean;

@@ -7,12 +7,7 @@ import type { ProgramRunner } from '../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { AppError } from '../text/errors.ts';
 import { explainError } from '../text/file-text.ts';
-import {
-  createFileSourceLocator,
-  type FolderSourceLocator,
-  type PatchFolder,
-  writeClusterValues,
-} from './cluster-values.ts';
+import { createFileLocator, type PatchFolder, type SourceLocator, writeClusterValues } from './cluster-values.ts';
 import { type CommandFolder, createCommandFolder } from './command-folder.ts';
 import { explainNoConfigs, type FolderEntries, findCompleteConfigs } from './complete-configs.ts';
 import { findConfigFolder, findDefaultFolder } from './find-folder.ts';
@@ -62,7 +57,7 @@ export interface ConfigFolder {
   /** Forces the next read to render everything again, because the output may depend on more than the folder's files. */
   again(): void;
   /** Returns a locator for where values are defined, as of the last read. It is null if a command generates the values. */
-  written(): FolderSourceLocator | null;
+  written(): SourceLocator | null;
   /**
    * Writes the values that the folder lacks into a new file, and returns it (null if there is nothing to write).
    * @throws a file system error
@@ -171,7 +166,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
   const byCommand = command && createCommandFolder(command, renderer);
   let found = named;
   let plain: PatchFolder | null = null;
-  let written: FolderSourceLocator | null = null;
+  let written: SourceLocator | null = null;
   let refreshed = 0;
   let values: ClusterValues | null = null;
 
@@ -201,7 +196,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
     const { entries, mistakes, given } =
       rendered ?? (await applyAdjacentPatches(path, whole, files, list.mistakes, known, signal));
     if (entries.length === 0 && !plain?.assignments) return createFailedFolderReading(path, ...explainNoConfigs(files));
-    written = createFileSourceLocator(path, plain, entries, cluster.nodes);
+    written = createFileLocator(path, plain, entries, cluster.nodes);
     const notes = rendered ? [...rendered.notes, ...listStaleOutputNotes(whole)] : [];
     return {
       kind: 'read',

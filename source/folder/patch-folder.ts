@@ -1,13 +1,13 @@
-import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import type { ConfigDocument } from '../domain/drift/difference.ts';
 import type { FolderFileError, FolderNote, PartialReadReason } from '../domain/drift/drift-state.ts';
 import type { ProgramRunner } from '../talosctl/child-process.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { type FolderSecretsFile, type PatchFolder, parseClusterValues } from './cluster-values.ts';
 import {
   correctFileRemedy,
-  formatAllowProgramRemedy,
   formatFolderError,
   formatRefreshHint,
+  formatTrustRemedy,
   isTalosDocument,
   toPartialReadReason,
 } from './complete-configs.ts';
@@ -125,7 +125,7 @@ interface DecryptionFailure {
 
 export type SecretsResult =
   | {
-      readonly documents: readonly ConfigurationDocument[];
+      readonly documents: readonly ConfigDocument[];
       /** This is the decrypted text, or null if the file is not encrypted. */
       readonly text: string | null;
     }
@@ -151,7 +151,7 @@ async function decryptFile(
   { file, path, state }: ParsedFile,
   { renderer, run, isTrusted, isInstalled }: DecryptionTools,
   signal: AbortSignal,
-): Promise<{ readonly documents: readonly ConfigurationDocument[]; readonly text: string } | DecryptionFailure> {
+): Promise<{ readonly documents: readonly ConfigDocument[]; readonly text: string } | DecryptionFailure> {
   if (!isInstalled('sops')) {
     return createDecryptionFailure(
       file,
@@ -162,7 +162,7 @@ async function decryptFile(
   if (!(await isTrusted(folder.path, ['sops', '--decrypt', file]))) {
     return {
       asks: buildSopsCommand(folder),
-      missing: { reason: `${file} is encrypted`, next: formatAllowProgramRemedy('sops') },
+      missing: { reason: `${file} is encrypted`, next: formatTrustRemedy('sops') },
     };
   }
   const task = {

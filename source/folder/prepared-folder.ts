@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../domain/command-line.ts';
 import type { PreparedMachine } from '../domain/deploy/choices.ts';
 import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
-import type { FolderConfiguration } from '../domain/drift/drift-state.ts';
+import type { FolderConfig } from '../domain/drift/drift-state.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import type { ValidationTools } from '../talosctl/validate-configuration.ts';
@@ -33,7 +33,7 @@ async function readConfigurations(
   folder: ConfigFolder,
   nodes: readonly RunningNode[],
   signal: AbortSignal,
-): Promise<readonly FolderConfiguration[]> {
+): Promise<readonly FolderConfig[]> {
   const reading = await folder.read({ nodes, refreshed: 0, ask: async () => noClusterResponse }, signal);
   if (reading.kind === 'untrusted') {
     const hint = `Allow it: \`${talosTuiLine('trust', '--folder')}\`, or press ${formatAllowKeys()} in the live view of a cluster.`;
@@ -49,15 +49,14 @@ async function readConfigurations(
   return reading.kind === 'read' ? reading.entries : [];
 }
 
-const getInstallDisk = ({ documents }: FolderConfiguration): string | null => {
+const getInstallDisk = ({ documents }: FolderConfig): string | null => {
   const disk = getDocumentValue(documents, 'v1alpha1', 'machine', 'install', 'disk');
   return typeof disk === 'string' && disk !== '' ? disk : null;
 };
 
-const toConfigText = ({ documents }: FolderConfiguration): string =>
-  stringifyDocuments(documents.map(({ value }) => value));
+const toConfigText = ({ documents }: FolderConfig): string => stringifyDocuments(documents.map(({ value }) => value));
 
-const isCompleteConfig = ({ documents, role, missing }: FolderConfiguration): boolean =>
+const isCompleteConfig = ({ documents, role, missing }: FolderConfig): boolean =>
   documents.length > 0 && role !== null && !missing;
 
 /**

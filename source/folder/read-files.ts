@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { readTextFile } from '../config/read-file.ts';
 import type { FolderFileError } from '../domain/drift/drift-state.ts';
-import { createLazyLineFinder, parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
+import { lazyLineFinder, parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { normalizeLineEndings } from '../talosctl/parse/editable-configuration.ts';
 import type { ListedFile, ParsedFile } from './list-files.ts';
 import { parsePatchTarget, readJsonPatch } from './patches.ts';
@@ -37,7 +37,7 @@ async function readConfigFile(listedFile: ListedFile, state: string): Promise<Fi
     return { ...listedFile, state, documents: [], lineOf: () => null, isJsonPatch: false };
   const read = parseConfigDocuments(text);
   if ('documents' in read) {
-    const lineOf = createLazyLineFinder(text);
+    const lineOf = lazyLineFinder(text);
     return { ...listedFile, state, documents: read.documents, lineOf, isJsonPatch: false };
   }
   const patch = readJsonPatch(text);

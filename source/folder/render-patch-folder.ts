@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { talosTuiLine } from '../domain/command-line.ts';
 import { actionKeyLabel } from '../domain/custom-keys.ts';
 import { isGuessedAssignment } from '../domain/drift/assignment.ts';
-import { getConfigurationFacts } from '../domain/drift/configuration-facts.ts';
-import type { ConfigDifference, ConfigurationDocument } from '../domain/drift/difference.ts';
+import { getConfigFacts } from '../domain/drift/configuration-facts.ts';
+import type { ConfigDifference, ConfigDocument } from '../domain/drift/difference.ts';
 import type {
-  FolderConfiguration,
+  FolderConfig,
   FolderFileError,
   FolderLocation,
   FolderNote,
@@ -101,7 +101,7 @@ function locateDifference(
   return line === null ? null : { file: valuesFile.file, line };
 }
 
-const getMergeableDocuments = ({ documents, isJsonPatch }: PatchFile): readonly ConfigurationDocument[] =>
+const getMergeableDocuments = ({ documents, isJsonPatch }: PatchFile): readonly ConfigDocument[] =>
   isJsonPatch ? [] : withoutSopsMetadata(documents);
 
 const collectFieldNames = (value: unknown): readonly string[] =>
@@ -118,7 +118,7 @@ function buildPartialConfig(
   node: RunningNode,
   patches: readonly PatchFile[],
   refused?: PatchFile,
-): Partial<FolderConfiguration> {
+): Partial<FolderConfig> {
   const layers = patches.map(getMergeableDocuments);
   const kubernetes = withVersionPrefix(folder.written.kubernetesVersion ?? null);
   const contents = layers.map((documents) => ({ documents, sets: new Set<string>() }));
@@ -144,16 +144,16 @@ function findGuessedPatchBlocker({ assignments }: PatchFolder): PartialReadReaso
 }
 
 interface NodeRenderResult {
-  readonly entry: FolderConfiguration;
+  readonly entry: FolderConfig;
   readonly refused: FolderFileError | null;
 }
 
 interface NodeRenderJob {
   readonly own: readonly PatchFile[];
-  readonly its: Pick<FolderConfiguration, 'file' | 'addresses' | 'locate'>;
+  readonly its: Pick<FolderConfig, 'file' | 'addresses' | 'locate'>;
   readonly role: 'controlplane' | 'worker';
   /** Builds a partial configuration from only the values in these patches. */
-  toPartial(subset: readonly PatchFile[], missing: PartialReadReason, refused?: PatchFile): FolderConfiguration;
+  toPartial(subset: readonly PatchFile[], missing: PartialReadReason, refused?: PatchFile): FolderConfig;
 }
 
 /** Returns true if no patch sets this, so each node keeps its own value. */
@@ -222,11 +222,11 @@ async function readClusterInputs(folder: PatchFolder, cluster: RunningCluster, s
  * unavailable. Returns null if the cluster does not provide them.
  */
 async function extractClusterSecrets(
-  documents: readonly ConfigurationDocument[],
+  documents: readonly ConfigDocument[],
   { renderer, run, talosctl }: PatchRenderTools,
   signal: AbortSignal,
 ): Promise<DecryptedSecrets | null> {
-  if (getConfigurationFacts(documents).role !== 'controlplane') return null;
+  if (getConfigFacts(documents).role !== 'controlplane') return null;
   const running = stringifyDocuments(documents.map(({ value }) => value));
   const task = {
     key: `secrets of the cluster: ${createHash('sha256').update(running).digest('hex')}`,
@@ -277,7 +277,7 @@ export async function renderPatchFolder(
       const deletes = listDeletions(own.flatMap((patch) => patch.documents));
       const found = { documents, leftToNode, deletes, hasDefaults: true } as const;
       const entry = {
-        ...{ ...getConfigurationFacts(documents), hostname: null },
+        ...{ ...getConfigFacts(documents), hostname: null },
         ...its,
         ...found,
         ...(uncertainty && { missing: uncertainty }),

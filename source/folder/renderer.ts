@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import pLimit from 'p-limit';
-import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import type { ConfigDocument } from '../domain/drift/difference.ts';
 import { containsSecret } from '../domain/tabs/resources.ts';
 import type { LocalProgram, ProgramRunner } from '../talosctl/child-process.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
@@ -12,7 +12,7 @@ import { truncate } from '../text/width.ts';
 
 /** Holds the configuration that a program printed, or the reason why there is none. */
 export type RenderOutcome =
-  | { readonly documents: readonly ConfigurationDocument[] }
+  | { readonly documents: readonly ConfigDocument[] }
   | {
       readonly reason: string;
       readonly line: number | null;

@@ -1,4 +1,4 @@
-import type { ConfigurationDocument } from '../domain/drift/difference.ts';
+import type { ConfigDocument } from '../domain/drift/difference.ts';
 import { getShortHostname } from '../domain/drift/match-nodes.ts';
 
 export interface RunningNode {
@@ -11,7 +11,7 @@ export interface RunningNode {
 }
 
 export interface NodeConfigReport {
-  readonly documents: readonly ConfigurationDocument[];
+  readonly documents: readonly ConfigDocument[];
   /** These are the versions that the node runs. Each is null if unknown. */
   readonly talos: string | null;
   readonly kubernetes: string | null;
@@ -24,7 +24,7 @@ export interface RunningCluster {
   /** Reads the configuration of one of the nodes, or returns the reason why that failed. */
   ask(signal: AbortSignal): Promise<NodeConfigReport | { readonly problem: string }>;
   /** Reads the configurations of all nodes that respond, keyed by address. */
-  readFromNodes?(signal: AbortSignal): Promise<ReadonlyMap<string, readonly ConfigurationDocument[]>>;
+  readFromNodes?(signal: AbortSignal): Promise<ReadonlyMap<string, readonly ConfigDocument[]>>;
 }
 
 /** Returns the name by which patches and config.json refer to the node. */

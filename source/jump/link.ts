@@ -5,13 +5,7 @@ import type { JumpHostConnection } from '../state/cluster.ts';
 import { waitForState } from '../state/pause.ts';
 import { classifySshFailure, type SshFailureCause } from './failures.ts';
 import type { SshTarget } from './jump-host.ts';
-import {
-  isCommandRefused,
-  type SshMaster,
-  type SshMasterEvents,
-  startForwardOnlyMaster,
-  startSshMaster,
-} from './master.ts';
+import { isCommandRefused, type MasterEvents, type SshMaster, startForwardMaster, startSshMaster } from './master.ts';
 
 export type LinkState = JumpHostConnection['state'];
 
@@ -98,7 +92,7 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
     set({ kind: 'connecting' });
     // The first response has no timeout, because the user may be typing a password and ssh has its own limits.
     let pingedAt: number | null = null;
-    const events: SshMasterEvents = {
+    const events: MasterEvents = {
       onAnswer() {
         const { isTimed } = started;
         const roundTripMs = pingedAt === null || !isTimed ? null : Math.round(performance.now() - pingedAt);
@@ -122,7 +116,7 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
       },
     };
     const started = isForwardOnly
-      ? startForwardOnlyMaster(sshTarget, isInteractive, events)
+      ? startForwardMaster(sshTarget, isInteractive, events)
       : startSshMaster(sshTarget, folder, isInteractive, events);
     master = started;
     if (talosconfig !== null) started.sendTalosconfig(talosconfig);

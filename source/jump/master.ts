@@ -24,7 +24,7 @@ export interface SshMaster {
   leave(): Promise<void>;
 }
 
-export interface SshMasterEvents {
+export interface MasterEvents {
   readonly onAnswer: () => void;
   /** This is called once, with the output of ssh or the login shell. */
   readonly onEnd: (sshOutput: string, cause: SshFailureCause | null) => void;
@@ -41,7 +41,7 @@ export function startSshMaster(
   sshTarget: SshTarget,
   folder: string,
   isInteractive: boolean,
-  { onAnswer, onEnd }: SshMasterEvents,
+  { onAnswer, onEnd }: MasterEvents,
 ): SshMaster {
   const ssh = spawn('ssh', [...buildMasterArgs(sshTarget, isInteractive), buildFolderKeeperCommand(folder)], {
     stdio: ['pipe', 'pipe', 'pipe'],
@@ -109,11 +109,7 @@ export const isCommandRefused = (sshOutput: string, cause: SshFailureCause | nul
  * Starts a connection that only forwards other connections and runs no commands. ssh goes into the background after the
  * login, and exits a minute after its last use, even if talos-tui is gone.
  */
-export function startForwardOnlyMaster(
-  sshTarget: SshTarget,
-  isInteractive: boolean,
-  events: SshMasterEvents,
-): SshMaster {
+export function startForwardMaster(sshTarget: SshTarget, isInteractive: boolean, events: MasterEvents): SshMaster {
   const ssh = spawn('ssh', buildForwardOnlyArgs(sshTarget, isInteractive), {
     stdio: ['ignore', 'ignore', 'pipe'],
     detached: !isInteractive,

@@ -4,7 +4,7 @@ import { tupprSuspendAnnotation } from '../domain/preflight/upgraders.ts';
 import type { VirtualMachineInstance } from '../domain/preflight/virtual-machines.ts';
 import type { CsiDriver } from '../domain/storage/drivers.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { conditionsSchema, nullableListSchema, optionalLineSchema } from './schemas.ts';
+import { conditionsSchema, listSchema, optionalLineSchema } from './schemas.ts';
 import { getMessageOrRethrow, isAppErrorOfKind, type VersionsByApiGroup } from './storage-systems.ts';
 
 /** Lists the other software in the cluster that affects a plan. */
@@ -74,15 +74,12 @@ async function readVmInstances(read: ResourceReader): Promise<readonly VirtualMa
   }));
 }
 
-const versionFieldSchema = z.object({ version: optionalLineSchema }).nullish();
+const versionSchema = z.object({ version: optionalLineSchema }).nullish();
 
 /** These fields come from tuppr's api/v1alpha1. */
 const createTupprSchema = (product: UpgradeControllerObject['product']) =>
   z
-    .object({
-      metadata: metadataSchema,
-      spec: z.object({ talos: versionFieldSchema, kubernetes: versionFieldSchema }).nullish(),
-    })
+    .object({ metadata: metadataSchema, spec: z.object({ talos: versionSchema, kubernetes: versionSchema }).nullish() })
     .transform(({ metadata: { name, annotations }, spec }): UpgradeControllerObject[] => [
       {
         program: 'tuppr',
@@ -103,12 +100,12 @@ const upgradePlanSchema = z
     metadata: metadataSchema,
     spec: z.object({
       version: optionalLineSchema,
-      secrets: nullableListSchema(z.object({ name: optionalLineSchema, path: optionalLineSchema })),
+      secrets: listSchema(z.object({ name: optionalLineSchema, path: optionalLineSchema })),
       upgrade: z
         .object({
           image: optionalLineSchema,
-          command: nullableListSchema(optionalLineSchema),
-          args: nullableListSchema(optionalLineSchema),
+          command: listSchema(optionalLineSchema),
+          args: listSchema(optionalLineSchema),
         })
         .nullish(),
     }),

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
-import { nullableListSchema } from './schemas.ts';
+import { listSchema } from './schemas.ts';
 
 const metadataSchema = z.object({ name: z.string() });
 const namespacedNameSchema = z.object({ namespace: z.string(), name: z.string() });
@@ -36,7 +36,7 @@ const podVolumeSchema = z.object({
 
 /** Parses a pod into the NAMESPACE/NAME of its claims. Kubernetes names an ephemeral volume's claim POD-VOLUME. */
 const podClaimsSchema = z
-  .object({ metadata: namespacedNameSchema, spec: z.object({ volumes: nullableListSchema(podVolumeSchema) }) })
+  .object({ metadata: namespacedNameSchema, spec: z.object({ volumes: listSchema(podVolumeSchema) }) })
   .transform(({ metadata: pod, spec }) =>
     spec.volumes.flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
       const claim = ephemeral ? `${pod.name}-${name}` : persistentVolumeClaim?.claimName;

@@ -8,7 +8,7 @@ import { readResourceList } from './read-kubernetes.ts';
 import {
   conditionsSchema,
   getReadyTransitionTime,
-  nullableListSchema,
+  listSchema,
   optionalLineSchema,
   ownerReferencesSchema,
 } from './schemas.ts';
@@ -57,7 +57,7 @@ const containerStateSchema = z
   })
   .nullish();
 
-const containerStatusesSchema = nullableListSchema(
+const containerStatusesSchema = listSchema(
   z.object({
     name: optionalLineSchema,
     ready: z.boolean().default(false),

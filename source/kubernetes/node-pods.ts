@@ -3,7 +3,7 @@ import type { PodReport } from '../domain/tabs/pods.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
-import { nullableListSchema, oneLineSchema } from './schemas.ts';
+import { listSchema, oneLineSchema } from './schemas.ts';
 
 const multiplierBySuffix: Readonly<Record<string, number>> = {
   m: 1e-3,
@@ -30,7 +30,7 @@ const stateReasonSchema = z
   .object({ reason: oneLineSchema.nullish(), message: z.string().transform(sanitizeMessage).nullish() })
   .nullish();
 const containerStateSchema = z.object({ waiting: stateReasonSchema, terminated: stateReasonSchema }).nullish();
-const containerStatusesSchema = nullableListSchema(
+const containerStatusesSchema = listSchema(
   z.object({
     name: oneLineSchema,
     restartCount: z.number().default(0),
@@ -46,7 +46,7 @@ export const podReportSchema = z
     metadata: z.object({ namespace: oneLineSchema, name: oneLineSchema }),
     spec: z.object({
       nodeName: oneLineSchema.default(''),
-      containers: nullableListSchema(
+      containers: listSchema(
         z.object({ name: oneLineSchema, resources: z.object({ limits: resourceLimitsSchema }).nullish() }),
       ),
     }),

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { getStaticPodId, type ListedWorkloads, type Workload } from '../domain/run/workloads.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
-import { conditionsSchema, nullableListSchema, oneLineSchema } from './schemas.ts';
+import { conditionsSchema, listSchema, oneLineSchema } from './schemas.ts';
 
 const namespacedNameSchema = z.object({ namespace: oneLineSchema, name: oneLineSchema });
 
@@ -14,14 +14,14 @@ const stateDetailSchema = z.object({
 const containerStateSchema = z
   .object({ waiting: stateDetailSchema.nullish(), terminated: stateDetailSchema.nullish() })
   .nullish();
-const containerStatusesSchema = nullableListSchema(
+const containerStatusesSchema = listSchema(
   z.object({ restartCount: z.number().default(0), state: containerStateSchema, lastState: containerStateSchema }),
 );
 
 const podSchema = z.object({
   metadata: namespacedNameSchema.extend({
     deletionTimestamp: z.string().nullish(),
-    ownerReferences: nullableListSchema(
+    ownerReferences: listSchema(
       z.object({ kind: oneLineSchema, name: oneLineSchema, controller: z.boolean().nullish() }),
     ),
   }),

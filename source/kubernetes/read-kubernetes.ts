@@ -4,7 +4,7 @@ import { buildDisruptionReport } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
 import { withVirtualMachines } from '../domain/preflight/virtual-machines.ts';
 import { findUncheckedStorage } from '../domain/storage/drivers.ts';
-import type { CoreKubernetesObjects } from '../domain/storage/systems/system.ts';
+import type { CoreObjects } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { readAddOns } from './add-ons.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
@@ -139,7 +139,7 @@ export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptio
  */
 export function readStorageSystems(kubeconfig: string, limits: ApiRequestOptions): Promise<readonly StorageReading[]> {
   return withKubernetesClient(kubeconfig, limits, async (api) => {
-    let shared: Promise<Omit<CoreKubernetesObjects, 'pods' | 'now'>> | undefined;
+    let shared: Promise<Omit<CoreObjects, 'pods' | 'now'>> | undefined;
     const readShared = async () => {
       const [nodes, budgetItems] = await Promise.all([
         readResourceList(api, nodesListRequest),

@@ -15,7 +15,7 @@ const tlsServerName = 'kubernetes';
 /** This is ample, because a response that lists all checks is only about 2,000 characters long. */
 const maxResponseLength = 64 * 1024;
 
-interface ReadyzRequestOptions extends ApiRequestOptions {
+interface ReadyzOptions extends ApiRequestOptions {
   /** This timeout covers only establishing the connection, and is shorter than `timeoutMs`. */
   readonly connectMs?: number;
 }
@@ -63,11 +63,7 @@ async function readResponse(sent: http.ClientRequest): Promise<{ readonly status
 const parseFailedChecks = (text: string): readonly string[] =>
   [...text.matchAll(/^\[-\]([\w./-]{1,100}) failed/gm)].flatMap(([, name]) => name ?? []);
 
-async function requestReadyz(
-  connection: ApiConnection,
-  serverUrl: URL,
-  limits: ReadyzRequestOptions,
-): Promise<ReadyzResult> {
+async function requestReadyz(connection: ApiConnection, serverUrl: URL, limits: ReadyzOptions): Promise<ReadyzResult> {
   const named = { ...connection, url: serverUrl };
   const controller = new AbortController();
   const giveUpAfter = (ms: number) => setTimeout(() => controller.abort(ms), ms);
@@ -101,7 +97,7 @@ async function requestReadyz(
 export async function checkReadyz(
   kubeconfig: string,
   { host, port }: { readonly host: string; readonly port: number },
-  limits: ReadyzRequestOptions,
+  limits: ReadyzOptions,
 ): Promise<ReadyzResult> {
   const serverUrl = URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
   if (serverUrl === null) return { kind: 'unasked', problem: 'its address is not valid' };

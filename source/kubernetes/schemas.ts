@@ -21,7 +21,7 @@ export const optionalLineSchema = z
   .transform((text) => sanitizeLine(text ?? ''));
 
 /** Go omits an empty list or writes it as null. */
-export const nullableListSchema = <T extends z.ZodType>(item: T) =>
+export const listSchema = <T extends z.ZodType>(item: T) =>
   z
     .array(item)
     .nullish()
@@ -32,7 +32,7 @@ const stringRecordSchema = z
   .nullish()
   .transform((entries) => entries ?? {});
 
-export const conditionsSchema = nullableListSchema(
+export const conditionsSchema = listSchema(
   z.object({
     type: z.string(),
     status: z.string(),
@@ -54,11 +54,11 @@ const optionalStringSchema = z
   .nullish()
   .transform((value) => value ?? '');
 
-const taintsSchema = nullableListSchema(
+const taintsSchema = listSchema(
   z.object({ key: optionalStringSchema, value: optionalStringSchema, effect: optionalStringSchema }),
 );
 
-const tolerationsSchema = nullableListSchema(
+const tolerationsSchema = listSchema(
   z
     .object({
       key: optionalStringSchema,
@@ -76,10 +76,9 @@ const tolerationsSchema = nullableListSchema(
     ),
 );
 
-const internalAddressesSchema = nullableListSchema(
-  z.object({ type: optionalStringSchema, address: oneLineSchema }),
-).transform((addresses) =>
-  addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isIpAddress(address) ? [address] : [])),
+const internalAddressesSchema = listSchema(z.object({ type: optionalStringSchema, address: oneLineSchema })).transform(
+  (addresses) =>
+    addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isIpAddress(address) ? [address] : [])),
 );
 
 /** Parses one item of `GET /api/v1/nodes`. */
@@ -91,7 +90,7 @@ export const nodeSchema = z
       .object({
         conditions: conditionsSchema,
         addresses: internalAddressesSchema,
-        volumesAttached: nullableListSchema(z.unknown()),
+        volumesAttached: listSchema(z.unknown()),
       })
       .nullish(),
   })
@@ -138,9 +137,7 @@ export const machineSchema = z
     };
   });
 
-export const ownerReferencesSchema = nullableListSchema(
-  z.object({ kind: oneLineSchema, controller: z.boolean().nullish() }),
-);
+export const ownerReferencesSchema = listSchema(z.object({ kind: oneLineSchema, controller: z.boolean().nullish() }));
 
 /** The kubelet marks the mirror pod of a static pod with this (`kubetypes.ConfigMirrorAnnotationKey`). */
 const mirrorPodAnnotation = 'kubernetes.io/config.mirror';
@@ -148,14 +145,12 @@ const mirrorPodAnnotation = 'kubernetes.io/config.mirror';
 /** A pod gets this much time to stop, unless it sets its own grace period. */
 const defaultGraceSeconds = 30;
 
-const requirementsSchema = nullableListSchema(
-  z.object({ key: z.string(), operator: z.string(), values: nullableListSchema(z.string()) }),
+const requirementsSchema = listSchema(
+  z.object({ key: z.string(), operator: z.string(), values: listSchema(z.string()) }),
 );
 
 const requiredNodesSchema = z.object({
-  nodeSelectorTerms: nullableListSchema(
-    z.object({ matchExpressions: requirementsSchema, matchFields: requirementsSchema }),
-  ),
+  nodeSelectorTerms: listSchema(z.object({ matchExpressions: requirementsSchema, matchFields: requirementsSchema })),
 });
 
 const podPlacementSchema = z.object({

@@ -3,13 +3,13 @@ import type { FailureKind } from '../domain/failure.ts';
 import { isPlainObject } from '../domain/plain-object.ts';
 import { evaluateStorageSystem, supportedStorageSystems } from '../domain/storage/systems/all.ts';
 import { ObjectField, ObjectShapeError } from '../domain/storage/systems/field.ts';
-import type { CoreKubernetesObjects, ObjectListSpec, StorageSystem } from '../domain/storage/systems/system.ts';
+import type { CoreObjects, ObjectListSpec, StorageSystem } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import type { KubernetesClient } from './api.ts';
 import { unreadableResponseError } from './failures.ts';
-import { nullableListSchema } from './schemas.ts';
+import { listSchema } from './schemas.ts';
 
 /** This is null if the cluster does not list its API groups. */
 export type VersionsByApiGroup = ReadonlyMap<string, readonly string[]> | null;
@@ -24,13 +24,11 @@ interface ObjectReaders {
     readonly item: z.ZodType;
   }) => Promise<readonly unknown[]>;
   /** @param pods - a label selector; null if no pods are needed */
-  readonly core: (pods: string | null) => Promise<CoreKubernetesObjects>;
+  readonly core: (pods: string | null) => Promise<CoreObjects>;
 }
 
 const apiGroupsSchema = z.object({
-  groups: z
-    .array(z.object({ name: z.string(), versions: nullableListSchema(z.object({ version: z.string() })) }))
-    .nullable(),
+  groups: z.array(z.object({ name: z.string(), versions: listSchema(z.object({ version: z.string() })) })).nullable(),
 });
 
 export const isAppErrorOfKind = (error: unknown, ...kinds: readonly FailureKind[]): error is AppError =>

@@ -6,7 +6,7 @@ import {
   getExplicitTalosconfigPath,
   type SearchedLocation,
 } from '../config/find-talosconfig.ts';
-import { getHostEnvironment, getStateFolder, type HostEnvironment } from '../config/paths.ts';
+import { getHostEnv, getStateFolder, type HostEnv } from '../config/paths.ts';
 import { resolveSettings } from '../config/resolve.ts';
 import type { Settings } from '../config/settings.ts';
 import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
@@ -104,7 +104,7 @@ export async function resolveClusterSetup(
   demo: DemoChoice | null,
   handOver: TerminalHandover,
 ): Promise<ClusterSetup> {
-  const places = getHostEnvironment();
+  const places = getHostEnv();
   const setup =
     demo === null
       ? await resolveRealCluster(options, places, handOver, null)
@@ -120,7 +120,7 @@ export async function resolveClusterSetup(
 async function resolveNodeAddresses(
   settings: Settings,
   transport: Transport,
-  places: HostEnvironment,
+  places: HostEnv,
 ): Promise<ResolvedSettings> {
   if (settings.nodes.every((node) => isIpAddress(toCanonicalHost(node)))) return { settings, typedNames: new Map() };
   const { resolveNodeAddresses } = await import('./machine-names.ts');
@@ -131,7 +131,7 @@ async function resolveNodeAddresses(
 /** @param origin - the options that the program started with; null unless another context is being opened */
 async function resolveRealCluster(
   options: ProgramOptions,
-  places: HostEnvironment,
+  places: HostEnv,
   handOver: TerminalHandover,
   origin: StartupOptions | null,
 ): Promise<ClusterSetup> {

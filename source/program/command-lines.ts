@@ -1,6 +1,6 @@
 import { getDefaultTalosconfigPath } from '../config/find-talosconfig.ts';
 import { chooseKubectlContext } from '../config/kubectl-context.ts';
-import { expandPath, getEnvVariable, type HostEnvironment } from '../config/paths.ts';
+import { expandPath, getEnvVariable, type HostEnv } from '../config/paths.ts';
 import type { Settings, SettingsFlags } from '../config/settings.ts';
 import { setCommandFormatters } from '../domain/command-line.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
@@ -86,7 +86,7 @@ export function formatPlannedCommand(command: PlannedCommand, identity: Talosctl
 }
 
 /** Returns the file that talosctl uses when no flag is given. */
-function getImplicitTalosconfigPath(locations: HostEnvironment): string {
+function getImplicitTalosconfigPath(locations: HostEnv): string {
   const named = getEnvVariable(locations, 'TALOSCONFIG');
   return named
     ? expandPath(named, locations.workingDirectory, locations.homeDirectory)
@@ -97,7 +97,7 @@ interface CommandLineContext {
   readonly settings: Pick<Settings, 'talosconfig' | 'talosctlPath' | 'endpoints' | 'configFile' | 'configDirectory'>;
   readonly identity: TalosctlIdentity;
   readonly flags: SettingsFlags;
-  readonly places: HostEnvironment;
+  readonly places: HostEnv;
 }
 
 const getPathFlags = ({ flags, settings }: CommandLineContext): readonly FlagEntry[] => [

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { loadConfig } from '../config/load.ts';
-import { expandPath, getHostEnvironment } from '../config/paths.ts';
+import { expandPath, getHostEnv } from '../config/paths.ts';
 import type { SettingsFlags } from '../config/settings.ts';
 import { isCommandTrusted, trustCommand } from '../config/trust.ts';
 import { AppError } from '../text/errors.ts';
@@ -17,7 +17,7 @@ export interface FolderCommand {
 
 /** @throws AppError `configuration` if neither config.json nor the folder names a command, or the folder is missing */
 export async function findFolderCommand(flags: SettingsFlags): Promise<FolderCommand> {
-  const places = getHostEnvironment();
+  const places = getHostEnv();
   const { config, warnings } = await loadConfig(places, flags.config);
   const { workingDirectory, homeDirectory } = places;
   const named = flags.folder ? expandPath(flags.folder, workingDirectory, homeDirectory) : null;

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { getEnvVariable, getStateFolder, type HostEnvironment } from '../config/paths.ts';
+import { getEnvVariable, getStateFolder, type HostEnv } from '../config/paths.ts';
 import type { SettingsFlags } from '../config/settings.ts';
 import { hashText } from '../domain/hash.ts';
 import { parseRememberedNodes, type RememberedNodes, type SavedNodeNames } from './remembered-nodes.ts';
@@ -32,12 +32,12 @@ const maxFileBytes = 200_000;
 /** Together with the flags, these variables decide which configuration is read. */
 const configEnvVariables = ['TALOS_TUI_CONFIG', 'TALOSCONFIG', 'TALOS_HOME', 'XDG_CONFIG_HOME', 'PATH'] as const;
 
-export function buildStartKey(locations: HostEnvironment, flags: SettingsFlags): string {
+export function buildStartKey(locations: HostEnv, flags: SettingsFlags): string {
   const environment = configEnvVariables.map((name) => getEnvVariable(locations, name));
   return JSON.stringify([flags, locations.workingDirectory, locations.homeDirectory, ...environment]);
 }
 
-export const getStartCachePath = (locations: HostEnvironment, key: string): string =>
+export const getStartCachePath = (locations: HostEnv, key: string): string =>
   path.join(getStateFolder(locations), 'starts', `${hashText(key) % maxCacheFiles}.json`);
 
 /** Returns a string that changes whenever the file does. */
@@ -50,7 +50,7 @@ const isString = (value: unknown): value is string => typeof value === 'string';
 const isStringArray = (value: unknown): value is readonly string[] => Array.isArray(value) && value.every(isString);
 
 /** Returns null if no such start was saved, or if its configuration has changed since. */
-export function readLastStart(locations: HostEnvironment, flags: SettingsFlags): LastStart | null {
+export function readLastStart(locations: HostEnv, flags: SettingsFlags): LastStart | null {
   try {
     const key = buildStartKey(locations, flags);
     const file = getStartCachePath(locations, key);

@@ -36,7 +36,7 @@ export interface NodeArguments {
 }
 
 /** Holds the upgrade options as typed. Nodes are given by name or address. */
-export interface UpgradeArguments extends NodeArguments {
+export interface UpgradeArgs extends NodeArguments {
   /** This is a full version, or a minor version that stands for its latest patch. */
   readonly to: string | null;
   readonly image: string | null;
@@ -50,4 +50,4 @@ export interface DeployArguments {
 }
 
 /** The screen can open on the upgrade wizard or a deployment instead of the live view. */
-export type FirstPage = { readonly upgrade: UpgradeArguments } | DeployArguments;
+export type FirstPage = { readonly upgrade: UpgradeArgs } | DeployArguments;

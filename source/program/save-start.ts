@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { getUserConfigPath, type HostEnvironment } from '../config/paths.ts';
+import { getUserConfigPath, type HostEnv } from '../config/paths.ts';
 import type { Settings, SettingsFlags } from '../config/settings.ts';
 import { getTrustListPath, trustedFoldersFile } from '../config/trust.ts';
 import { buildTalosctlArguments } from '../talosctl/commands.ts';
@@ -17,7 +17,7 @@ export interface StartCacheEntry {
 
 /** The entry lets the next launch call talosctl before reading its configuration. It is null with a jump host or Omni. */
 export function buildStartCacheEntry(
-  at: HostEnvironment,
+  at: HostEnv,
   flags: SettingsFlags,
   settings: Settings,
   transport: Transport,

@@ -101,7 +101,7 @@ export function writeTextAtomically(file: string, text: string): void {
 }
 
 /** Returns the unvalidated content, or null if the file is missing or is not JSON. */
-export function tryReadJsonFile(file: string): unknown {
+export function tryReadJson(file: string): unknown {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
   } catch {

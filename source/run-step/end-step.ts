@@ -1,4 +1,4 @@
-import { tryReadJsonFile } from './durable-files.ts';
+import { tryReadJson } from './durable-files.ts';
 import { getProcessStatus } from './process-identity.ts';
 import { findWriterPids, getStepFiles, readStepState, type StepCommand, type StepState } from './step-state.ts';
 
@@ -48,7 +48,7 @@ function waitForStepEnd(folder: string, timeoutMs: number): Promise<StepState> {
  */
 export async function terminateStep(folder: string): Promise<StepState> {
   if (!signalStep(folder, 'SIGTERM')) return readStepState(folder);
-  const { isElsewhere: isRemote = false } = (tryReadJsonFile(getStepFiles(folder).begun) as StepCommand | null) ?? {};
+  const { isElsewhere: isRemote = false } = (tryReadJson(getStepFiles(folder).begun) as StepCommand | null) ?? {};
   const state = await waitForStepEnd(folder, isRemote ? remoteExitTimeoutMs : killDelayMs);
   if (isRemote || state.kind !== 'running' || !signalStep(folder, 'SIGKILL')) return state;
   return waitForStepEnd(folder, exitTimeoutMs);

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { TalosctlExit } from '../domain/run/types.ts';
-import { moveFile, tryReadJsonFile } from './durable-files.ts';
+import { moveFile, tryReadJson } from './durable-files.ts';
 import { getProcessStatus, type ProcessIdentity, parseProcessIdentity } from './process-identity.ts';
 
 /** The command is an argument array and is never passed to a shell. */
@@ -69,7 +69,7 @@ export type StepState =
 
 /** Returns null if the supervisor's record is missing or invalid. */
 function readExitRecord(files: StepFiles): StepState | null {
-  const exit = tryReadJsonFile(files.exit) as Partial<StepExit> | null;
+  const exit = tryReadJson(files.exit) as Partial<StepExit> | null;
   if (exit?.kind === 'code' && Number.isInteger(exit.code)) {
     return { kind: 'ended', end: { kind: 'code', code: Number(exit.code) } };
   }
@@ -106,7 +106,7 @@ const isPossiblyAlive = (identity: ProcessIdentity | null): boolean =>
   identity !== null && getProcessStatus(identity) !== 'gone';
 
 function isRunning(files: StepFiles, child: ProcessIdentity | null): boolean {
-  if (isPossiblyAlive(child) || isPossiblyAlive(parseProcessIdentity(tryReadJsonFile(files.supervisor)))) return true;
+  if (isPossiblyAlive(child) || isPossiblyAlive(parseProcessIdentity(tryReadJson(files.supervisor)))) return true;
   // The supervisor may have been killed before recording the PID, or talosctl may have outlived its wrapper.
   return findWriterPids(files.stdout).length > 0;
 }
@@ -120,7 +120,7 @@ export function readStepState(folder: string): StepState {
   if (!existsSync(files.begun)) {
     return { kind: 'not started', reason: 'talos-tui exited before talosctl started' };
   }
-  const child = parseProcessIdentity(tryReadJsonFile(files.child));
+  const child = parseProcessIdentity(tryReadJson(files.child));
   if (isRunning(files, child)) return { kind: 'running', child };
   // The step may have ended since the first check.
   return readExitRecord(files) ?? { kind: 'ended', end: { kind: 'unknown' } };

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { moveFile, reserveJsonFile, tryReadJsonFile, writeJsonAtomically } from './durable-files.ts';
+import { moveFile, reserveJsonFile, tryReadJson, writeJsonAtomically } from './durable-files.ts';
 import { getProcessIdentity } from './process-identity.ts';
 import { getStepFiles, type StepCommand, type StepExit } from './step-state.ts';
 
@@ -82,7 +82,7 @@ function runAndRecordExit(
 
 function supervise(folder: string): void {
   const files = getStepFiles(folder);
-  const command = tryReadJsonFile(files.step) as StepCommand | null;
+  const command = tryReadJson(files.step) as StepCommand | null;
   if (command === null || existsSync(files.begun)) throw new Error(`${folder} has no step to begin`);
   // Space is reserved before the start, because the disk may be full when talosctl ends.
   const write = { child: reserveJsonFile(files.child), exit: reserveJsonFile(files.exit) };

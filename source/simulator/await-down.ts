@@ -8,7 +8,7 @@ import {
 } from './call.ts';
 import { isFaultActive } from './faults.ts';
 import { finalPhaseLine } from './shutdown-lines.ts';
-import { signalReceivedMessage } from './stream.ts';
+import { signalMessage } from './stream.ts';
 import type { SimulatedNodeState } from './world-state.ts';
 
 /** Prints talosctl's progress lines while it waits for a node. */
@@ -32,7 +32,7 @@ export function startProgressTracker(call: TalosctlCall, target: string, since: 
     say: print,
     over: () => call.look().now - since >= timeout,
     ended: () => {
-      call.stderr(signalReceivedMessage.repeat(2));
+      call.stderr(signalMessage.repeat(2));
       return 'ended';
     },
   };
@@ -94,7 +94,7 @@ async function waitUntilNodeIsBack(
   const before = call.world.byName.get(target)?.bootedAt;
   for (;;) {
     if (!(await call.pause(intervalMs))) {
-      call.stderr(signalReceivedMessage);
+      call.stderr(signalMessage);
       return false;
     }
     const now = withCurrentWorld(call);

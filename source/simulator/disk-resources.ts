@@ -1,6 +1,6 @@
 import { getPartitionDevice, listSimulatedDisks, listSystemPartitions, listUserDisks } from './disks.ts';
 import { humanizeBytes } from './go-format.ts';
-import { buildUnchangedResource, type ResourceBuildersByType, type SimulatedResource } from './resource-specs.ts';
+import { type ResourceBuildersByType, type SimulatedResource, staticResource } from './resource-specs.ts';
 import type { AttachedDisk, SimulatedDisk } from './scenario.ts';
 import type { SimulatedNodeState } from './world-state.ts';
 
@@ -8,7 +8,7 @@ export const diskResourcesByType: ResourceBuildersByType = {
   disks: (state) => listSimulatedDisks(state).map((disk) => toDiskResource(state, disk)),
   systemdisks: (state) => {
     const diskID = findSystemDiskName(state);
-    return diskID === '' ? [] : [buildUnchangedResource(state, 'system-disk', { devPath: `/dev/${diskID}`, diskID })];
+    return diskID === '' ? [] : [staticResource(state, 'system-disk', { devPath: `/dev/${diskID}`, diskID })];
   },
   volumestatuses: listVolumeStatuses,
   discoveredvolumes: listDiscoveredVolumes,
@@ -37,7 +37,7 @@ function toDiskResource(state: SimulatedNodeState, disk: SimulatedDisk): Simulat
     ...(isRotational ? { rotational: true } : {}),
     ...Object.fromEntries(knownFields),
   };
-  return buildUnchangedResource(state, id, spec);
+  return staticResource(state, id, spec);
 }
 
 /** The volumes are sorted by name. A bootloader's own partitions are not Talos volumes. */
@@ -61,15 +61,12 @@ function listVolumeStatuses(state: SimulatedNodeState): readonly SimulatedResour
         size: bytes,
         type: 'partition',
       };
-      return buildUnchangedResource(state, label, spec);
+      return staticResource(state, label, spec);
     });
   if (!state.has('volume-failed')) return systemVolumes;
   const errorMessage =
     'no disks matched for volume (1 matched selector): 1 have not enough space, 0 have wrong format, 0 have other issues';
-  return [
-    ...systemVolumes,
-    buildUnchangedResource(state, 'u-data', { errorMessage, phase: 'failed', type: 'partition' }),
-  ];
+  return [...systemVolumes, staticResource(state, 'u-data', { errorMessage, phase: 'failed', type: 'partition' })];
 }
 
 /** Returns no fields for an unencrypted volume, or with `life` off, as the recorded machines reported none. */
@@ -152,7 +149,7 @@ function toDiscoveredVolume(
     ...(label === undefined ? {} : { label }),
     ...partition,
   };
-  return buildUnchangedResource(state, id, spec);
+  return staticResource(state, id, spec);
 }
 
 function listMountStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
@@ -160,12 +157,6 @@ function listMountStatuses(state: SimulatedNodeState): readonly SimulatedResourc
   return Object.entries(mountPoints).map(([label, target]) => {
     const partition = listSystemPartitions(state.installed).find((one) => one.label === label);
     const source = partition ? `/dev/${getPartitionDevice(state.installed, partition)}` : '';
-    return buildUnchangedResource(state, label, {
-      encrypted: false,
-      filesystemType: 'xfs',
-      options: [],
-      source,
-      target,
-    });
+    return staticResource(state, label, { encrypted: false, filesystemType: 'xfs', options: [], source, target });
   });
 }

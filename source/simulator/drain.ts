@@ -2,7 +2,7 @@ import { getInitialNodeState } from './await-down.ts';
 import { connectToNode, pauseScaled, type TalosctlCall, withCurrentWorld } from './call.ts';
 import { formatGoDuration } from './go-format.ts';
 import { listEvictablePods } from './kubernetes-objects.ts';
-import { signalReceivedMessage } from './stream.ts';
+import { signalMessage } from './stream.ts';
 import type { SimulatedNodeState } from './world-state.ts';
 
 /** These are an eviction's duration, the retry interval after a refusal, and talosctl's default timeout. */
@@ -37,7 +37,7 @@ async function waitForEviction(call: TalosctlCall, state: SimulatedNodeState, po
     return false;
   };
   const interrupted = () => {
-    call.stderr(signalReceivedMessage);
+    call.stderr(signalMessage);
     return failed(`global timeout reached: ${formatGoDuration(timeoutMs)}`);
   };
   for (let waited = 0; waited < timeoutMs; waited += evictionTimingsMs.retry) {
@@ -62,7 +62,7 @@ export async function uncordonFromClient(call: TalosctlCall, target: string, isB
   for (let waited = 0; !isKubernetesReady(withCurrentWorld(call), target); waited += readyPollIntervalMs) {
     if (waited >= readyTimeoutMs) return false;
     if (await pauseScaled(call, readyPollIntervalMs)) continue;
-    call.stderr(signalReceivedMessage);
+    call.stderr(signalMessage);
     return false;
   }
   const current = withCurrentWorld(call);

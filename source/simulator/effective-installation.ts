@@ -11,7 +11,7 @@ export interface EffectiveInstallation extends SimulatedInstallation {
 }
 
 /** Some faults, such as `grub`, make the machine look as if it had been installed differently. */
-export function getEffectiveInstallation(node: SimulatedNode, faults: readonly ActiveFault[]): EffectiveInstallation {
+export function getInstallation(node: SimulatedNode, faults: readonly ActiveFault[]): EffectiveInstallation {
   const { address, schematic, extensions, talosVersion } = node;
   const hasFault = (name: ActiveFault['name']) => isFaultActive(faults, name, address);
   const { ephemeral } = node.installation;

@@ -1,5 +1,5 @@
 import { type CommandLine, parseTalosctlArguments } from './arguments.ts';
-import { findTalosconfigContext, parseTalosconfig } from './bare/talosconfig.ts';
+import { findContext, parseTalosconfig } from './bare/talosconfig.ts';
 import { failCall, findNodeState, getTargetNodes, type SimulatorEnvironment, type TalosctlCall } from './call.ts';
 import { simulateApplyConfig } from './commands/apply-config.ts';
 import { simulateBootstrap } from './commands/bootstrap.ts';
@@ -135,7 +135,7 @@ export async function executeTalosctl(argv: readonly string[], environment: Simu
 
 /** With bare machines, the CA, endpoints and default nodes come from the real talosconfig file. */
 async function applyTalosconfigContext(declared: Scenario, line: CommandLine, text: string | null) {
-  const context = findTalosconfigContext(await parseTalosconfig(text ?? ''), line.context);
+  const context = findContext(await parseTalosconfig(text ?? ''), line.context);
   const { ca = '', endpoints = [], nodes = [], name = '' } = context ?? {};
   return {
     scenario: { ...declared, authority: ca, endpoints, context: name },

@@ -109,7 +109,7 @@ const formatZapLine = (level: string, at: number, caller: string, msg: string, r
   JSON.stringify({ level, ts: formatIsoMicroTime(at), caller, msg, ...rest });
 
 /** etcd warns about every request that takes longer than 100 ms. */
-export function formatSlowRequestLine(at: number, tookMs: number): string {
+export function slowRequestLine(at: number, tookMs: number): string {
   const request = 'key:"/registry/leases/" range_end:"/registry/leases0" count_only:true ';
   const took = `${tookMs.toFixed(1)}ms`;
   const rest = { took, 'expected-duration': '100ms', prefix: 'read-only range ', request };
@@ -130,7 +130,7 @@ function generateEtcdLine(state: SimulatedNodeState, at: number, chance: number)
     const rest = { 'local-member-id': state.node.etcdMemberId, 'local-member-applied-index': index };
     return formatZapLine('info', at, 'etcdserver/server.go:2128', 'triggering snapshot', rest);
   }
-  return formatSlowRequestLine(at, 110 + (chance % 200) / 10);
+  return slowRequestLine(at, 110 + (chance % 200) / 10);
 }
 
 function generateApidLine({ node }: SimulatedNodeState, at: number, chance: number): string {
@@ -188,7 +188,7 @@ function generateMachinedLine({ node }: SimulatedNodeState, at: number, chance: 
   return `${time} machined ${inner} OK [/${call}] ${took}ms unary Success (:authority=localhost;content-type=application/grpc+proxy>proto;proxyfrom=${node.address};runtime=Talos;talos-role=os:admin;user-agent=grpc-go/1.81.0)`;
 }
 
-const createPlainLineGenerator =
+const plainLineGenerator =
   (...texts: readonly string[]): LogGenerator['text'] =>
   (_, at, chance) =>
     `${formatGoLogTime(at)} ${pickBySeed(texts, chance)}`;
@@ -225,40 +225,32 @@ export const logGeneratorsByService: Readonly<Record<string, LogGenerator>> = {
   auditd: {
     every: 10 * minuteMs,
     spread: 5 * minuteMs,
-    text: createPlainLineGenerator('audit: type=1404 enforcing=1', 'audit: backlog limit 64'),
+    text: plainLineGenerator('audit: type=1404 enforcing=1', 'audit: backlog limit 64'),
   },
   'controller-runtime': { every: 25 * secondMs, spread: 20 * secondMs, text: generateControllerLine },
   containerd: { every: 40 * secondMs, spread: 25 * secondMs, text: generateContainerdLine },
   cri: { every: 30 * secondMs, spread: 20 * secondMs, text: generateContainerdLine },
-  dashboard: {
-    every: 30 * minuteMs,
-    spread: 10 * minuteMs,
-    text: createPlainLineGenerator('dashboard: screen redrawn'),
-  },
+  dashboard: { every: 30 * minuteMs, spread: 10 * minuteMs, text: plainLineGenerator('dashboard: screen redrawn') },
   etcd: { every: 15 * secondMs, spread: 9 * secondMs, text: generateEtcdLine },
   kubelet: { every: 7 * secondMs, spread: 3 * secondMs, text: generateKubeletLine },
   machined: { every: 6 * secondMs, spread: 4 * secondMs, text: generateMachinedLine },
-  syslogd: {
-    every: 10 * minuteMs,
-    spread: 5 * minuteMs,
-    text: createPlainLineGenerator('syslogd: listening on /dev/log'),
-  },
+  syslogd: { every: 10 * minuteMs, spread: 5 * minuteMs, text: plainLineGenerator('syslogd: listening on /dev/log') },
   trustd: {
     every: 2 * minuteMs,
     spread: minuteMs,
-    text: createPlainLineGenerator('[/securityapi.SecurityService/Certificate] OK 2.118ms unary Success'),
+    text: plainLineGenerator('[/securityapi.SecurityService/Certificate] OK 2.118ms unary Success'),
   },
   udevd: {
     every: 20 * minuteMs,
     spread: 10 * minuteMs,
-    text: createPlainLineGenerator('udevd: processed device event', 'udevd: link priority kept'),
+    text: plainLineGenerator('udevd: processed device event', 'udevd: link priority kept'),
   },
 };
 
 export const extensionLogGenerator: LogGenerator = {
   every: 5 * minuteMs,
   spread: 3 * minuteMs,
-  text: createPlainLineGenerator('listening for requests', 'request answered'),
+  text: plainLineGenerator('listening for requests', 'request answered'),
 };
 
 /** These are recorded hostile outputs. A lone surrogate U+DC80 to U+DCFF stands for an invalid UTF-8 byte. */

@@ -8,12 +8,12 @@ import {
   formatCriLogLine,
   formatGoLogTime,
   formatKlogLine,
-  formatSlowRequestLine,
   hostileLogLines,
   kernelLogGenerator,
   kubeletPid,
   type LogGenerator,
   logGeneratorsByService,
+  slowRequestLine,
 } from './log-texts.ts';
 import { findFaultIntervals } from './periods.ts';
 import { pickBySeed, seededRandom } from './seeded-random.ts';
@@ -22,11 +22,7 @@ import { listServiceIds, rebootHangDelayMs } from './services.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
 
 /** Returns the log lines that service events cause. machined logs the events of all services. */
-function buildServiceEventLogLines(
-  world: World,
-  state: SimulatedNodeState,
-  service: string,
-): readonly SimulatedLogLine[] {
+function buildServiceEventLines(world: World, state: SimulatedNodeState, service: string): readonly SimulatedLogLine[] {
   const events = listRuntimeEvents(world, state).filter(
     ({ type, bootedAt }) => type === 'ServiceStateEvent' && bootedAt === state.bootedAt,
   );
@@ -98,7 +94,7 @@ export function getSimulatedServiceLog(world: World, state: SimulatedNodeState, 
   const generator = logGeneratorsByService[service] ?? (service.startsWith('ext-') ? extensionLogGenerator : undefined);
   const hasLog = listServiceIds(state.node).includes(service) || nonServiceLogNames.includes(service);
   if (!generator || !hasLog) return null;
-  const eventLines = buildServiceEventLogLines(world, state, service);
+  const eventLines = buildServiceEventLines(world, state, service);
   return mergeLogSources(eventLines, [
     createRoutineSeries(world, state, service, generator),
     ...listFaultSeries(world, state, service),
@@ -254,13 +250,7 @@ const faultLogGenerators: readonly FaultLogGenerator[] = [
         '"Container runtime network not ready" networkReady="NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized"',
       ),
   },
-  {
-    fault: 'etcd-slow',
-    service: 'etcd',
-    every: 20_000,
-    before: 600_000,
-    text: (at) => formatSlowRequestLine(at, 1281),
-  },
+  { fault: 'etcd-slow', service: 'etcd', every: 20_000, before: 600_000, text: (at) => slowRequestLine(at, 1281) },
   {
     fault: 'etcd-slow',
     service: 'etcd',

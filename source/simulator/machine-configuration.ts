@@ -1,4 +1,4 @@
-import { getEffectiveInstallation } from './effective-installation.ts';
+import { getInstallation } from './effective-installation.ts';
 import type { SimulatedInstallation } from './installation.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import type { SimulatedNodeState, World } from './world-state.ts';
@@ -22,11 +22,7 @@ export function getNodeConfigurationText(
   const text = configHistory.at(-1)?.[which]?.applied.text ?? declared.configuration;
   if (text !== undefined) return text;
   const hostname = scenario.sharesConfigurations ? null : declared.hostname;
-  return renderConfigurationYaml(scenario, {
-    ...declared,
-    hostname,
-    installation: getEffectiveInstallation(declared, faults),
-  });
+  return renderConfigYaml(scenario, { ...declared, hostname, installation: getInstallation(declared, faults) });
 }
 
 /** Images are pinned, as in `talosctl gen config`. Unpinned images would change with each Talos version's default. */
@@ -43,7 +39,7 @@ function renderComponentLines({ components = {} }: ConfigurableMachine, version:
 }
 
 /** Renders a complete machine configuration that `talosctl validate` accepts. */
-export function renderConfigurationYaml(
+export function renderConfigYaml(
   scenario: Scenario,
   machine: ConfigurableMachine,
   controlPlaneVersion = machine.kubernetesVersion,
@@ -191,7 +187,7 @@ export function buildConfigurationFiles(scenario: Scenario): ReadonlyMap<string,
     const name = getConfigFileName(node, isShared);
     if (files.has(name)) continue;
     const hostname = isShared ? null : node.hostname;
-    files.set(name, renderConfigurationYaml(scenario, { ...node, ...node.inFolder, hostname }, node.kubernetesVersion));
+    files.set(name, renderConfigYaml(scenario, { ...node, ...node.inFolder, hostname }, node.kubernetesVersion));
   }
   return files;
 }

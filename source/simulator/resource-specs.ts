@@ -21,11 +21,7 @@ export type ResourceBuildersByType = Readonly<
 >;
 
 /** Builds a resource that has not changed since boot. */
-export function buildUnchangedResource(
-  state: SimulatedNodeState,
-  id: string | number,
-  spec: unknown,
-): SimulatedResource {
+export function staticResource(state: SimulatedNodeState, id: string | number, spec: unknown): SimulatedResource {
   return { id, change: { version: 1, at: state.bootedAt }, spec };
 }
 
@@ -175,7 +171,7 @@ export function buildExtensionStatuses(state: SimulatedNodeState): readonly Simu
     const { name } = extension;
     const compatibility = { talos: { version: '>= v1.0.0' } };
     const metadata = { author: 'Sidero Labs', compatibility, ...extension };
-    return buildUnchangedResource(state, index, { image: `${index}.${name}.sqsh`, metadata });
+    return staticResource(state, index, { image: `${index}.${name}.sqsh`, metadata });
   });
 }
 
@@ -200,7 +196,7 @@ export function buildMemberResources(
         nodeId: node.nodeId,
         operatingSystem,
       };
-      return buildUnchangedResource(state, hostname, spec);
+      return staticResource(state, hostname, spec);
     });
 }
 

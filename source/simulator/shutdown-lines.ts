@@ -51,7 +51,7 @@ export function buildRebootSequenceLines(
     ...(upgrades ? upgradeTasks : []),
     ...(powerCycle ? [] : [kexecTask]),
   ];
-  const [first = [], ...rest] = buildSequenceTaskLines(upgrades ? 'upgrade' : 'reboot', tasks);
+  const [first = [], ...rest] = buildTaskLines(upgrades ? 'upgrade' : 'reboot', tasks);
   // From 1.12 on talosctl subscribes again when a reboot starts, and so misses the start of the first task.
   const resubscribes = !upgrades && isTalosctlAtLeast(12, scenario);
   return [
@@ -89,10 +89,7 @@ export function listResetTasks({ graceful, leaves, system, userDisks }: ResetSeq
 }
 
 /** Returns one group of lines for each task. */
-export function buildSequenceTaskLines(
-  sequence: string,
-  tasks: readonly SequenceTask[],
-): readonly (readonly string[])[] {
+export function buildTaskLines(sequence: string, tasks: readonly SequenceTask[]): readonly (readonly string[])[] {
   return tasks.map((task, at) => [
     ...(at === 0 ? [`sequence: ${sequence} action: START`] : []),
     ...buildTaskStartLines(task),

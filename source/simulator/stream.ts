@@ -36,7 +36,7 @@ export interface StreamReader {
 /** A stream ends on a signal, when its last node is lost, or when the connection to the endpoint breaks. */
 export type StreamEnding = 'signal' | 'last node' | 'endpoint';
 
-export const signalReceivedMessage = 'Signal received, aborting, press Ctrl+C once again to abort immediately...\n';
+export const signalMessage = 'Signal received, aborting, press Ctrl+C once again to abort immediately...\n';
 
 export const brokenStreamMessage = 'rpc error: code = Unavailable desc = error reading from server: EOF';
 

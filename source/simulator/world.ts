@@ -7,7 +7,7 @@ import {
 } from './actions.ts';
 import { withFormedCluster } from './bare/cluster.ts';
 import { listConfigurationStates, withActiveConfiguration } from './configuration-history.ts';
-import { getEffectiveInstallation } from './effective-installation.ts';
+import { getInstallation } from './effective-installation.ts';
 import { computeRaftState, getLastRestoreTime, listUnhealthyPeriods } from './etcd-membership.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { getReachability, isFaultActive, type Reachability } from './faults.ts';
@@ -162,11 +162,11 @@ function buildNodeState(original: SimulatedNode, past: WorldHistory): SimulatedN
       (now('cordoned') && isDrained(past, address)) ||
       hasRecordedAction(past, address, 'wiped', getLastRestoreTime(actions, past.now)),
     raftLag: now('etcd-behind') ? raftLagEntries : 0,
-    installed: getEffectiveInstallation(node, faults),
+    installed: getInstallation(node, faults),
     has: now,
     machineStatusChange: toResourceRevision(bootedAt, [
       ...changes('service-failed', 'booting', 'rebooting', 'shutting-down', 'resetting'),
-      ...listRestartChangeTimes(past, address, bootedAt),
+      ...listRestartTimes(past, address, bootedAt),
       ...listTransitionTimes(transitions, past.now),
       ...[podsAt, ...etcdUnhealthy.flatMap(({ from, to }) => [from, to])].filter(
         (at) => at > bootedAt && at <= past.now,
@@ -259,11 +259,7 @@ function findLastServiceRestart(
 }
 
 /** Each restart changes the machine's status twice: to unready, and back to ready. */
-function listRestartChangeTimes(
-  { restarts: all, now }: WorldHistory,
-  address: string,
-  bootedAt: number,
-): readonly number[] {
+function listRestartTimes({ restarts: all, now }: WorldHistory, address: string, bootedAt: number): readonly number[] {
   return all
     .filter((restart) => restart.address === address && restart.at > bootedAt)
     .flatMap(({ at }) => [at, at + restartDelaysMs.healthy].filter((moment) => moment <= now));

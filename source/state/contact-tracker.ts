@@ -1,12 +1,6 @@
 import { attributeNodeFailure } from '../domain/endpoint-failure.ts';
 import { getLastValue } from '../domain/loaded.ts';
-import {
-  type ContactStatus,
-  factNames,
-  failureThreshold,
-  hasBootMarkerChanged,
-  type NodeRecord,
-} from '../domain/node.ts';
+import { type ContactStatus, factNames, failureThreshold, hasNewBootMarker, type NodeRecord } from '../domain/node.ts';
 import type { NodeFailure } from '../talosctl/reading.ts';
 import type { ArrivalBatcher } from './arrivals.ts';
 import type { ClusterState } from './cluster.ts';
@@ -80,7 +74,7 @@ function shouldReadAllFacts(before: NodeRecord, now: NodeRecord | undefined): bo
   const isBack = state === 'failing' || before.facts.machineType.status === 'loading';
   // The node was left out of the reads that ran while it was slow.
   const isUnread = state === 'waiting' && factNames.some((fact) => before.facts[fact].status === 'loading');
-  return isBack || isUnread || hasBootMarkerChanged(before, now);
+  return isBack || isUnread || hasNewBootMarker(before, now);
 }
 
 export function createContactTracker(options: ContactTrackerOptions): ContactTracker {

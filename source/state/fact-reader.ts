@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { getEtcdService, isEtcdNotRunning } from '../domain/bootstrap.ts';
-import { type FactName, type FactValues, getNodeRole, hasBootMarkerChanged, type NodeRecord } from '../domain/node.ts';
+import { type FactName, type FactValues, getNodeRole, hasNewBootMarker, type NodeRecord } from '../domain/node.ts';
 import { getFactFanOutMode } from '../talosctl/client.ts';
 import { isConnectionTimeout, type Reading } from '../talosctl/reading.ts';
 import { maxNodesPerCall, planBatches, splitIntoChunks } from './batches.ts';
@@ -90,7 +90,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
       if (isLost(error) && !isSuspect) contacts.lost(address, error);
     }
     const now = store.getState().nodes.byId;
-    for (const address of values.keys()) if (hasBootMarkerChanged(before[address], now[address])) onBoot(address);
+    for (const address of values.keys()) if (hasNewBootMarker(before[address], now[address])) onBoot(address);
   }
 
   /** Runs one batch. If it is slow, its nodes are checked, and it is aborted if it cannot succeed. */

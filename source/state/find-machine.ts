@@ -133,7 +133,7 @@ async function findStableTarget(
  * during the command, and talosctl would continue on another machine. The machine must confirm its identity, as
  * the cluster's lists may be missing or stale. Returns the command and node ID, or a problem.
  */
-export async function resolveCommandTarget<Command extends CommandTarget>(
+export async function resolveTarget<Command extends CommandTarget>(
   options: VerifyMachineOptions,
   command: Command,
   intended: TargetMachine,

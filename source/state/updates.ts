@@ -8,7 +8,7 @@ import {
   type ContactStatus,
   type FactName,
   type FactValues,
-  hasBootMarkerChanged,
+  hasNewBootMarker,
   type NodeRecord,
   type TalosService,
 } from '../domain/node.ts';
@@ -47,7 +47,7 @@ function withResourceUsage(node: NodeRecord, fact: FactName, value: unknown): No
 
 /** The CPU time counters restart at every boot, so earlier samples are useless. */
 function resetCpuAfterBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
-  if (!hasBootMarkerChanged(before, now)) return now;
+  if (!hasNewBootMarker(before, now)) return now;
   const shown = { ...now.shown, cpuPercent: null };
   return { ...now, cpuPercent: null, shown, facts: { ...now.facts, cpu: loadingState } };
 }

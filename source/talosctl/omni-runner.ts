@@ -33,12 +33,7 @@ const createSignInFailure = (url: string): Failure => ({
   hint: `sign in at ${sanitizeLine(url)}`,
 });
 
-const toFailedStreamResult = (failure: Failure): StreamResult => ({
-  stderr: '',
-  exitCode: null,
-  durationMs: 0,
-  failure,
-});
+const toFailedResult = (failure: Failure): StreamResult => ({ stderr: '', exitCode: null, durationMs: 0, failure });
 
 function waitForTimeoutOrAbort(timeoutMs: number, signal: AbortSignal): Promise<Failure> {
   return new Promise((resolve) => {
@@ -82,7 +77,7 @@ export function createOmniRunner(runner: TalosctlRunner, settleMs = 2000): Talos
       resolve(abort.signal.aborted ? toTerminationFailure('timeout', signInTimeoutMs) : null);
     };
     // If the runner refuses this call, it will also refuse the real call, which reports the reason.
-    runner.follow({ ...call, onBytes() {}, onErrors }).then(ended, () => ended(toFailedStreamResult(cancelledFailure)));
+    runner.follow({ ...call, onBytes() {}, onErrors }).then(ended, () => ended(toFailedResult(cancelledFailure)));
     return promise;
   }
 
@@ -110,7 +105,7 @@ export function createOmniRunner(runner: TalosctlRunner, settleMs = 2000): Talos
     ...runner,
     async run(call) {
       const end = await runSignedIn(call, () => runner.run(call));
-      return 'kind' in end ? { ...toFailedStreamResult(end), stdout: '' } : end;
+      return 'kind' in end ? { ...toFailedResult(end), stdout: '' } : end;
     },
     async follow(call) {
       // A stream has no timeout, so it is aborted when it prints a sign-in link. Nobody would see that link.
@@ -124,7 +119,7 @@ export function createOmniRunner(runner: TalosctlRunner, settleMs = 2000): Talos
       const signal = AbortSignal.any([call.signal, expired.signal]);
       const limited = { ...call, timeoutMs: signInTimeoutMs };
       const end = await runSignedIn(limited, () => runner.follow({ ...call, signal, onErrors }));
-      return 'kind' in end ? toFailedStreamResult(end) : end;
+      return 'kind' in end ? toFailedResult(end) : end;
     },
   };
 }

@@ -264,7 +264,7 @@ export const parseDisks: OutputParser<DiskTable> = createListParser(['DEV'], par
 }));
 
 /** Parses the raw output of a single node, as from `read` or `kubeconfig`. Empty output gives no value. */
-export function createWholeTextParser<T>(read: (text: string) => T): OutputParser<T> {
+export function createTextParser<T>(read: (text: string) => T): OutputParser<T> {
   return (stdout, requested, hasResponded) => {
     const none: ParsedOutput<T> = { values: new Map(), unreadable: new Map(), unnamed: false, garbage: false };
     const [node] = requested;

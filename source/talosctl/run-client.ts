@@ -2,7 +2,7 @@ import { buildConfigNewArgs } from '../domain/talosconfig.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { splitResponseByNode } from './attribute-response.ts';
 import { quoteOutput } from './parse/quote-output.ts';
-import { createWholeTextParser, type OutputParser } from './parsers.ts';
+import { createTextParser, type OutputParser } from './parsers.ts';
 import type { ClientOptions, Reader, Reading, RequestOptions } from './reading.ts';
 import type { CallResult, RunnerCall } from './runner.ts';
 
@@ -128,7 +128,7 @@ function requireValidBootId(text: string): string {
 /** If the output is not a boot ID, the node gets an error instead of a value. */
 const parseBootId: OutputParser<string> = (stdout, requested, answered, now) => {
   try {
-    return createWholeTextParser(requireValidBootId)(stdout, requested, answered, now);
+    return createTextParser(requireValidBootId)(stdout, requested, answered, now);
   } catch {
     const unreadable = new Map(requested.map((node) => [node, 'the boot id']));
     return { values: new Map(), unreadable, unnamed: false, garbage: true };

@@ -8,7 +8,7 @@ import { type PrintedConfiguration, parseMachineConfigurations } from './parse/m
 import * as resources from './parse/upgrade-resources.ts';
 import { readClusterId } from './parse/upgrade-resources.ts';
 import {
-  createWholeTextParser,
+  createTextParser,
   groupByNode,
   type OutputParser,
   type ParsedOutput,
@@ -95,7 +95,7 @@ const surveyReaders: { readonly [K in NodeSurveyKey]: Reader<SurveyValues[K]> } 
 /** This reads one node at a time and needs the admin role. */
 export const defaultVersionReader = createProxiedReader(
   ['read', defaultBootEfiVarPath],
-  createWholeTextParser(parseDefaultBootVersion),
+  createTextParser(parseDefaultBootVersion),
 );
 
 /** These values apply if Talos is too old to have the resource. Facts not listed here remain unknown. */
@@ -105,7 +105,7 @@ const fallbacksForOldTalos: Partial<SurveyValues> = { bootVolumes: [], factory: 
 const procCmdlineReader: Reader<readonly string[]> = {
   command: ['read', '/proc/cmdline'],
   fanOut: 'proxied',
-  parse: createWholeTextParser(resources.splitKernelArguments),
+  parse: createTextParser(resources.splitKernelArguments),
 };
 
 const clusterIdReader = createResourceReader('info', readClusterId);
@@ -122,7 +122,7 @@ const kubeconfigCommands: Readonly<Record<KubeconfigOutput, Pick<RunnerCall, 'co
   file: { command: ['kubeconfig', '--merge=false', '--force', privateFileChildPath], file: true },
 };
 
-const rawTextParser = createWholeTextParser((text) => text);
+const rawTextParser = createTextParser((text) => text);
 
 /** Rejects any name that talosctl could take for a flag or for two arguments. */
 export function isSafeImageName(text: string): boolean {

@@ -5,17 +5,13 @@ import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { truncate } from '../text/width.ts';
 import type { ProgramRunner } from './child-process.ts';
 import type { TalosctlExecutable } from './commands.ts';
-import {
-  type ConfigurationParseError,
-  createLineFinder,
-  parseConfigDocuments,
-} from './parse/configuration-documents.ts';
+import { type ConfigParseError, createLineFinder, parseConfigDocuments } from './parse/configuration-documents.ts';
 import { toEditableConfiguration } from './parse/editable-configuration.ts';
 import { withPrivateFile } from './private-file.ts';
 
 const maxReasonLength = 300;
 
-interface ValidationError extends ConfigurationParseError {
+interface ValidationError extends ConfigParseError {
   /** This is true if this talosctl does not know the field or document kind. A newer one might. */
   readonly isUnknown?: boolean;
 }

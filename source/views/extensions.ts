@@ -4,7 +4,7 @@ import { listKernelArgs } from '../domain/extensions/edit-schematic.ts';
 import { vanillaSchematicId } from '../domain/image-reference.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
-import { describeSchematicEdits, normalizeExtensionName, type SchematicEdit } from '../domain/schematic-change.ts';
+import { describeSchematicEdits, normalizeExtension, type SchematicEdit } from '../domain/schematic-change.ts';
 import type { ExtensionsDraft } from '../state/extensions/draft.ts';
 import { selectNodes } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
@@ -23,7 +23,7 @@ export interface ExtensionRow extends Pick<SchematicEdit, 'kind' | 'name'> {
 }
 
 const getDisplayName = ({ kind, name }: Pick<SchematicEdit, 'kind' | 'name'>): string =>
-  kind === 'extension' ? normalizeExtensionName(name) : name;
+  kind === 'extension' ? normalizeExtension(name) : name;
 
 export const getExtensionKey = (one: Pick<SchematicEdit, 'kind' | 'name'>): string =>
   `${one.kind} ${getDisplayName(one)}`;

@@ -7,8 +7,8 @@ import { loadConfig } from '../../source/config/load.ts';
 import { getStateFolder } from '../../source/config/paths.ts';
 import { trustWorkingDirectory } from '../../source/config/resolve-config-file.ts';
 import {
-  getConfigTrustStatus,
   getTrustListPath,
+  getTrustStatus,
   isCommandTrusted,
   trustCommand,
   trustConfigFile,
@@ -133,9 +133,9 @@ describe('the list of trusted folders', () => {
     await mkdir(real);
     await symlink(real, link);
     await trustConfigFile(places, link, 'text');
-    expect(await getConfigTrustStatus(places, real, 'text')).toBe('trusted');
-    expect(await getConfigTrustStatus(places, link, 'text ')).toBe('changed');
-    expect(await getConfigTrustStatus(places, places.root, 'text')).toBe('unknown');
+    expect(await getTrustStatus(places, real, 'text')).toBe('trusted');
+    expect(await getTrustStatus(places, link, 'text ')).toBe('changed');
+    expect(await getTrustStatus(places, places.root, 'text')).toBe('unknown');
     const path = getTrustListPath(places, trustedFoldersFile);
     expect(path).toBe(join(places.homeDirectory, '.local/state/talos-tui/trusted.json'));
     expect((await stat(path)).mode & 0o777).toBe(0o600);
@@ -149,8 +149,8 @@ describe('the list of trusted folders', () => {
     places.environment.XDG_STATE_HOME = join(places.root, 'state');
     await trustConfigFile(places, places.homeDirectory, 'a');
     await trustConfigFile(places, places.workingDirectory, 'b');
-    expect(await getConfigTrustStatus(places, places.homeDirectory, 'a')).toBe('trusted');
-    expect(await getConfigTrustStatus(places, places.workingDirectory, 'b')).toBe('trusted');
+    expect(await getTrustStatus(places, places.homeDirectory, 'a')).toBe('trusted');
+    expect(await getTrustStatus(places, places.workingDirectory, 'b')).toBe('trusted');
     expect(getTrustListPath(places, trustedFoldersFile)).toBe(join(places.root, 'state/talos-tui/trusted.json'));
   });
 
@@ -168,9 +168,9 @@ describe('the list of trusted folders', () => {
     async (text) => {
       const places = await temporaryPlaces();
       await put(getTrustListPath(places, trustedFoldersFile), text);
-      expect(await getConfigTrustStatus(places, places.workingDirectory, 'a')).toBe('unknown');
+      expect(await getTrustStatus(places, places.workingDirectory, 'a')).toBe('unknown');
       await trustConfigFile(places, places.workingDirectory, 'a');
-      expect(await getConfigTrustStatus(places, places.workingDirectory, 'a')).toBe('trusted');
+      expect(await getTrustStatus(places, places.workingDirectory, 'a')).toBe('trusted');
     },
   );
 });

@@ -8,7 +8,7 @@ import {
   withError,
   withValue,
 } from '../../source/domain/loaded.ts';
-import { hasBootMarkerChanged } from '../../source/domain/node.ts';
+import { hasNewBootMarker } from '../../source/domain/node.ts';
 import { denied, makeNode, ok } from '../helpers/nodes.ts';
 
 const same = Object.is;
@@ -70,11 +70,11 @@ describe('boots', () => {
   it('a node has booted when its boot marker is another', () => {
     const at = (bootMarker: string | null) =>
       makeNode('a', { machineStatus: { stage: 'running', ready: true, unmetConditions: [], bootMarker } });
-    expect(hasBootMarkerChanged(at('x'), at('y'))).toBe(true);
+    expect(hasNewBootMarker(at('x'), at('y'))).toBe(true);
     expect([
-      hasBootMarkerChanged(at('x'), at('x')),
-      hasBootMarkerChanged(at(null), at('y')),
-      hasBootMarkerChanged(undefined, at('y')),
+      hasNewBootMarker(at('x'), at('x')),
+      hasNewBootMarker(at(null), at('y')),
+      hasNewBootMarker(undefined, at('y')),
     ]).toEqual([false, false, false]);
   });
 });

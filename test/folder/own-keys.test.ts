@@ -3,18 +3,14 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { serviceLogKeyHint } from '../../source/domain/actions/evaluate-step.ts';
 import { setCustomKeys } from '../../source/domain/custom-keys.ts';
-import {
-  formatAllowProgramRemedy,
-  formatRefreshHint,
-  toPartialReadReason,
-} from '../../source/folder/complete-configs.ts';
+import { formatRefreshHint, formatTrustRemedy, toPartialReadReason } from '../../source/folder/complete-configs.ts';
 import { buildPatchForFolder } from '../../source/folder/patches.ts';
 
 afterEach(() => setCustomKeys({}));
 
 it('names the keys of the user in texts', () => {
   setCustomKeys({ compare: 'm', allow: 'ctrl+t', 'open-file': 'f', 'service-log': 'g' });
-  expect(formatAllowProgramRemedy('topf')).toContain('press m, then Ctrl+T,');
+  expect(formatTrustRemedy('topf')).toContain('press m, then Ctrl+T,');
   const onlyInFolder = { kind: 'v1alpha1', name: null, path: ['debug'], folder: true, isSecret: false };
   expect(buildPatchForFolder({ ...onlyInFolder, node: undefined })).toEqual({
     problem: 'the node does not have it: f opens the file, to remove it there',

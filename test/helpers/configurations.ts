@@ -1,6 +1,6 @@
 import { createPublicKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { ConfigurationDocument } from '../../source/domain/drift/difference.ts';
+import type { ConfigDocument } from '../../source/domain/drift/difference.ts';
 import { parseNodeConfigurations } from '../../source/talosctl/configuration-client.ts';
 import { parseConfigDocuments } from '../../source/talosctl/parse/configuration-documents.ts';
 
@@ -9,7 +9,7 @@ const folder = 'test/fixtures/configurations';
 /** What `talosctl gen config` wrote, or `get machineconfig` printed. */
 export const recorded = (version: string, file: string): string => readFileSync(`${folder}/${version}/${file}`, 'utf8');
 
-export function documentsOf(text: string): readonly ConfigurationDocument[] {
+export function documentsOf(text: string): readonly ConfigDocument[] {
   const read = parseConfigDocuments(text);
   if (!('documents' in read)) throw new Error(`${read.reason}, line ${read.line}`);
   return read.documents;

@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { type FileConversionPlan, planConversion } from '../../source/domain/convert/plan.ts';
 import { applyConversionPlan } from '../../source/domain/convert/result.ts';
-import type { ConfigurationDocument } from '../../source/domain/drift/difference.ts';
+import type { ConfigDocument } from '../../source/domain/drift/difference.ts';
 import { isPlainObject, type PlainObject } from '../../source/domain/plain-object.ts';
 
 type Path = readonly (string | number)[];
-type Documents = readonly ConfigurationDocument[];
+type Documents = readonly ConfigDocument[];
 
 interface Example {
   readonly only?: readonly string[];

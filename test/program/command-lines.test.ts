@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { getHostEnvironment } from '../../source/config/paths.ts';
+import { getHostEnv } from '../../source/config/paths.ts';
 import type { SettingsFlags } from '../../source/config/settings.ts';
 import { kubectlLine, talosctlLine, talosTuiLine } from '../../source/domain/command-line.ts';
 import { configureCommandLines, formatPlannedCommand } from '../../source/program/command-lines.ts';
@@ -38,7 +38,7 @@ function open({ flags = {}, contextNames = ['lab'], talosctlPath = 'talosctl', .
   configureCommandLines({
     identity,
     flags,
-    places: { ...getHostEnvironment(), homeDirectory: home, environment: {} },
+    places: { ...getHostEnv(), homeDirectory: home, environment: {} },
     settings: {
       talosconfig,
       talosctlPath,

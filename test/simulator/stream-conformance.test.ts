@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { signalReceivedMessage } from '../../source/simulator/stream.ts';
+import { signalMessage } from '../../source/simulator/stream.ts';
 import { recordedLab } from '../helpers/recorded-lab.ts';
 import type { Recording } from '../helpers/recordings.ts';
 import { readRecordings, recordedScenarios, recordedVersions } from '../helpers/recordings.ts';
@@ -33,7 +33,7 @@ function recordingsOf(version: string, command: 'dmesg' | 'events' | 'logs') {
 /** Without what one build prints and another does not: its last words, and how a broken connection is called. */
 const errors = ({ stderr }: Pick<Recording, 'stderr'>) =>
   stderr
-    .replace(signalReceivedMessage, '')
+    .replace(signalMessage, '')
     .replaceAll(/^error from node .*: rpc error: code = Canceled desc = context canceled\n/gm, '')
     .replace(/code = \w+(?= desc = log "nosuch")/, 'code = NotFound')
     .replace(

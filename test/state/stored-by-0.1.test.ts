@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { resolveSettings } from '../../source/config/resolve.ts';
-import { getConfigTrustStatus } from '../../source/config/trust.ts';
+import { getTrustStatus } from '../../source/config/trust.ts';
 import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
 import { openAuditLog } from '../../source/state/audit.ts';
 import { findRun } from '../../source/state/run/find-run.ts';
@@ -64,7 +64,7 @@ it('still trusts a folder, and reads its config.json', async () => {
   const list = readFileSync(join(stored, 'finished/trusted.json'), 'utf8');
   const folder = join(places.homeDirectory, '.local/state/talos-tui');
   await put(join(folder, 'trusted.json'), list.replace('/home/kim/infra', places.workingDirectory));
-  expect(await getConfigTrustStatus(places, places.workingDirectory, text)).toBe('trusted');
+  expect(await getTrustStatus(places, places.workingDirectory, text)).toBe('trusted');
   await put(join(places.workingDirectory, 'config.json'), text);
   await put(join(places.homeDirectory, '.talos/config'), readFileSync(fixture, 'utf8'));
   const settings = await resolveSettings({ ...places, flags: {} });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { doctorParts, parseConfigurationDates, parseLogLines } from '../../source/talosctl/tabs/doctor-parts.ts';
+import { doctorParts, parseConfigDates, parseLogLines } from '../../source/talosctl/tabs/doctor-parts.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
 const node = '192.168.1.101';
@@ -41,7 +41,7 @@ describe('the doctor reads', () => {
     const { command } = doctorParts.configurationAt.reader([]);
     expect(command.at(-1)).toBe('jsonpath={.node}{.metadata.updated}');
     const stdout = '192.168.1.101\n"2026-12-21T12:16:03Z"\n192.168.1.102\n"2026-12-21T12:16:04Z"\n';
-    const { values, garbage } = parseConfigurationDates(stdout, [node, '192.168.1.102'], () => true, 0);
+    const { values, garbage } = parseConfigDates(stdout, [node, '192.168.1.102'], () => true, 0);
     expect(garbage).toBe(false);
     expect([...values.values()]).toEqual([1797855363000, 1797855364000]);
   });

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { displayWidth } from '../../source/text/width.ts';
 import { pageNames } from '../../source/ui/core/page-names.ts';
-import { isMinorBinding, listBindingsByUsage } from '../../source/ui/help/key-order.ts';
+import { isMinorBinding, sortByUsage } from '../../source/ui/help/key-order.ts';
 import { pageKeysHelpLines } from '../../source/ui/help/page-keys.ts';
 import { lineToText } from '../../source/ui/text/lines.ts';
 import { shortenDescription } from '../../source/ui/text/shorten-description.ts';
@@ -36,7 +36,7 @@ it('fits 80 by 24 on every page, with all keys but the minor ones', async () => 
     const lines = pageKeysHelpLines({ ...screen, view, bindings }, 80, 20).map(lineToText);
     expect(lines.length, place).toBeLessThanOrEqual(20);
     expect(Math.max(...lines.map(displayWidth)), place).toBeLessThanOrEqual(80);
-    const missing = listBindingsByUsage(bindings, place)
+    const missing = sortByUsage(bindings, place)
       .filter((one) => !isMinorBinding(one))
       .map(
         ({ description }) =>

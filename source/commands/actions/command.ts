@@ -1,6 +1,6 @@
 import type { RebootMode } from '../../domain/power/types.ts';
 import { type AnyCommand, defineCommand, overrideOption, type SharedValues } from '../command.ts';
-import { createUsageError, parseNodeArguments, parseOptionChoice, requireTerminal } from '../usage.ts';
+import { parseNodeArguments, parseOptionChoice, requireTerminal, usageError } from '../usage.ts';
 
 const changeOptions = {
   yes: {
@@ -67,9 +67,9 @@ function parseChangeRequest(
 ): ChangeRequest {
   const { yes = null, 'dry-run': dryRun = false } = values;
   const [node, ...others] = parseNodeArguments([...words, ...(values.nodes ?? [])]);
-  if (node === undefined) throw createUsageError(`${change.kind} needs a node`, `run: talos-tui ${example}`);
-  if (others.length > 0) throw createUsageError(`${change.kind} takes one node at a time`, 'run it once for each node');
-  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
+  if (node === undefined) throw usageError(`${change.kind} needs a node`, `run: talos-tui ${example}`);
+  if (others.length > 0) throw usageError(`${change.kind} takes one node at a time`, 'run it once for each node');
+  if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
   return { change, node, yes, dryRun };
 }
 
@@ -125,7 +125,7 @@ const restartCommand = defineCommand({
     const example = 'restart NODE SERVICE';
     const isNamed = words.length > (values.nodes ? 0 : 1);
     if (service === undefined || !isNamed)
-      throw createUsageError('restart needs a node and a service', `run: talos-tui ${example}`);
+      throw usageError('restart needs a node and a service', `run: talos-tui ${example}`);
     return parseChangeRequest({ kind: 'restart', service }, values, words.slice(0, -1), example);
   },
   run: runChangeCommand,

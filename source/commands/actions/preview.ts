@@ -5,7 +5,7 @@ import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
 import { findingTextWithRemedy } from '../../views/check-text.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { formatJsonOutput } from '../shared/print.ts';
+import { formatJson } from '../shared/print.ts';
 import type { RequestedChange } from './command.ts';
 
 interface PreviewFinding {
@@ -128,7 +128,7 @@ export function previewJson(
   preview: ChangePreview,
 ): string {
   const { verdict, command, does, findings } = preview;
-  return formatJsonOutput({ action: kind, verdict, node: { name, address }, command, does, findings });
+  return formatJson({ action: kind, verdict, node: { name, address }, command, does, findings });
 }
 
 export interface Prompter extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatusLines'> {

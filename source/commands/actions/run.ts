@@ -11,9 +11,9 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { joinPlainLines } from '../shared/dialogue.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
 import { openStdoutPrinter, printWarning, runWithCluster } from '../shared/print.ts';
-import { createQuestionOption } from '../shared/question.ts';
+import { createOption } from '../shared/question.ts';
 import { clusterReadTimeoutMs, findNodesByName, withUnreachableError } from '../shared/read-cluster.ts';
-import { createUsageError } from '../usage.ts';
+import { usageError } from '../usage.ts';
 import { runNodeAction } from './action.ts';
 import { type ChangeRequest, confirmPurposeByKind, type RequestedChange } from './command.ts';
 import {
@@ -64,7 +64,7 @@ export function openTerminalPrompter(shutdown: Shutdown): Prompter {
     },
     async request(description, skipLabel) {
       questionCount += 1;
-      const options = [createQuestionOption(skipLabel)];
+      const options = [createOption(skipLabel)];
       const answer = await dialogue.ask({
         key: `request ${questionCount}`,
         text: [],
@@ -95,11 +95,11 @@ function getConfirmationName(node: NodeRecord, { nodes }: ClusterState): string 
 /** @throws AppError `configuration` if the node does not exist, or if `--yes` names a different node */
 function resolveTarget({ node, yes }: ChangeRequest, state: ClusterState): ActionTarget {
   const [record] = withUnreachableError(state, () => findNodesByName([node], state));
-  if (!record) throw createUsageError(`no node ${JSON.stringify(sanitizeLine(node))}`);
+  if (!record) throw usageError(`no node ${JSON.stringify(sanitizeLine(node))}`);
   const name = getConfirmationName(record, state);
   if (yes !== null && yes !== name) {
     const typed = JSON.stringify(sanitizeLine(yes));
-    throw createUsageError(`--yes ${typed} does not confirm ${name}`, `to confirm it: --yes ${name}`);
+    throw usageError(`--yes ${typed} does not confirm ${name}`, `to confirm it: --yes ${name}`);
   }
   return { name, address: record.address };
 }

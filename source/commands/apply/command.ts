@@ -1,6 +1,6 @@
 import { imageTrialSeconds } from '../../domain/apply/change.ts';
 import { type AnyCommand, defineCommand, type OptionValues, overrideOption, type SharedValues } from '../command.ts';
-import { createUsageError, parseNodeArguments, requireTerminal } from '../usage.ts';
+import { parseNodeArguments, requireTerminal, usageError } from '../usage.ts';
 
 const applyOptions = {
   trial: {
@@ -23,7 +23,7 @@ function parseTrialSeconds(text: string | undefined): number {
   const [, count, unit] = /^(\d{1,4})(s|m)$/.exec(text) ?? [];
   const seconds = Number(count) * (unit === 'm' ? 60 : 1);
   if (seconds >= trialLimitsSeconds.shortest && seconds <= trialLimitsSeconds.longest) return seconds;
-  throw createUsageError('--trial takes 30s to 10m');
+  throw usageError('--trial takes 30s to 10m');
 }
 
 export interface ApplyRequest {
@@ -43,7 +43,7 @@ function parseApplyRequest(
   words: readonly string[],
 ): ApplyRequest {
   const { 'dry-run': dryRun = false, kubernetes = false, remove = false, trial } = values;
-  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
+  if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
   return {
     nodes: parseNodeArguments(words),
     trial: parseTrialSeconds(trial),
@@ -101,14 +101,11 @@ export const upgradeKubernetesCommand = defineCommand({
   read(values, words): ApplyRequest {
     const { 'dry-run': dryRun = false, to = null, drain = false, 'workers-in-a-row': workersInRow = false } = values;
     if (words.length > 0 || values.nodes) {
-      throw createUsageError(
-        'upgrade-k8s takes no nodes: Kubernetes is upgraded as a whole',
-        'give the version with --to',
-      );
+      throw usageError('upgrade-k8s takes no nodes: Kubernetes is upgraded as a whole', 'give the version with --to');
     }
     if (to !== null && !/^v?\d+\.\d+(\.\d+(-[\w.]+)?)?$/.test(to))
-      throw createUsageError('--to takes a version, e.g. v1.36.3');
-    if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
+      throw usageError('--to takes a version, e.g. v1.36.3');
+    if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
     return {
       nodes: [],
       trial: imageTrialSeconds,

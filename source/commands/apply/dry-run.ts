@@ -11,7 +11,7 @@ import { openUpgradeServices } from '../../program/upgrade/upgrade.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
-import { formatJsonOutput, runWithCluster } from '../shared/print.ts';
+import { formatJson, runWithCluster } from '../shared/print.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
 import type { ApplyRequest } from './command.ts';
 import { applyPlanLines, readApplyPlan } from './plan.ts';
@@ -30,7 +30,7 @@ function formatPlanJson(
   outlook: KubernetesVersionOverview | null,
   formatCommand: (command: PlannedCommand) => string,
 ): string {
-  return formatJsonOutput({
+  return formatJson({
     verdict,
     next: (task.kind === 'apply' && task.upgrade?.way?.next) || [],
     ...(outlook && { kubernetes: outlook }),

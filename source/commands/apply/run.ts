@@ -12,7 +12,7 @@ import { hasUpgraded, updateFolderAfterUpgrade } from '../run/update-folder.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
 import { confirmOverrides } from '../shared/overrides.ts';
 import { runWithCluster } from '../shared/print.ts';
-import { createQuestionOption } from '../shared/question.ts';
+import { createOption } from '../shared/question.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
 import { offerPlainManifestsUpdate } from '../upgrade-k8s/manifests.ts';
 import type { ApplyRequest } from './command.ts';
@@ -60,7 +60,7 @@ async function confirmAndStartRun(
         : 'Nothing changes before you confirm it, node by node.',
     ],
     typed: null,
-    options: [createQuestionOption('start'), createQuestionOption('quit')],
+    options: [createOption('start'), createOption('quit')],
     other: null,
     isByLabel: true,
   });

@@ -1,5 +1,5 @@
 import { type AnyCommand, defineCommand } from '../command.ts';
-import { createUsageError, rejectExtraArguments } from '../usage.ts';
+import { rejectExtraArguments, usageError } from '../usage.ts';
 
 const supportedShells = ['bash', 'zsh', 'fish'] as const;
 
@@ -19,7 +19,7 @@ export const completionCommand: AnyCommand = defineCommand({
     if (name === 'line') return { line: words };
     rejectExtraArguments('completion', words, ': it takes one shell');
     const shell = supportedShells.find((one) => one === name);
-    if (shell === undefined) throw createUsageError(`completion takes ${supportedShells.join(', ')}`);
+    if (shell === undefined) throw usageError(`completion takes ${supportedShells.join(', ')}`);
     return { shell };
   },
   run: async (_program, request, shutdown) => (await import('./run.ts')).runCompletion(request, shutdown),

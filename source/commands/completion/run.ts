@@ -1,4 +1,4 @@
-import { getHostEnvironment } from '../../config/paths.ts';
+import { getHostEnv } from '../../config/paths.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { allCommands } from '../all.ts';
@@ -141,11 +141,11 @@ function toConfigFlags(typed: TypedOptionValues) {
 const configNameSource: CompletionNameSource = {
   async contexts(typed) {
     const { loadContextNames } = await import('../../config/resolve.ts');
-    return loadContextNames(getHostEnvironment(), toConfigFlags(typed));
+    return loadContextNames(getHostEnv(), toConfigFlags(typed));
   },
   async nodes(typed) {
     const { resolveSettings } = await import('../../config/resolve.ts');
-    return (await resolveSettings({ ...getHostEnvironment(), flags: toConfigFlags(typed) })).nodes;
+    return (await resolveSettings({ ...getHostEnv(), flags: toConfigFlags(typed) })).nodes;
   },
 };
 

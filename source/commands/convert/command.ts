@@ -1,7 +1,7 @@
 import { findSimilarName } from '../../config/names.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
 
-import { createUsageError, hasTerminal, rejectExtraArguments, splitCommaLists } from '../usage.ts';
+import { hasTerminal, rejectExtraArguments, splitCommaLists, usageError } from '../usage.ts';
 
 /** A copy of the names in source/domain/convert/rules.ts, which must not load at start-up. A test keeps them equal. */
 export const subsystemNames = [
@@ -81,23 +81,23 @@ function parseConvertRequest(
   const { offline: talos, 'dry-run': dryRun = false } = values;
   if (values.verify) {
     if (dryRun || values.only || talos !== undefined || values.json)
-      throw createUsageError('--verify takes only names of nodes');
+      throw usageError('--verify takes only names of nodes');
     return { only: null, talosVersion: null, dryRun, verify: words };
   }
   rejectExtraArguments('convert', words, ': it converts the whole folder');
-  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
+  if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
   const only = splitCommaLists(values.only) ?? null;
   const unknown = only?.find((name) => !subsystemNames.some((one) => one === name));
   if (unknown !== undefined) {
     const suggestion = findSimilarName(unknown, subsystemNames);
-    throw createUsageError(
+    throw usageError(
       suggestion === null
         ? `--only takes ${subsystemNames.join(', ')}`
         : `--only: no such part; did you mean ${suggestion}?`,
     );
   }
   const version = /^v?(1\.\d{1,2})(\.\d+\S*)?$/.exec(talos ?? '');
-  if (talos !== undefined && !version) throw createUsageError('--offline takes a version, e.g. 1.14');
+  if (talos !== undefined && !version) throw usageError('--offline takes a version, e.g. 1.14');
   return { only, talosVersion: version && `v${version[1]}${version[2] ?? '.0'}`, dryRun, verify: null };
 }
 
@@ -113,7 +113,7 @@ export const convertCommand = defineCommand({
   read: parseConvertRequest,
   async run(program, request, shutdown) {
     if (!request.dryRun && request.verify === null && !hasTerminal())
-      throw createUsageError('convert needs a terminal; --dry-run prints the plan without one');
+      throw usageError('convert needs a terminal; --dry-run prints the plan without one');
     return (await import('./run.ts')).runConvert(program, request, shutdown);
   },
 });

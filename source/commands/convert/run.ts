@@ -21,7 +21,7 @@ import { sanitizeText } from '../../text/sanitize.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
 import { promptForLine } from '../shared/dialogue.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
-import { loadSetupForCommand, openStdoutPrinter, printWarning, runAndExit } from '../shared/print.ts';
+import { loadCommandSetup, openStdoutPrinter, printWarning, runAndExit } from '../shared/print.ts';
 import { findNodesByName, readClusterOnce } from '../shared/read-cluster.ts';
 import type { ConvertRequest } from './command.ts';
 import { formatConversionJson } from './text.ts';
@@ -130,7 +130,7 @@ export async function runConvert(
       shutdown,
     );
   }
-  const { setup, missing } = await loadSetupForCommand(program, shutdown);
+  const { setup, missing } = await loadCommandSetup(program, shutdown);
   return runAndExit(async () => {
     if (missing) return exitCodes.nothingRead;
     const engine = await readClusterOnce(setup, shutdown);

@@ -1,11 +1,11 @@
 import type { ConversionReport } from '../../domain/convert/conversion.ts';
 import { findIncompatibleMinor } from '../../domain/convert/lines.ts';
-import { formatJsonOutput } from '../shared/print.ts';
+import { formatJson } from '../shared/print.ts';
 
 /** The fields are listed in docs/dev/json.md. */
 export function formatConversionJson(shown: ConversionReport): string {
   const { folder, files, machines, mistakes, unexamined, guesses, unread, others } = shown;
-  return formatJsonOutput({
+  return formatJson({
     folder,
     files: files.map(({ file, moves, stays, change, fixed, byHand }) => ({
       file,

@@ -1,6 +1,6 @@
 import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { defineCommand } from '../command.ts';
-import { createUsageError, requireCursorControl, requireTerminal } from '../usage.ts';
+import { requireCursorControl, requireTerminal, usageError } from '../usage.ts';
 
 export const deployCliCommand = defineCommand({
   name: 'deploy',
@@ -13,15 +13,15 @@ export const deployCliCommand = defineCommand({
   options: {},
   refusesOnce: 'it asks before it changes a machine',
   read(values, words): readonly string[] {
-    if (values.json) throw createUsageError('--json does not work with deploy');
+    if (values.json) throw usageError('--json does not work with deploy');
     if (words.length === 0) return [];
     const read = parseTypedAddresses(words.join(' '));
-    if ('problem' in read) throw createUsageError(read.problem);
+    if ('problem' in read) throw usageError(read.problem);
     return read.addresses;
   },
   draws: () => true,
   async run(program, addresses, shutdown) {
-    if (program.flags.readOnly) throw createUsageError('deploy does not work with --read-only');
+    if (program.flags.readOnly) throw usageError('deploy does not work with --read-only');
     requireTerminal('deploy needs a terminal');
     requireCursorControl('deploy needs a terminal that can move its cursor');
     const { openLiveView } = await import('../view/open.ts');

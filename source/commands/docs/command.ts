@@ -1,6 +1,6 @@
 import { findSimilarName } from '../../config/names.ts';
 import { defineCommand } from '../command.ts';
-import { createUsageError, rejectExtraArguments } from '../usage.ts';
+import { rejectExtraArguments, usageError } from '../usage.ts';
 import { findManualPage, type ManualPage, manualPages } from './pages.ts';
 
 export const docsCommand = defineCommand({
@@ -18,7 +18,7 @@ export const docsCommand = defineCommand({
     const page = findManualPage(name);
     if (page) return page;
     const suggestion = findSimilarName(name, manualPages);
-    throw createUsageError(
+    throw usageError(
       `no such page; ${suggestion === null ? `use ${manualPages.join(', ')}` : `did you mean ${suggestion}?`}`,
     );
   },

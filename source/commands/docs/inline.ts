@@ -52,14 +52,14 @@ export const styleEachWord = (text: string, style: (text: string) => string): st
   text.split(' ').map(style).join(' ');
 
 /** Renders one paragraph or table cell of Markdown, dropping its markup and images. */
-export function renderInlineMarkdown(markdown: string, styles: MarkdownStyles): string {
+export function renderInline(markdown: string, styles: MarkdownStyles): string {
   const unlinked = replaceWithGroups(markdown, linkPattern, ({ image, text = '', target }, whole) => {
     if (target === undefined) return whole;
     return image ? '' : formatLink(text, target);
   });
   return replaceWithGroups(unlinked, emphasisPattern, ({ code, bold, escaped }, whole) => {
     if (code !== undefined) return styles.code ? styleEachWord(code.trim(), styles.code) : whole;
-    return bold === undefined ? (escaped ?? whole) : styleEachWord(renderInlineMarkdown(bold, styles), styles.bold);
+    return bold === undefined ? (escaped ?? whole) : styleEachWord(renderInline(bold, styles), styles.bold);
   }).trim();
 }
 

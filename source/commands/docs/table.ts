@@ -1,11 +1,4 @@
-import {
-  type MarkdownStyles,
-  renderInlineMarkdown,
-  styledWidth,
-  styleEachWord,
-  wrapStyled,
-  wrapWithPrefix,
-} from './inline.ts';
+import { type MarkdownStyles, renderInline, styledWidth, styleEachWord, wrapStyled, wrapWithPrefix } from './inline.ts';
 
 type TableRow = readonly string[];
 
@@ -18,7 +11,7 @@ const parseCells = (line: string, styles: MarkdownStyles): TableRow =>
     .trim()
     .split(/(?<!\\)\|/)
     .slice(1, -1)
-    .map((cell) => renderInlineMarkdown(cell.replaceAll('\\|', '|'), styles));
+    .map((cell) => renderInline(cell.replaceAll('\\|', '|'), styles));
 
 const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(styledWidth));
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);

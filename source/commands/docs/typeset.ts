@@ -1,11 +1,4 @@
-import {
-  type MarkdownStyles,
-  renderInlineMarkdown,
-  styledWidth,
-  styleEachWord,
-  wrapStyled,
-  wrapWithPrefix,
-} from './inline.ts';
+import { type MarkdownStyles, renderInline, styledWidth, styleEachWord, wrapStyled, wrapWithPrefix } from './inline.ts';
 import { markdownTableLines } from './table.ts';
 
 /** Prose wraps at this width to stay readable. Tables and code still use the terminal's full width. */
@@ -86,7 +79,7 @@ function renderBlock({ kind, lines }: MarkdownBlock, columns: number, styles: Ma
   const joined = lines.map((line, at) => (at === 0 ? line : line.trim())).join(' ');
   if (kind === 'heading') return renderHeading(joined, width, styles);
   const [, indent = /^ */.exec(joined)?.[0] ?? '', marker, rest = joined] = listItemPattern.exec(joined) ?? [];
-  const text = renderInlineMarkdown(rest, styles);
+  const text = renderInline(rest, styles);
   const first = marker === undefined ? indent : `${indent}${marker === '-' ? '•' : marker} `;
   return text === '' ? [] : wrapWithPrefix(first, text, width);
 }

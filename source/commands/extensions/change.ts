@@ -31,7 +31,7 @@ import { AppError, exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { PlainSession } from '../run/plain-session.ts';
 import { printWarning, writeToStream } from '../shared/print.ts';
-import { createQuestionOption } from '../shared/question.ts';
+import { createOption } from '../shared/question.ts';
 import { runPlainUpgrade } from '../upgrade/plain/run.ts';
 import { type DryRunAdjustment, runUpgradeDryRun } from '../upgrade/run.ts';
 import type { ExtensionsRequest } from './command.ts';
@@ -120,7 +120,7 @@ async function confirmAndSendSchematics(
   if (engine.store.getState().readOnly) throw new AppError('configuration', 'this context is read-only');
   const { factory, proposal, version, notes } = await buildSchematicProposal(request, setup, engine, given);
   const confirm = async (label: string, text: readonly string[]): Promise<boolean> => {
-    const options = [createQuestionOption(label), createQuestionOption('quit')];
+    const options = [createOption(label), createOption('quit')];
     const answer = await dialogue.ask({
       key: label,
       text,

@@ -1,7 +1,7 @@
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
-import { createUsageError, requireTerminal, splitCommaLists } from '../usage.ts';
+import { requireTerminal, splitCommaLists, usageError } from '../usage.ts';
 
 const extensionsOptions = {
   'kernel-arg': {
@@ -38,13 +38,13 @@ function parseExtensionsRequest(
   const { 'kernel-arg': kernelArguments = [], to = null, 'dry-run': dryRun = false } = values;
   const request = { nodes: splitCommaLists(values.nodes) ?? [], search: null, edits: [], to, dryRun };
   if (verb !== undefined && !extensionsSubcommands.includes(verb)) {
-    throw createUsageError(
+    throw usageError(
       `extensions takes add, remove or search, not ${JSON.stringify(sanitizeLine(verb))}; give nodes with --nodes`,
     );
   }
   if (verb === undefined || verb === 'search') {
     const given = Object.keys(extensionsOptions).find((name) => name !== 'plain' && Object.hasOwn(values, name));
-    if (given) throw createUsageError(`--${given} works only with extensions add and extensions remove`);
+    if (given) throw usageError(`--${given} works only with extensions add and extensions remove`);
     return { ...request, search: verb ? names : null };
   }
   const isAdded = verb === 'add';
@@ -52,8 +52,8 @@ function parseExtensionsRequest(
     ...(splitCommaLists(names) ?? []).map((name) => ({ kind: 'extension' as const, name, isAdded })),
     ...kernelArguments.map((name) => ({ kind: 'argument' as const, name, isAdded })),
   ];
-  if (edits.length === 0) throw createUsageError(`extensions ${verb} needs a name or --kernel-arg`);
-  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
+  if (edits.length === 0) throw usageError(`extensions ${verb} needs a name or --kernel-arg`);
+  if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
   return { ...request, edits };
 }
 

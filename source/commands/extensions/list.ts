@@ -1,5 +1,5 @@
 import type { NodeRecord } from '../../domain/node.ts';
-import { normalizeExtensionName } from '../../domain/schematic-change.ts';
+import { normalizeExtension } from '../../domain/schematic-change.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { getImageFactory } from '../../program/extensions/extensions.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
@@ -9,7 +9,7 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { formatPlainTable } from '../../text/width.ts';
 import { extensionsView } from '../../views/extensions.ts';
-import { type CommandOutput, formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
+import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
 import { readNamedNodes } from '../shared/read-cluster.ts';
 import { buildReportJson, buildReportText } from '../views/run.ts';
 import type { ExtensionsRequest } from './command.ts';
@@ -26,12 +26,9 @@ async function searchFactoryExtensions(
   const extensions = official.filter(({ name, description }) =>
     words.every((word) => `${name} ${description}`.toLowerCase().includes(word.toLowerCase())),
   );
-  const rows = extensions.map(({ name, description }) => [normalizeExtensionName(name), description]);
+  const rows = extensions.map(({ name, description }) => [normalizeExtension(name), description]);
   const lines = rows.length === 0 ? ['no extension matches'] : formatPlainTable([['NAME', 'DESCRIPTION'], ...rows]);
-  return {
-    text: isJson ? formatJsonOutput({ version, extensions }) : `${lines.join('\n')}\n`,
-    exitCode: exitCodes.healthy,
-  };
+  return { text: isJson ? formatJson({ version, extensions }) : `${lines.join('\n')}\n`, exitCode: exitCodes.healthy };
 }
 
 /** Prints the nodes' extensions, or the Image Factory's extensions that match a search. */

@@ -7,7 +7,7 @@ import {
   type InspectTarget,
 } from '../../domain/health/types.ts';
 import { exitCodes } from '../../text/errors.ts';
-import { formatJsonOutput } from '../shared/print.ts';
+import { formatJson } from '../shared/print.ts';
 
 const glyphByHealthState: Readonly<Record<HealthCheckState, string>> = {
   passed: '✔',
@@ -86,5 +86,5 @@ export function healthSummary({ talos, talosctl }: HealthOutcome): string {
 /** The fields are listed in docs/dev/json.md. */
 export function formatHealthJson(outcome: HealthOutcome): string {
   const { cluster, context, talos, talosctl } = outcome;
-  return formatJsonOutput({ cluster: { name: cluster, context }, verdict: getOverallState(outcome), talos, talosctl });
+  return formatJson({ cluster: { name: cluster, context }, verdict: getOverallState(outcome), talos, talosctl });
 }

@@ -10,13 +10,7 @@ import { listOtherProblemChecks, selectTalosChecks } from '../../state/health/se
 import { selectNodeNameLookup, selectNodes, selectStorage } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import {
-  loadSetupForCommand,
-  openStdoutPrinter,
-  printWarning,
-  runAndExit,
-  type StdoutPrinter,
-} from '../shared/print.ts';
+import { loadCommandSetup, openStdoutPrinter, printWarning, runAndExit, type StdoutPrinter } from '../shared/print.ts';
 import { isAnyNodeResponding, readClusterOnce } from '../shared/read-cluster.ts';
 import { formatHealthCheck, formatHealthJson, type HealthOutcome, healthExitCode, healthSummary } from './output.ts';
 
@@ -102,7 +96,7 @@ function createLinePrinter(
  * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runHealthCommand(program: ProgramOptions, talosOnly: boolean, shutdown: Shutdown): Promise<void> {
-  const { setup, missing } = await loadSetupForCommand(program, shutdown);
+  const { setup, missing } = await loadCommandSetup(program, shutdown);
   await runAndExit(async () => {
     if (missing) return exitCodes.nothingRead;
     const printer = createLinePrinter(openStdoutPrinter(shutdown), shutdown);

@@ -1,6 +1,6 @@
 import { validateContextName } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import { defineCommand, type OptionValues } from '../command.ts';
-import { createUsageError, rejectExtraArguments } from '../usage.ts';
+import { rejectExtraArguments, usageError } from '../usage.ts';
 
 const kubeconfigOptions = {
   merge: { type: 'boolean', help: 'merge into PATH and keep its other entries' },
@@ -14,12 +14,12 @@ function parseKubeconfigFlags(values: OptionValues<typeof kubeconfigOptions>, wo
   const [path = null, ...more] = words;
   rejectExtraArguments('kubeconfig', more, ': it takes one path');
   if (print && (merge || force || path !== null)) {
-    throw createUsageError('--print writes no file, so it does not work with a path, --merge or --force');
+    throw usageError('--print writes no file, so it does not work with a path, --merge or --force');
   }
-  if (path === '') throw createUsageError('kubeconfig needs a non-empty path');
-  if (contextName === '') throw createUsageError('--context-name needs a non-empty name');
+  if (path === '') throw usageError('kubeconfig needs a non-empty path');
+  if (contextName === '') throw usageError('--context-name needs a non-empty name');
   const problem = contextName === null ? null : validateContextName(contextName);
-  if (problem !== null) throw createUsageError(`--context-name: ${problem}`);
+  if (problem !== null) throw usageError(`--context-name: ${problem}`);
   return {
     /** If the path is null, the user's own kubeconfig is used. */
     path,

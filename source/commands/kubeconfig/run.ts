@@ -1,4 +1,4 @@
-import { expandPath, getHostEnvironment } from '../../config/paths.ts';
+import { expandPath, getHostEnv } from '../../config/paths.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
 import {
   describeCertExpiry,
@@ -19,8 +19,8 @@ import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { type CommandOutput, formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
-import { createUsageError } from '../usage.ts';
+import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
+import { usageError } from '../usage.ts';
 import type { KubeconfigFlags } from './command.ts';
 
 const emptyOutput = (exitCode: number): CommandOutput => ({ text: '', exitCode });
@@ -28,9 +28,9 @@ const emptyOutput = (exitCode: number): CommandOutput => ({ text: '', exitCode }
 /** @throws AppError `configuration` if no path is given for a practice cluster */
 function toKubeconfigRequest(flags: KubeconfigFlags, { faults }: ClusterSetup): KubeconfigRequest {
   const { path, merge, force, contextName } = flags;
-  const places = getHostEnvironment();
+  const places = getHostEnv();
   if (path === null && faults !== null) {
-    throw createUsageError('a practice cluster is not merged into your kubeconfig by default; give a path');
+    throw usageError('a practice cluster is not merged into your kubeconfig by default; give a path');
   }
   const { workingDirectory, homeDirectory } = places;
   return {
@@ -66,7 +66,7 @@ function formatWriteResult(
     const { entries, currentAfter } = plan;
     const { server, certificateNotAfter } = offered;
     const kubeconfig = { path, backup, entries, currentContext: currentAfter, server, certificateNotAfter };
-    return formatJsonOutput({ kubeconfig });
+    return formatJson({ kubeconfig });
   }
   const certificate = `certificate: ${describeCertExpiry(offered, Date.now())}`;
   const effects = listSideEffects({ ...plan, replaces: false }).map(({ text }) => text);
@@ -136,7 +136,6 @@ export async function runKubeconfig(
   flags: KubeconfigFlags,
   shutdown: Shutdown,
 ): Promise<void> {
-  if (flags.print && program.json)
-    throw createUsageError('--json does not work with --print, because a kubeconfig is YAML');
+  if (flags.print && program.json) throw usageError('--json does not work with --print, because a kubeconfig is YAML');
   await runWithCluster(program, shutdown, (setup) => exportKubeconfig(program, flags, setup, shutdown));
 }

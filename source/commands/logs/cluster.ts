@@ -33,7 +33,7 @@ export function withEndpointErrorHints(
 }
 
 /** A cluster connection that never polls, because each reading starts a talosctl process, which is slow. */
-export interface LogsClusterConnection {
+export interface LogsConnection {
   readonly client: TalosClient;
   /** The channel reads through whichever endpoint works. */
   readonly channel: FailoverChannel;
@@ -46,11 +46,7 @@ function rejectWriteCommand(): never {
 }
 
 /** `named` lists the nodes that were given on the command line. */
-export function openLogsConnection(
-  settings: Settings,
-  transport: Transport,
-  named: readonly string[],
-): LogsClusterConnection {
+export function openLogsConnection(settings: Settings, transport: Transport, named: readonly string[]): LogsConnection {
   const { client, stop } = openTalosClient(
     transport,
     settings.talosctlPath,

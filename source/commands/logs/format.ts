@@ -1,7 +1,7 @@
 import { styleText } from 'node:util';
 import { levelLetters, levelNames } from '../../domain/logs/level.ts';
 import { parseLogLine } from '../../domain/logs/line.ts';
-import type { LogLinePosition } from '../../domain/logs/order.ts';
+import type { LinePosition } from '../../domain/logs/order.ts';
 import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 import { formatLogTime } from '../../domain/logs/times.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
@@ -20,7 +20,7 @@ export interface LogOutputStyle {
 }
 
 /** Formats one log line, without a trailing line feed. */
-export type LogLineFormatter = (place: LogLinePosition) => string;
+export type LogLineFormatter = (place: LinePosition) => string;
 
 type AnsiColour = Parameters<typeof styleText>[0];
 

@@ -1,12 +1,12 @@
 import { type LogChunk, markLevelCode } from '../../domain/logs/chunk.ts';
 import type { CompiledLogFilter } from '../../domain/logs/filter.ts';
-import { type LogLinePosition, mergeForwards } from '../../domain/logs/order.ts';
+import { type LinePosition, mergeForwards } from '../../domain/logs/order.ts';
 import { findChunkIndex, findFirstLineFrom, type LogMark, type LogRing } from '../../domain/logs/ring.ts';
 import { scanLines } from '../../domain/logs/scan.ts';
 
 /** A matching line, a marker such as a gap or a reboot, or a count of lines that were dropped unread. */
 export type MergedLogEntry =
-  | { readonly kind: 'line'; readonly place: LogLinePosition }
+  | { readonly kind: 'line'; readonly place: LinePosition }
   | { readonly kind: 'mark'; readonly ring: LogRing; readonly mark: LogMark }
   | { readonly kind: 'dropped'; readonly ring: LogRing; readonly count: number };
 

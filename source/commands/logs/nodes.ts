@@ -11,14 +11,14 @@ import { findClosestName, formatNodeList, hasNameOrAddress, pickNodeByName } fro
 import type { NodeFailure, Reading } from '../../talosctl/reading.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { LogsClusterConnection } from './cluster.ts';
+import type { LogsConnection } from './cluster.ts';
 
 /** This many nodes are sampled from each end of the list, because control planes come first and workers last. */
 const sampledNodesPerRole = 4;
 
 /** Reads the available service logs from a sample of the nodes. The list is empty if none responds. */
 export async function readServiceLogNames(
-  { channel }: LogsClusterConnection,
+  { channel }: LogsConnection,
   nodes: readonly { readonly address: string }[],
 ): Promise<readonly string[]> {
   const nodesToQuery = new Set([...nodes.slice(0, sampledNodesPerRole), ...nodes.slice(-sampledNodesPerRole)]);
@@ -51,7 +51,7 @@ interface NodeListResult {
 
 /** Returns the members that the first responding node reports, or the failure if none responds. */
 async function readMembers(
-  { channel, client }: LogsClusterConnection,
+  { channel, client }: LogsConnection,
   nodesToQuery: readonly string[],
 ): Promise<readonly DiscoveryMember[] | NodeFailure> {
   const readings: Reading<readonly DiscoveryMember[]>[] = [];
@@ -76,11 +76,7 @@ async function readMembers(
   );
 }
 
-async function readNodeList(
-  settings: Settings,
-  cluster: LogsClusterConnection,
-  isFixed: boolean,
-): Promise<NodeListResult> {
+async function readNodeList(settings: Settings, cluster: LogsConnection, isFixed: boolean): Promise<NodeListResult> {
   const { nodes } = clusterStateFromSettings(settings);
   const read = await readMembers(cluster, nodes.ids);
   const members = 'kind' in read ? null : read;
@@ -93,7 +89,7 @@ async function readNodeList(
 
 /** Reads missing host names from the nodes, because without discovery only a node knows its own name. */
 async function withHostnames(
-  { channel }: LogsClusterConnection,
+  { channel }: LogsConnection,
   nodes: readonly NodeRecord[],
 ): Promise<readonly NodeRecord[]> {
   const unnamed = nodes.filter(({ announced }) => announced.hostname === null);
@@ -119,7 +115,7 @@ function unknownNodeHint(name: string, nodes: readonly NodeRecord[], services: r
 async function buildUnknownNodeError(
   name: string,
   { nodes, failure }: NodeListResult,
-  cluster: LogsClusterConnection,
+  cluster: LogsConnection,
 ): Promise<AppError> {
   if (failure) {
     const message = `cannot find the node ${sanitizeLine(name)}: ${failure.message}`;
@@ -133,7 +129,7 @@ async function buildUnknownNodeError(
 async function resolveNamedNodes(
   named: readonly string[],
   settings: Settings,
-  cluster: LogsClusterConnection,
+  cluster: LogsConnection,
 ): Promise<readonly LogTargetNode[]> {
   const findDirectAddress = (name: string): string | null =>
     isIP(name) !== 0 ? name : (settings.nodes.find((node) => toCanonicalHost(node) === toCanonicalHost(name)) ?? null);
@@ -165,7 +161,7 @@ export async function resolveLogNodes(
   named: readonly string[],
   typedNames: ReadonlyMap<string, string> | null,
   settings: Settings,
-  cluster: LogsClusterConnection,
+  cluster: LogsConnection,
   warn: (text: string) => void,
 ): Promise<readonly LogTargetNode[]> {
   if (named.length > 0) {

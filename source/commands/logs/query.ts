@@ -9,7 +9,7 @@ import { isRequestLog, isSafeLogName, type LogSource, staticPodNames } from '../
 import { parseTimeInput } from '../../domain/logs/times.ts';
 import { limitRegexBacktracking } from '../../text/linear-regex.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { createUsageError } from '../usage.ts';
+import { usageError } from '../usage.ts';
 import type { LogsRequest } from './command.ts';
 
 /** The options of `talos-tui logs` after parsing and validation. */
@@ -46,14 +46,14 @@ export const isTailFiltered = ({ tail, test, until }: LogsQuery): boolean =>
   tail !== null && tail > 0 && (test.scan !== null || test.level !== noLevel || until !== null);
 
 function assertUsableName(what: string, name: string): void {
-  if (!isSafeLogName(name)) throw createUsageError(`${JSON.stringify(sanitizeLine(name))} is not a ${what}`);
+  if (!isSafeLogName(name)) throw usageError(`${JSON.stringify(sanitizeLine(name))} is not a ${what}`);
 }
 
 function parseGrepOption(grep: string | null): SearchPattern | null {
   if (grep === null) return null;
   limitRegexBacktracking();
   const read = compileRegexSearch(grep);
-  if ('problem' in read) throw createUsageError(`--grep: ${read.problem}`);
+  if ('problem' in read) throw usageError(`--grep: ${read.problem}`);
   return read;
 }
 
@@ -65,7 +65,7 @@ function parseLevelOption(text: string | null): LogLevel {
   const level = letter > 0 ? (letter as LogLevel) : parseLogLevel(text);
   if (level !== noLevel) return level;
   const known = levelNames.slice(1).join(', ');
-  throw createUsageError(`--level ${JSON.stringify(sanitizeLine(text))}; use ${known}`);
+  throw usageError(`--level ${JSON.stringify(sanitizeLine(text))}; use ${known}`);
 }
 
 const timeExamplesText = '10m, 2h30m, 1d (ago), 04:20, 2026-11-23 04:20';
@@ -80,30 +80,28 @@ export function parseTimeOption(option: string, text: string | null, now: number
     now,
   );
   if (typeof time === 'number') return time;
-  throw createUsageError(
-    `${option}: ${JSON.stringify(sanitizeLine(text))} is not a time; use e.g. ${timeExamplesText}`,
-  );
+  throw usageError(`${option}: ${JSON.stringify(sanitizeLine(text))} is not a time; use e.g. ${timeExamplesText}`);
 }
 
 function parseTimeRange({ since, until, follow }: LogsRequest, now: number): Pick<LogsQuery, 'since' | 'until'> {
-  if (until !== null && follow) throw createUsageError('--until does not work with --follow');
+  if (until !== null && follow) throw usageError('--until does not work with --follow');
   const span = { since: parseTimeOption('--since', since, now), until: parseTimeOption('--until', until, now) };
   if (span.since === null || span.until === null || span.since <= span.until) return span;
-  throw createUsageError('--since must be earlier than --until');
+  throw usageError('--since must be earlier than --until');
 }
 
 function validatePreviousOption({ previous, follow, services, containers, events }: LogsRequest): void {
   if (!previous) return;
-  if (follow) throw createUsageError('--previous does not work with --follow');
+  if (follow) throw usageError('--previous does not work with --follow');
   if (services.length > 0 || containers.length > 0 || events) {
-    throw createUsageError('--previous prints only kernel messages; omit --service, --container and --events');
+    throw usageError('--previous prints only kernel messages; omit --service, --container and --events');
   }
 }
 
 function parseTailOption(text: string | null, follow: boolean): number | null {
   if (text === null) return null;
-  if (!/^\d{1,9}$/.test(text)) throw createUsageError('--tail needs a number of lines');
-  if (Number(text) === 0 && !follow) throw createUsageError('--tail 0 prints nothing without --follow');
+  if (!/^\d{1,9}$/.test(text)) throw usageError('--tail needs a number of lines');
+  if (Number(text) === 0 && !follow) throw usageError('--tail 0 prints nothing without --follow');
   return Number(text);
 }
 

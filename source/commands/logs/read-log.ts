@@ -9,7 +9,7 @@ import { createLogTrack, type LogTrack } from '../../state/logs/track.ts';
 import { splitResponseByNode } from '../../talosctl/attribute-response.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
-import type { LogsClusterConnection } from './cluster.ts';
+import type { LogsConnection } from './cluster.ts';
 
 /** talosctl prints without pauses, so this much silence means that it or the network has stalled. */
 const stallTimeoutMs = 10_000;
@@ -98,7 +98,7 @@ export interface LogProcessResult {
 }
 
 export interface ReadLogOptions extends LogCaptureOptions {
-  readonly cluster: LogsClusterConnection;
+  readonly cluster: LogsConnection;
   readonly signal: AbortSignal;
 }
 

@@ -9,8 +9,8 @@ import { watchHangup } from '../../terminal/restore.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { explainError } from '../../text/file-text.ts';
-import { loadSetupForCommand, printWarning } from '../shared/print.ts';
-import { type LogsClusterConnection, openLogsConnection } from './cluster.ts';
+import { loadCommandSetup, printWarning } from '../shared/print.ts';
+import { type LogsConnection, openLogsConnection } from './cluster.ts';
 import type { LogsRequest } from './command.ts';
 import { describeLogFailures, listFailedReadings } from './failures.ts';
 import { printFollowedLogs } from './follow.ts';
@@ -51,7 +51,7 @@ function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput 
 }
 
 /** Reads each log once and prints them merged. Returns the exit code. */
-async function printLogsOnce(job: LogPrintContext, cluster: LogsClusterConnection): Promise<number> {
+async function printLogsOnce(job: LogPrintContext, cluster: LogsConnection): Promise<number> {
   const { wanted: query, nodes, sources, nodeNames, format, output, signal } = job;
   const { test, since, until, tail } = query;
   const archive = createLogArchive(bufferMegabytesByMode.once * bytesPerMegabyte);
@@ -99,7 +99,7 @@ async function resolveNodesAndSources(
   program: ProgramOptions,
   query: LogsQuery,
   setup: ClusterSetup,
-  cluster: LogsClusterConnection,
+  cluster: LogsConnection,
 ) {
   const typedNames = program.flags.nodes === undefined ? null : setup.typedNames;
   const nodes = await resolveLogNodes(query.nodes, typedNames, setup.settings, cluster, printWarning);
@@ -153,7 +153,7 @@ async function printLogs(
  */
 export async function runLogs(program: ProgramOptions, logs: LogsRequest, shutdown: Shutdown): Promise<void> {
   const query = parseLogsQuery(logs, Date.now());
-  const { setup, missing } = await loadSetupForCommand(program, shutdown);
+  const { setup, missing } = await loadCommandSetup(program, shutdown);
   if (missing) return shutdown.begin({ kind: 'quit', exitCode: exitCodes.nothingRead, message: null });
   await printLogs(program, query, setup, shutdown);
 }

@@ -3,16 +3,16 @@ import {
   createContainerLogSource,
   createEarlierBootLogSource,
   createEventLogSource,
-  createKernelLogSource,
   createServiceLogSource,
   getLogSourceKey,
+  kernelLogSource,
   type LogSource,
 } from '../../domain/logs/source.ts';
 import type { ContainerLogSource } from '../../talosctl/parse/containers.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { createUsageError } from '../usage.ts';
-import type { LogsClusterConnection } from './cluster.ts';
+import { usageError } from '../usage.ts';
+import type { LogsConnection } from './cluster.ts';
 import { getShortLogName } from './format.ts';
 import { type LogTargetNode, readServiceLogNames } from './nodes.ts';
 import type { LogsQuery } from './query.ts';
@@ -78,7 +78,7 @@ function buildUnknownContainerError(requested: string, ids: readonly string[]): 
 }
 
 async function readContainerLists(
-  { channel, client }: LogsClusterConnection,
+  { channel, client }: LogsConnection,
   nodes: readonly LogTargetNode[],
   warn: (text: string) => void,
 ): Promise<readonly NodeContainerList[]> {
@@ -104,7 +104,7 @@ function formatMatchNames(matches: readonly LogSource[]): string {
  * @throws AppError `configuration` for a container that no node has
  */
 async function resolveContainerLogs(
-  cluster: LogsClusterConnection,
+  cluster: LogsConnection,
   nodes: readonly LogTargetNode[],
   requested: readonly string[],
   warn: (text: string) => void,
@@ -129,13 +129,13 @@ const controlPlaneServices: readonly string[] = ['etcd', 'trustd'];
 
 /** Builds the usage error for a command that selects no log. It lists the services that the nodes report. */
 export async function buildNoLogChosenError(
-  cluster: LogsClusterConnection,
+  cluster: LogsConnection,
   nodes: readonly LogTargetNode[],
 ): Promise<AppError> {
   const services = await readServiceLogNames(cluster, nodes);
   const what = 'choose what to print: --service NAME, --dmesg, --events or --container ID';
   const list = services.length === 0 ? '' : `; the services are ${services.join(', ')}`;
-  return createUsageError(`${what}${list}`);
+  return usageError(`${what}${list}`);
 }
 
 /** A node whose role is unknown may have any service. */
@@ -156,7 +156,7 @@ interface ResolvedLogSources {
 export async function resolveLogSources(
   { services, kernel, previous, events, containers }: LogsQuery,
   nodes: readonly LogTargetNode[],
-  cluster: LogsClusterConnection,
+  cluster: LogsConnection,
   warn: (text: string) => void,
 ): Promise<ResolvedLogSources> {
   const inContainers = await resolveContainerLogs(cluster, nodes, containers, warn);
@@ -171,7 +171,7 @@ export async function resolveLogSources(
     ...services
       .filter((name) => nodesByService.get(name)?.has(node))
       .map((name) => createServiceLogSource(node.address, name)),
-    ...(kernel ? [createKernelLogSource(node.address)] : []),
+    ...(kernel ? [kernelLogSource(node.address)] : []),
     ...(previous ? [createEarlierBootLogSource(node.address)] : []),
     ...(events ? [createEventLogSource(node.address)] : []),
     ...inContainers.filter(({ address }) => address === node.address),

@@ -24,7 +24,7 @@ import { formatPercentCell, getNodeCells } from '../../ui/format/cells.ts';
 import { columnSeparatorText, sizeColumnsToContent } from '../../ui/format/columns.ts';
 import { headerTexts } from '../../ui/format/header.ts';
 import { dueReleaseLines } from '../../views/releases.ts';
-import { type CommandOutput, loadSetupForCommand, openStdoutPrinter } from '../shared/print.ts';
+import { type CommandOutput, loadCommandSetup, openStdoutPrinter } from '../shared/print.ts';
 import { readClusterOnce } from '../shared/read-cluster.ts';
 
 /** The table shows the average since boot, because current usage needs two readings 30 s apart. */
@@ -96,7 +96,7 @@ function markTalosctlMissing(state: ClusterState, { kind, message, hint }: Failu
  * @throws AppError `configuration` if there is no talosconfig
  */
 export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
-  const { setup, missing } = await loadSetupForCommand(program, shutdown);
+  const { setup, missing } = await loadCommandSetup(program, shutdown);
   const read = async (): Promise<ClusterState> => {
     const { apiServers, storage, store } = await readClusterOnce({ ...setup, showsHealth: true }, shutdown);
     await apiServers.read();

@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { createUsageError, parseNodeArguments, requireTerminal } from '../usage.ts';
+import { parseNodeArguments, requireTerminal, usageError } from '../usage.ts';
 
 export const replaceCommand = defineCommand({
   name: 'replace',
@@ -13,9 +13,9 @@ export const replaceCommand = defineCommand({
   checksAllNodes: true,
   read({ nodes, json, 'dry-run': isDryRun = false }, words) {
     const [node, ...others] = parseNodeArguments([...words, ...(nodes ?? [])]);
-    if (node === undefined) throw createUsageError('replace needs a node', 'run: talos-tui replace NODE');
-    if (others.length > 0) throw createUsageError('replace takes one node at a time', 'run it once for each node');
-    if (json && !isDryRun) throw createUsageError('--json works only with --dry-run');
+    if (node === undefined) throw usageError('replace needs a node', 'run: talos-tui replace NODE');
+    if (others.length > 0) throw usageError('replace takes one node at a time', 'run it once for each node');
+    if (json && !isDryRun) throw usageError('--json works only with --dry-run');
     return { node, isDryRun };
   },
   async run(program, { node, isDryRun }, shutdown) {

@@ -17,7 +17,7 @@ import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import { type ActionTarget, buildActionPreview, type ChangePreview } from '../actions/preview.ts';
 import { joinPlainLines } from '../shared/dialogue.ts';
-import { type CommandOutput, formatJsonOutput } from '../shared/print.ts';
+import { type CommandOutput, formatJson } from '../shared/print.ts';
 
 interface PreviewedStep extends Pick<ChangePreview, 'command' | 'does'> {
   readonly action: 'snapshot' | RemovalRequest['kind'];
@@ -108,9 +108,7 @@ export async function previewReplacement(
 ): Promise<CommandOutput> {
   const preview = await buildReplacementPreview(engine, setup, node);
   return {
-    text: isJson
-      ? formatJsonOutput({ action: 'replace', ...preview })
-      : joinPlainLines(replacementPreviewLines(preview)),
+    text: isJson ? formatJson({ action: 'replace', ...preview }) : joinPlainLines(replacementPreviewLines(preview)),
     exitCode: preview.verdict === 'blocked' ? exitCodes.notHealthy : exitCodes.healthy,
   };
 }

@@ -8,7 +8,7 @@ import { exitCodes } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { printWarning, runWithCluster } from '../shared/print.ts';
 import { clusterReadTimeoutMs, findNodesByName, withAllNodes, withUnreachableError } from '../shared/read-cluster.ts';
-import { createUsageError } from '../usage.ts';
+import { usageError } from '../usage.ts';
 import { openLiveView } from '../view/open.ts';
 import { type PlainRecoveryContext, withRecoveryJob } from './job.ts';
 import { createPlainRecoveryUi, printRecoveryResult } from './plain-guide.ts';
@@ -18,7 +18,7 @@ import { previewReplacement } from './replace-preview.ts';
 function requireNode(typed: string, { store }: Engine): NodeRecord {
   const state = store.getState();
   const [node] = withUnreachableError(state, () => findNodesByName([typed], state));
-  if (!node) throw createUsageError(`no node ${JSON.stringify(sanitizeLine(typed))}`);
+  if (!node) throw usageError(`no node ${JSON.stringify(sanitizeLine(typed))}`);
   return node;
 }
 

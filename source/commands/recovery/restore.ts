@@ -14,7 +14,7 @@ import { openRestoreReader } from '../../program/recovery/restore-reader.ts';
 import { buildDecryptCommand, type OpenedSnapshot, openSnapshot } from '../../program/recovery/snapshots.ts';
 import { exitCodes } from '../../text/errors.ts';
 import { wrapWords } from '../../text/width.ts';
-import { type CommandOutput, formatJsonOutput, printWarning } from '../shared/print.ts';
+import { type CommandOutput, formatJson, printWarning } from '../shared/print.ts';
 
 /** An encrypted snapshot was decrypted only for this check, so a manual restore must decrypt it again. */
 function toManualRestoreSnapshot(
@@ -77,5 +77,5 @@ export async function runRestoreDryRun(
     commands: lines.flatMap((line) => (typeof line === 'string' ? [] : [line.command])),
     warnings: listRestoreWarnings(observation, preview),
   };
-  return { text: formatJsonOutput({ restore }), exitCode };
+  return { text: formatJson({ restore }), exitCode };
 }

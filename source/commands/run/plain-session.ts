@@ -4,7 +4,7 @@ import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { createFolderOpener } from '../../program/drift/drift.ts';
 import type { Engine } from '../../program/engine.ts';
 import { startEngine } from '../../program/engine.ts';
-import type { UpgradeArguments } from '../../program/program-options.ts';
+import type { UpgradeArgs } from '../../program/program-options.ts';
 import type { UpgradeServices } from '../../program/upgrade/upgrade.ts';
 import { openUpgradeServices } from '../../program/upgrade/upgrade.ts';
 import type { RunView } from '../../state/run/run-view.ts';
@@ -73,11 +73,7 @@ export interface PlainSession {
  * @param typed - the requested upgrade, or null if there is none
  * @throws AppError `configuration` for an invalid target
  */
-export function openPlainSession(
-  setup: ClusterSetup,
-  typed: UpgradeArguments | null,
-  shutdown: Shutdown,
-): PlainSession {
+export function openPlainSession(setup: ClusterSetup, typed: UpgradeArgs | null, shutdown: Shutdown): PlainSession {
   const engine = startEngine({ ...setup, keepUpdated: true });
   shutdown.onCleanUp('processes', engine.stop);
   const opened = openUpgradeServices(engine, setup, typed, createFolderOpener(setup, true));

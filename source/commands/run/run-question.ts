@@ -8,7 +8,7 @@ import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getChoicePrompt, needsTypedConfirmation } from '../../ui/pages/run-view.ts';
 import { checkCountsText } from '../../views/check-text.ts';
-import { createQuestionOption, type Question, type QuestionOption } from '../shared/question.ts';
+import { createOption, type Question, type QuestionOption } from '../shared/question.ts';
 
 export type AnswerIntent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
@@ -43,10 +43,10 @@ const toIntent = (choice: RunUserChoice): AnswerIntent => ({
 });
 
 /** The option has only a label, such as "skip" or "abort", and no description. */
-const toChoiceOption = (choice: RunUserChoice): OptionWithIntent => [createQuestionOption(choice), toIntent(choice)];
+const toChoiceOption = (choice: RunUserChoice): OptionWithIntent => [createOption(choice), toIntent(choice)];
 
-const pauseOption: OptionWithIntent = [createQuestionOption('pause'), { kind: 'pause' }];
-const resumeOption: OptionWithIntent = [createQuestionOption('continue'), { kind: 'resume' }];
+const pauseOption: OptionWithIntent = [createOption('pause'), { kind: 'pause' }];
+const resumeOption: OptionWithIntent = [createOption('continue'), { kind: 'resume' }];
 
 function buildQuestion(key: string, text: readonly string[], offers: readonly OptionWithIntent[]): RunQuestion {
   return {
@@ -91,10 +91,10 @@ function failureQuestion({ state, step }: RunProgress): RunQuestion {
   const choices = listAvailableChoices(state);
   const offers = choices.map((choice): OptionWithIntent => {
     const { does } = describeRunChoice(choice, state, step?.told ?? null);
-    return [createQuestionOption(choice, does), toIntent(choice)];
+    return [createOption(choice, does), toIntent(choice)];
   });
   const support: OptionWithIntent = [
-    createQuestionOption('support bundle', 'Collects one from this node, for support.'),
+    createOption('support bundle', 'Collects one from this node, for support.'),
     { kind: 'support' },
   ];
   return buildQuestion(`failed ${getRunStateKey(state)} ${choices.join()}`, ['What you can do:'], [...offers, support]);
@@ -124,7 +124,7 @@ function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserCh
   const { question, options } = buildQuestion(
     `${word} ${getRunStateKey(state)}`,
     [does],
-    [[createQuestionOption('back'), { kind: 'back' }]],
+    [[createOption('back'), { kind: 'back' }]],
   );
   return {
     question: { ...question, typed: { word, prompt: `Type ${word} to ${purpose}` } },
@@ -139,7 +139,7 @@ function ownRunQuestion(
   formatCommand: CommandFormatter,
 ): RunQuestion | null {
   const { state, trouble } = run;
-  if (trouble !== null) return buildQuestion('trouble', [], [[createQuestionOption('quit'), { kind: 'quit' }]]);
+  if (trouble !== null) return buildQuestion('trouble', [], [[createOption('quit'), { kind: 'quit' }]]);
   const isChoicePending =
     pendingChoice !== null &&
     pendingChoice.stateKey === getRunStateKey(state) &&
@@ -175,5 +175,5 @@ export function getRunQuestion(
   if (view.kind === 'ours') return ownRunQuestion(view.run, pendingChoice, formatCommand);
   if (view.kind !== 'theirs') return null;
   const text = ['You can only watch from here. Press Enter for the current state.'];
-  return buildQuestion('theirs', text, [[createQuestionOption('quit'), { kind: 'quit' }]]);
+  return buildQuestion('theirs', text, [[createOption('quit'), { kind: 'quit' }]]);
 }

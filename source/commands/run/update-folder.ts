@@ -4,14 +4,14 @@ import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
-import { findChangedKubernetesParts } from '../../domain/upgrade-k8s/images.ts';
+import { findChangedParts } from '../../domain/upgrade-k8s/images.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { createFolderOpener, openDrift } from '../../program/drift/drift.ts';
 import { refreshLiveData } from '../../state/preflight/read-live.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { createQuestionOption } from '../shared/question.ts';
+import { createOption } from '../shared/question.ts';
 import type { PlainSession } from './plain-session.ts';
 
 /** Lists the old versions that remain in the folder, with file and line, and without duplicates. */
@@ -36,7 +36,7 @@ const stripYamlComment = (line: string): string => line.replace(/\s#.*$/, '').tr
 /** Lists the Kubernetes components whose images are set on the nodes but not in the folder. */
 function listUnsetKubernetesParts({ nodes }: DriftState): readonly string[] {
   const differences = Object.values(nodes).flatMap((one) => (one.kind === 'compared' ? one.drift.differences : []));
-  return findChangedKubernetesParts(differences.filter(({ folder }) => folder === undefined));
+  return findChangedParts(differences.filter(({ folder }) => folder === undefined));
 }
 
 /** The operations that update the versions in the user's folder after an upgrade. */
@@ -96,7 +96,7 @@ async function confirmAndWriteVersions(
       ),
     ],
     typed: null,
-    options: [createQuestionOption('write'), createQuestionOption('leave')],
+    options: [createOption('write'), createOption('leave')],
     other: null,
     isByLabel: true,
   });

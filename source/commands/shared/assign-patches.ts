@@ -2,7 +2,7 @@ import { formatAssignments, reassignHint, reassignPatch, toNodesByPatch } from '
 import type { findUnconfirmedPatches } from '../../program/drift/drift.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { Dialogue } from './dialogue.ts';
-import { createQuestionOption } from './question.ts';
+import { createOption } from './question.ts';
 
 /** Asks which nodes get which patch, unless config.json already says. Returns true if an answer was saved. */
 export async function askAboutPatches(
@@ -16,7 +16,7 @@ export async function askAboutPatches(
       key: `patches ${round}`,
       text: ['Which nodes get which patch? They are applied in this order:', ...formatAssignments(patches)],
       typed: { word: 'yes', prompt: 'Type yes to save this in config.json' },
-      options: [createQuestionOption('quit')],
+      options: [createOption('quit')],
       other: reassignHint,
     });
     if (answer.kind === 'option') return false;

@@ -2,7 +2,7 @@ import type { PowerOverride, PowerPlan } from '../../domain/power/types.ts';
 import { listOpenBlockers } from '../../domain/preflight/finding.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
 import type { Dialogue } from './dialogue.ts';
-import { createQuestionOption } from './question.ts';
+import { createOption } from './question.ts';
 
 /** Finds the blockers that `--override` names. A key without a match is ignored, because its blocker may be gone. */
 export function resolveOverrideKeys({ checks }: PowerPlan, keys: readonly string[]): readonly PowerOverride[] {
@@ -24,7 +24,7 @@ export async function confirmOverrides(
       key: `override ${address} ${key}`,
       text: [reason],
       typed: { word, prompt: `Type ${word} to override it` },
-      options: [createQuestionOption('quit')],
+      options: [createOption('quit')],
       other: null,
       isByLabel: true,
     });

@@ -24,7 +24,7 @@ export function exitCodeForReadNodes(nodes: readonly { readonly isRead: boolean 
   return nodes.every(({ isRead }) => isRead) ? exitCodes.healthy : exitCodes.notHealthy;
 }
 
-export function formatJsonOutput(value: object): string {
+export function formatJson(value: object): string {
   return `${JSON.stringify({ schema: 1, ...value }, null, 2)}\n`;
 }
 
@@ -38,7 +38,7 @@ export function printWarning(text: string): void {
  * @throws AppError `configuration` if there is no talosconfig, or `jump-host` if the first connection fails (unlike the
  * live view, a command does not wait for the next attempt)
  */
-export async function loadSetupForCommand(
+export async function loadCommandSetup(
   program: ProgramOptions,
   shutdown: Shutdown,
 ): Promise<{ readonly setup: ClusterSetup; readonly missing: MissingPrerequisite | null }> {
@@ -90,7 +90,7 @@ export async function runWithCluster(
   shutdown: Shutdown,
   work: (setup: ClusterSetup) => Promise<CommandOutput | number>,
 ): Promise<void> {
-  const { setup, missing } = await loadSetupForCommand(program, shutdown);
+  const { setup, missing } = await loadCommandSetup(program, shutdown);
   const output = missing ? exitCodes.nothingRead : await work(setup);
   if (typeof output !== 'number') await openStdoutPrinter(shutdown)(output.text);
   const exitCode = typeof output === 'number' ? output : output.exitCode;

@@ -27,7 +27,7 @@ export type TypedAnswer =
   | { readonly kind: 'option'; readonly index: number }
   | { readonly kind: 'other'; readonly text: string };
 
-export const createQuestionOption = (label: string, words: string | null = null): QuestionOption => ({ label, words });
+export const createOption = (label: string, words: string | null = null): QuestionOption => ({ label, words });
 
 /** Option numbers get a "#" prefix if the confirmation word is itself a number, as for a node named "1". */
 function formatOptionNumber({ typed }: Question, index: number): string {

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
-import { expandPath, getHostEnvironment } from '../../config/paths.ts';
+import { expandPath, getHostEnv } from '../../config/paths.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { describeBundle } from '../../domain/support/bundle-summary.ts';
 import { encryptedBundleText, sharingWarningText } from '../../domain/support/bundle-texts.ts';
@@ -22,7 +22,7 @@ import { toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { openLogsConnection } from '../logs/cluster.ts';
 import { type LogTargetNode, resolveLogNodes } from '../logs/nodes.ts';
-import { type CommandOutput, formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
+import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
 import type { SupportFlags } from './command.ts';
 
 function isFolder(file: string): boolean {
@@ -42,7 +42,7 @@ function buildSupportTargets(
   typed: string | null,
   isEncrypted: boolean,
 ): readonly SupportTarget[] {
-  const { workingDirectory, homeDirectory } = getHostEnvironment();
+  const { workingDirectory, homeDirectory } = getHostEnv();
   const targetPath = expandPath(typed ?? '.', workingDirectory, homeDirectory);
   const isDirectory = typed === null || typed.endsWith('/') || isFolder(targetPath);
   const at = Date.now();
@@ -94,7 +94,7 @@ function formatBundlesJson(parts: readonly BundleStatus[]): string {
       problems: listBundleProblems(part),
     };
   });
-  return formatJsonOutput({ bundles });
+  return formatJson({ bundles });
 }
 
 function getExitCode(parts: readonly BundleStatus[]): number {

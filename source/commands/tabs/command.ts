@@ -2,7 +2,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import type { TabName } from '../../views/sheet.ts';
 import { initialTabChoices, type TabChoices } from '../../views/tabs/tab.ts';
 import { type AnyCommand, defineCommand, type OptionSpecs, type OptionValues } from '../command.ts';
-import { createUsageError, parseNodeArguments, parseOptionChoice } from '../usage.ts';
+import { parseNodeArguments, parseOptionChoice, usageError } from '../usage.ts';
 
 export interface TabRequest {
   readonly tab: TabName;
@@ -27,7 +27,7 @@ interface TabCommandSpec<T extends OptionSpecs> {
   choose?(values: OptionValues<T>, words: readonly string[]): Partial<TabChoices>;
 }
 
-function defineTabCommand<const T extends OptionSpecs>(tab: TabCommandSpec<T>): AnyCommand {
+function tabCommand<const T extends OptionSpecs>(tab: TabCommandSpec<T>): AnyCommand {
   const { name, summary, section = null, words = '[NODE…]', choose } = tab;
   const takesNodes = tab.words === undefined;
   return defineCommand({
@@ -61,8 +61,8 @@ const isAbsolutePath = (word: string): boolean => word.startsWith('/');
 /** Returns the absolute path among the words, or /var if there are no words. Words without any path are an error. */
 function parsePathArgument(words: readonly string[]): string {
   const [path, ...more] = words.length === 0 ? ['/var'] : words.filter(isAbsolutePath);
-  if (path === undefined) throw createUsageError('the path on the node must start with /; select nodes with --nodes');
-  if (more.length > 0) throw createUsageError('give only one path');
+  if (path === undefined) throw usageError('the path on the node must start with /; select nodes with --nodes');
+  if (more.length > 0) throw usageError('give only one path');
   return path;
 }
 
@@ -70,24 +70,24 @@ const withoutPaths = (words: readonly string[]): readonly string[] => words.filt
 
 function parseResourceArguments(words: readonly string[], showsSecrets: boolean): TabChoices['resources'] {
   const [type, id = null, ...more] = words;
-  if (more.length > 0) throw createUsageError('get takes a type and an ID; select nodes with --nodes');
+  if (more.length > 0) throw usageError('get takes a type and an ID; select nodes with --nodes');
   const bad = [type, id].find((word) => word === '' || word?.startsWith('-'));
-  if (bad !== undefined) throw createUsageError(`get does not take ${JSON.stringify(sanitizeLine(bad ?? ''))}`);
+  if (bad !== undefined) throw usageError(`get does not take ${JSON.stringify(sanitizeLine(bad ?? ''))}`);
   return { type: type ?? null, id, isWatched: false, showsSecrets };
 }
 
 const defineNetworkCommand = (name: string, summary: string): AnyCommand =>
-  defineTabCommand({ name, summary, tab: 'network', section: name });
+  tabCommand({ name, summary, tab: 'network', section: name });
 
 /** These commands print the node screen's tabs or their sections. Services and etcd are defined elsewhere. */
 export const tabCommandList: readonly AnyCommand[] = [
-  defineTabCommand({
+  tabCommand({
     name: 'overview',
     summary: 'show hardware, load, addresses, time and state',
     tab: 'overview',
   }),
-  defineTabCommand({ name: 'disks', summary: 'list disks, their contents and usage', tab: 'disks' }),
-  defineTabCommand({
+  tabCommand({ name: 'disks', summary: 'list disks, their contents and usage', tab: 'disks' }),
+  tabCommand({
     name: 'processes',
     summary: 'list processes, busiest first',
     tab: 'processes',
@@ -104,22 +104,18 @@ export const tabCommandList: readonly AnyCommand[] = [
       return by === null ? {} : { processes: { ...initialTabChoices.processes, sort: by } };
     },
   }),
-  defineTabCommand({
+  tabCommand({
     name: 'containers',
     summary: 'list containers and static pods',
     tab: 'containers',
   }),
-  defineTabCommand({
-    name: 'network',
-    summary: 'show links, addresses, routes, resolvers and connections',
-    tab: 'network',
-  }),
+  tabCommand({ name: 'network', summary: 'show links, addresses, routes, resolvers and connections', tab: 'network' }),
   defineNetworkCommand('links', 'list network links and their traffic'),
   defineNetworkCommand('addresses', 'list IP addresses'),
   defineNetworkCommand('routes', 'list routes'),
   defineNetworkCommand('resolvers', 'list DNS and time servers'),
   defineNetworkCommand('connections', 'list open ports and connections'),
-  defineTabCommand({
+  tabCommand({
     name: 'config',
     summary: 'print the machine configuration, with secrets hidden',
     tab: 'configuration',
@@ -128,7 +124,7 @@ export const tabCommandList: readonly AnyCommand[] = [
       configuration: { ...initialTabChoices.configuration, showsSecrets: values['show-secrets'] === true },
     }),
   }),
-  defineTabCommand({
+  tabCommand({
     name: 'images',
     summary: 'list container images',
     tab: 'images',
@@ -145,13 +141,9 @@ export const tabCommandList: readonly AnyCommand[] = [
       return chosen === null ? {} : { images: { ...initialTabChoices.images, namespace: chosen } };
     },
   }),
-  defineTabCommand({ name: 'diagnostics', summary: 'list the problems that Talos reports', tab: 'diagnostics' }),
-  defineTabCommand({
-    name: 'security',
-    summary: 'show Secure Boot, encryption, roles and certificates',
-    tab: 'security',
-  }),
-  defineTabCommand({
+  tabCommand({ name: 'diagnostics', summary: 'list the problems that Talos reports', tab: 'diagnostics' }),
+  tabCommand({ name: 'security', summary: 'show Secure Boot, encryption, roles and certificates', tab: 'security' }),
+  tabCommand({
     name: 'files',
     words: '[PATH [NODE…]]',
     nodesIn: withoutPaths,
@@ -159,7 +151,7 @@ export const tabCommandList: readonly AnyCommand[] = [
     tab: 'files',
     choose: (_values, words) => ({ files: { ...initialTabChoices.files, path: parsePathArgument(words) } }),
   }),
-  defineTabCommand({
+  tabCommand({
     name: 'usage',
     words: '[PATH [NODE…]]',
     nodesIn: withoutPaths,
@@ -170,7 +162,7 @@ export const tabCommandList: readonly AnyCommand[] = [
       files: { ...initialTabChoices.files, path: parsePathArgument(words), mode: 'usage', sort: 'size' },
     }),
   }),
-  defineTabCommand({
+  tabCommand({
     name: 'get',
     words: '[TYPE [ID]]',
     summary: 'print any resource, like talosctl get',

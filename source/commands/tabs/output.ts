@@ -10,7 +10,7 @@ import type { Sheet, SheetRow, SheetSection } from '../../views/sheet.ts';
 import { partCommandText } from '../../views/tabs/part-requests.ts';
 import type { TabChoices, TabDefinition, TabInput } from '../../views/tabs/tab.ts';
 import { tabsByName } from '../../views/tabs/tabs.ts';
-import { type CommandOutput, exitCodeForReadNodes, formatJsonOutput } from '../shared/print.ts';
+import { type CommandOutput, exitCodeForReadNodes, formatJson } from '../shared/print.ts';
 import type { TabRequest } from './command.ts';
 
 export interface NodeTabReadings {
@@ -211,5 +211,5 @@ export function buildTabJsonOutput(
     told: json ? json(toTabInput(node, cluster, command.choices, now)) : getValuesByPart(node),
     errors: listPartFailures(node).map(({ part, kind, message, hint }) => ({ part, kind, message, hint })),
   }));
-  return { text: formatJsonOutput({ nodes: all }), exitCode: getExitCode(nodes) };
+  return { text: formatJson({ nodes: all }), exitCode: getExitCode(nodes) };
 }

@@ -6,9 +6,9 @@ import type { Shutdown } from '../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../text/errors.ts';
 import { describeFileError } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
+import { formatJson, printWarning, runWithCluster } from '../shared/print.ts';
 import { readClusterOnce } from '../shared/read-cluster.ts';
-import { createUsageError } from '../usage.ts';
+import { usageError } from '../usage.ts';
 
 /**
  * Runs `talos-tui talosconfig`, which creates new credentials and checks that the cluster accepts them.
@@ -19,7 +19,7 @@ export async function runTalosconfig(
   request: TalosconfigRequest,
   shutdown: Shutdown,
 ): Promise<void> {
-  if (program.demo !== null) throw createUsageError('talosconfig does not work with --demo');
+  if (program.demo !== null) throw usageError('talosconfig does not work with --demo');
   const renewed = await recreateTalosconfig(program.flags, request).catch((error: unknown) => {
     if (error instanceof AppError) throw error;
     const { reason, next } = describeFileError(error);
@@ -44,7 +44,7 @@ export async function runTalosconfig(
     ];
     return {
       text: program.json
-        ? formatJsonOutput({ talosconfig: { ...renewed, nodes: nodes.length, responding } })
+        ? formatJson({ talosconfig: { ...renewed, nodes: nodes.length, responding } })
         : lines.map((line) => `${sanitizeLine(line)}\n`).join(''),
       exitCode: responding === 0 ? exitCodes.notHealthy : exitCodes.healthy,
     };

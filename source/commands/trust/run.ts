@@ -1,4 +1,4 @@
-import { getHostEnvironment } from '../../config/paths.ts';
+import { getHostEnv } from '../../config/paths.ts';
 import { trustWorkingDirectory } from '../../config/resolve-config-file.ts';
 import type { SettingsFlags } from '../../config/settings.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
@@ -40,7 +40,7 @@ export async function runTrustFolder(flags: SettingsFlags, isTerminal: boolean):
 
 /** Runs `talos-tui trust`, which allows the current content of ./config.json to run programs and set hosts. */
 export async function runTrust(): Promise<void> {
-  const { path, keys } = await trustWorkingDirectory(getHostEnvironment());
+  const { path, keys } = await trustWorkingDirectory(getHostEnv());
   const what = keys.length > 0 ? `, with its ${keys.join(', ')}` : '';
   process.stdout.write(`${sanitizeText(`Trusted: ${path}${what}. When the file changes, it asks again.`)}\n`);
 }

@@ -4,7 +4,7 @@ import { offerManifestsUpdate } from '../../program/upgrade-k8s/manifests.ts';
 import type { PlainSession } from '../run/plain-session.ts';
 import { updateFolderAfterUpgrade } from '../run/update-folder.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { createQuestionOption } from '../shared/question.ts';
+import { createOption } from '../shared/question.ts';
 
 const createManifestsPrompter = (dialogue: Dialogue): ManifestsPrompter => ({
   say: dialogue.say,
@@ -14,10 +14,7 @@ const createManifestsPrompter = (dialogue: Dialogue): ManifestsPrompter => ({
       key,
       text: command === null ? text : [...text, command],
       typed: word === null ? null : { word, prompt: `Type ${word} to ${purpose}` },
-      options:
-        word === null
-          ? [createQuestionOption('preview'), createQuestionOption(decline)]
-          : [createQuestionOption(decline)],
+      options: word === null ? [createOption('preview'), createOption(decline)] : [createOption(decline)],
       other: null,
       isByLabel: true,
     });

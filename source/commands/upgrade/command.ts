@@ -1,8 +1,8 @@
 import type { UpgradeOrder } from '../../domain/preflight/plan.ts';
-import type { UpgradeArguments } from '../../program/program-options.ts';
+import type { UpgradeArgs } from '../../program/program-options.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
-import { createUsageError, requireCursorControl, requireTerminal, splitCommaLists } from '../usage.ts';
+import { requireCursorControl, requireTerminal, splitCommaLists, usageError } from '../usage.ts';
 
 const upgradeOrders: readonly UpgradeOrder[] = ['controlplanes-first', 'workers-first'];
 
@@ -32,10 +32,10 @@ function parseOrderOption(text: string | undefined): UpgradeOrder | null {
   if (text === undefined) return null;
   const known = upgradeOrders.find((order) => order === text);
   if (known) return known;
-  throw createUsageError(`unknown order ${JSON.stringify(sanitizeLine(text))}; use ${upgradeOrders.join(' or ')}`);
+  throw usageError(`unknown order ${JSON.stringify(sanitizeLine(text))}; use ${upgradeOrders.join(' or ')}`);
 }
 
-interface UpgradeRequest extends UpgradeArguments {
+interface UpgradeRequest extends UpgradeArgs {
   readonly dryRun: boolean;
   readonly plain: boolean;
 }
@@ -47,10 +47,10 @@ function parseUpgradeRequest(
   const { 'dry-run': dryRun = false, plain = false } = values;
   if (words.length > 0) {
     const text = JSON.stringify(sanitizeLine(words.join(' ')));
-    throw createUsageError(`upgrade does not take ${text}; give the version with --to, nodes with --nodes`);
+    throw usageError(`upgrade does not take ${text}; give the version with --to, nodes with --nodes`);
   }
-  if (plain && dryRun) throw createUsageError('--plain does not work with --dry-run, which always prints lines');
-  if (values.json && !dryRun) throw createUsageError('--json works only with --dry-run');
+  if (plain && dryRun) throw usageError('--plain does not work with --dry-run, which always prints lines');
+  if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
   return {
     to: values.to ?? null,
     image: values.image ?? null,

@@ -7,7 +7,7 @@ import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { chooseDefaultTarget } from '../../domain/upgrade/targets.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, startEngine, waitForAllNodesRead } from '../../program/engine.ts';
-import type { ProgramOptions, UpgradeArguments } from '../../program/program-options.ts';
+import type { ProgramOptions, UpgradeArgs } from '../../program/program-options.ts';
 import { getReleaseCatalogue } from '../../program/releases/releases.ts';
 import { buildUpgradeChoices, nodeDiscoveryTimeoutMs } from '../../program/upgrade/choices.ts';
 import { resolveUpgradeTarget } from '../../program/upgrade/target.ts';
@@ -67,7 +67,7 @@ type DryRunAdjuster = (setup: ClusterSetup, engine: Engine, choices: UpgradeChoi
 
 interface DryRunContext {
   readonly adjust?: DryRunAdjuster | undefined;
-  readonly upgrade: UpgradeArguments;
+  readonly upgrade: UpgradeArgs;
   readonly setup: ClusterSetup;
   readonly target: UpgradeTarget;
   readonly releases: ReleaseTable;
@@ -138,7 +138,7 @@ async function buildPlanOutput(job: DryRunContext, isJson: boolean, shutdown: Sh
 }
 
 /** @throws AppError `configuration` if the target is unclear */
-async function createDryRunContext(upgrade: UpgradeArguments, setup: ClusterSetup): Promise<DryRunContext> {
+async function createDryRunContext(upgrade: UpgradeArgs, setup: ClusterSetup): Promise<DryRunContext> {
   const configured = setup.settings.upgrade;
   const { table: releases, list } = getReleaseCatalogue(setup);
   const refreshed = list?.refresh().then((outcome) => outcome === null || printWarning(outcome));
@@ -151,7 +151,7 @@ async function createDryRunContext(upgrade: UpgradeArguments, setup: ClusterSetu
 }
 
 /** Rejects a target that no cluster could accept, before looking for talosctl. @throws AppError `configuration` */
-function validateTypedTarget({ to, image }: UpgradeArguments): void {
+function validateTypedTarget({ to, image }: UpgradeArgs): void {
   const isInvalidVersion = to !== null && parseVersionInput(to, builtInReleases) === 'no version';
   resolveUpgradeTarget(
     { to: isInvalidVersion ? to : null, image },
@@ -166,7 +166,7 @@ function validateTypedTarget({ to, image }: UpgradeArguments): void {
  */
 export async function runUpgradeDryRun(
   program: ProgramOptions,
-  upgrade: UpgradeArguments,
+  upgrade: UpgradeArgs,
   shutdown: Shutdown,
   adjust?: DryRunAdjuster,
 ): Promise<void> {

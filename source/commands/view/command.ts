@@ -1,5 +1,5 @@
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
-import { canMoveCursor, createUsageError, hasTerminal } from '../usage.ts';
+import { canMoveCursor, hasTerminal, usageError } from '../usage.ts';
 
 const viewOptions = {
   plain: {
@@ -11,7 +11,7 @@ const viewOptions = {
 function parseViewRequest({ plain = false, once, json }: OptionValues<typeof viewOptions> & SharedValues): {
   readonly plain: boolean;
 } {
-  if (plain && (once || json)) throw createUsageError(`--plain does not work with --${json ? 'json' : 'once'}`);
+  if (plain && (once || json)) throw usageError(`--plain does not work with --${json ? 'json' : 'once'}`);
   return { plain };
 }
 

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { getHostEnvironment } from '../../config/paths.ts';
+import { getHostEnv } from '../../config/paths.ts';
 import type { SettingsFlags } from '../../config/settings.ts';
 import { readLastStart } from '../../program/last-start.ts';
 import { startEarlyChild } from '../../talosctl/early-child.ts';
@@ -32,7 +32,7 @@ export async function startFromLastLaunch(
   flags: SettingsFlags,
   acquireTerminal: () => ViewTerminal,
 ): Promise<ViewTerminal | null> {
-  const last = readLastStart(getHostEnvironment(), flags);
+  const last = readLastStart(getHostEnv(), flags);
   if (!last) return null;
   const answer = startEarlyChild(last.file, last.args);
   const viewTerminal = acquireTerminal();

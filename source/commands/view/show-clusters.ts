@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { setTimeout as delay, setImmediate } from 'node:timers/promises';
-import { getHostEnvironment } from '../../config/paths.ts';
+import { getHostEnv } from '../../config/paths.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
 import { prefetchStartupCalls, type StartupPrefetch } from '../../program/first-calls.ts';
@@ -26,7 +26,7 @@ interface NotificationContext extends Pick<StartNotifyingOptions, 'run' | 'actio
 }
 
 /** Notifies the user while they are away, if notifications are configured. */
-async function startViewNotifications(
+async function startNotifications(
   { keyPressedAt, onceKeyPressed }: InkTerminal,
   { showNote }: ScreenHandle,
   { setup, engine, shutdown, run, actions }: NotificationContext,
@@ -135,9 +135,7 @@ async function startViewEngine(
   const transport = initialRequests?.transport ?? setup.transport;
   const engine = startEngine({ ...setup, transport, remembered, keepUpdated: true, showsHealth: true });
   const isNoted = setup.faults === null && !isSwitched;
-  const start = isNoted
-    ? buildStartCacheEntry(getHostEnvironment(), program.flags, setup.settings, setup.transport)
-    : null;
+  const start = isNoted ? buildStartCacheEntry(getHostEnv(), program.flags, setup.settings, setup.transport) : null;
   engine.beforeStop(async () => {
     if (start) await saveStartCacheEntry(start, toSavedNodeNames(engine.store.getState(), Date.now()));
   });
@@ -190,7 +188,7 @@ async function showCluster(
     readContainers: engine.readContainers,
     exporter: (handOver) => {
       const takeAway = createExporter({
-        places: getHostEnvironment(),
+        places: getHostEnv(),
         temporaryFolder: tmpdir(),
         start: startForegroundProgram,
         write: (sequence) => process.stdout.write(sequence),
@@ -222,13 +220,7 @@ async function showCluster(
   engine.beforeStop(() => saveViewState(engine, setup, remembered.nodes, screen.view()));
   shutdown.onCleanUp('screen', screen.close);
   const { run } = upgrade;
-  await startViewNotifications(viewTerminal.terminal, screen, {
-    setup,
-    engine,
-    run,
-    actions: sources.actions,
-    shutdown,
-  });
+  await startNotifications(viewTerminal.terminal, screen, { setup, engine, run, actions: sources.actions, shutdown });
 }
 
 /** Opens another talosconfig context. On failure, reopens the current one with a warning. @throws AppError */

@@ -2,7 +2,7 @@ import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { AnyCommand, OptionValues } from '../command.ts';
 import type { EtcdSnapshotRequest } from '../recovery/snapshot.ts';
-import { createUsageError, parseNodeArguments } from '../usage.ts';
+import { parseNodeArguments, usageError } from '../usage.ts';
 
 export interface ReportRequest {
   /** These are node names or addresses. An empty list means all nodes. */
@@ -93,24 +93,24 @@ const etcdOptions = { ...snapshotOptions, ...restoreOptions } as const;
 function parseKeepOption(text: string | undefined): number | null {
   if (text === undefined) return null;
   if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
-  throw createUsageError(`--keep takes a number from 1 to 9999, not ${JSON.stringify(sanitizeLine(text))}`);
+  throw usageError(`--keep takes a number from 1 to 9999, not ${JSON.stringify(sanitizeLine(text))}`);
 }
 
 /** The error messages do not quote the text, because it may be a secret key. */
 function validateAgeRecipient(text: string): void {
   if (/^age-secret-key-/i.test(text)) {
-    throw createUsageError('--age-recipient: this is a secret key; give its public key, which starts with age1');
+    throw usageError('--age-recipient: this is a secret key; give its public key, which starts with age1');
   }
   if (text.startsWith('ssh-')) {
-    throw createUsageError('--age-recipient does not support SSH keys', 'create an age key: age-keygen -o KEY-FILE');
+    throw usageError('--age-recipient does not support SSH keys', 'create an age key: age-keygen -o KEY-FILE');
   }
-  if (!/^age1\w+$/.test(text)) throw createUsageError('--age-recipient takes a public key, which starts with age1');
+  if (!/^age1\w+$/.test(text)) throw usageError('--age-recipient takes a public key, which starts with age1');
 }
 
 /** This check comes first, because any later error would quote the key as a path or an invalid value. */
 function rejectSecretKeyArgument(texts: readonly (string | undefined)[]): void {
   if (!texts.some((text) => hasSecretKey(text ?? ''))) return;
-  throw createUsageError(
+  throw usageError(
     'an argument is a secret key; --age-identity takes the path of the key file',
     'remove the key from your shell history',
   );
@@ -120,7 +120,7 @@ function rejectSecretKeyArgument(texts: readonly (string | undefined)[]): void {
 function rejectMisplacedOptions(part: string | undefined, values: object): void {
   for (const option of Object.keys(values).filter((name) => Object.hasOwn(etcdOptions, name))) {
     const own = Object.hasOwn(restoreOptions, option) ? 'restore' : 'snapshot';
-    if (part !== own) throw createUsageError(`--${option} works only with etcd ${own}`);
+    if (part !== own) throw usageError(`--${option} works only with etcd ${own}`);
   }
 }
 
@@ -135,18 +135,18 @@ export function parseEtcdRequest(
   rejectSecretKeyArgument([...words, keep, ageIdentity]);
   rejectMisplacedOptions(part, values);
   if (part === 'snapshot') {
-    if (!path) throw createUsageError('etcd snapshot needs a path to write to');
-    if (more.length > 0) throw createUsageError('etcd snapshot takes one path');
+    if (!path) throw usageError('etcd snapshot needs a path to write to');
+    if (more.length > 0) throw usageError('etcd snapshot takes one path');
     recipients.forEach(validateAgeRecipient);
     return { snapshot: { path, keep: parseKeepOption(keep), recipients } };
   }
   if (part === 'restore') {
-    if (!path || more.length > 0) throw createUsageError('etcd restore needs one snapshot');
+    if (!path || more.length > 0) throw usageError('etcd restore needs one snapshot');
     return { restore: path, ...(isDryRun && { isDryRun }), ...(ageIdentity && { ageIdentity }) };
   }
   if (part === undefined) return {};
   if (path === undefined && etcdSectionNames.some((one) => one === part)) return { part };
-  throw createUsageError(`etcd does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}`);
+  throw usageError(`etcd does not take ${JSON.stringify(sanitizeLine(words.join(' ')))}`);
 }
 
 export const etcdCliCommand = defineReportCommand({

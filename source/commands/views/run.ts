@@ -19,7 +19,7 @@ import { servicesReport } from '../../views/tabs/services-tab.ts';
 import type { CommandReport, ReportSection, ViewInput } from '../../views/view.ts';
 import { runRestoreDryRun } from '../recovery/restore.ts';
 import { runEtcdSnapshot } from '../recovery/snapshot.ts';
-import { type CommandOutput, formatJsonOutput, printWarning, runWithCluster } from '../shared/print.ts';
+import { type CommandOutput, formatJson, printWarning, runWithCluster } from '../shared/print.ts';
 import { readClusterOnce, readNamedNodes, withAllNodes } from '../shared/read-cluster.ts';
 import { hasTerminal } from '../usage.ts';
 import type { ReportName, ReportRequest } from './command.ts';
@@ -77,7 +77,7 @@ export function buildReportText<Own>(report: CommandReport<Own>, input: ViewInpu
 
 /** The fields are listed in docs/dev/json.md. */
 export const buildReportJson = <Own>(report: CommandReport<Own>, input: ViewInput<Own>): CommandOutput => ({
-  text: formatJsonOutput(report.json(input)),
+  text: formatJson(report.json(input)),
   exitCode: report.exitCode(input),
 });
 

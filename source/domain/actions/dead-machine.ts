@@ -15,7 +15,7 @@ interface MachineIdentifiers {
 }
 
 /** Only the node's listed address is used, because its other discovered addresses may belong to another machine. */
-export const getMachineIdentifiers = (node: NodeRecord | null, member: EtcdMemberView | null): MachineIdentifiers => ({
+export const getMachineIds = (node: NodeRecord | null, member: EtcdMemberView | null): MachineIdentifiers => ({
   names: [...(node ? [getKubernetesName(node) ?? nodeName(node)] : []), ...(member ? [member.name] : [])],
   hosts: [...(node ? [node.address] : []), ...(member?.peerHosts ?? [])],
 });

@@ -4,25 +4,19 @@ import { formatDuration, minuteMs } from '../duration.ts';
 import { formatLastEvent, hasServiceFailed } from '../health.ts';
 import type { TalosService } from '../node.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
-import {
-  goalFailed,
-  goalPending,
-  goalReached,
-  type StepEvaluation,
-  type StepEvaluationContext,
-} from './observation.ts';
+import { type EvaluationContext, goalFailed, goalPending, goalReached, type StepEvaluation } from './observation.ts';
 import type { ActionRequest, ActionStep, ServiceTarget } from './types.ts';
 
 const lostResponsePrefix = 'the response was lost; checked again: ';
 
-const withLostResponsePrefix = (words: string, { isLost }: StepEvaluationContext): string =>
+const withLostResponsePrefix = (words: string, { isLost }: EvaluationContext): string =>
   isLost ? `${lostResponsePrefix}${words}` : words;
 
 /**
  * Passes once the member is healthy. If the response was lost, only a smaller database proves that the defragmentation
  * ran.
  */
-function evaluateDefragment(observation: StepEvaluationContext): StepEvaluation {
+function evaluateDefragment(observation: EvaluationContext): StepEvaluation {
   const { now, before, isLost } = observation;
   const { status, members } = now;
   if (status === null) return goalPending('its etcd member is not responding');
@@ -48,7 +42,7 @@ function evaluateDefragment(observation: StepEvaluationContext): StepEvaluation 
 }
 
 /** Passes once another member leads. The old leader is the member on the node that received the command. */
-function evaluateLeaderChange(observation: StepEvaluationContext): StepEvaluation {
+function evaluateLeaderChange(observation: EvaluationContext): StepEvaluation {
   const { leaderId, members, status } = observation.now;
   const old = observation.before?.leaderId ?? status?.memberId ?? null;
   if (leaderId === null) return goalPending('etcd has no leader yet');
@@ -59,7 +53,7 @@ function evaluateLeaderChange(observation: StepEvaluationContext): StepEvaluatio
     : goalReached(withLostResponsePrefix(`${name} is the etcd leader now`, observation));
 }
 
-function evaluateAlarmDisarm(observation: StepEvaluationContext): StepEvaluation {
+function evaluateAlarmDisarm(observation: EvaluationContext): StepEvaluation {
   const { alarms } = observation.now;
   if (alarms === null) return goalPending('etcd alarms unknown');
   const names = [...new Set(alarms.map(({ alarm }) => alarm))];
@@ -68,7 +62,7 @@ function evaluateAlarmDisarm(observation: StepEvaluationContext): StepEvaluation
     : goalReached(withLostResponsePrefix('etcd has no more alarms', observation));
 }
 
-function evaluateMemberRemoval(memberId: string, observation: StepEvaluationContext): StepEvaluation {
+function evaluateMemberRemoval(memberId: string, observation: EvaluationContext): StepEvaluation {
   const { listed } = observation.now;
   if (listed === null) return goalPending('the etcd member list cannot be read');
   return listed.includes(memberId)
@@ -102,7 +96,7 @@ function describeServiceEvent({ state, message }: TalosService): string {
  */
 function hasChangedSinceCommand(
   { changedAt }: TalosService,
-  { before, startedAt, isLost }: StepEvaluationContext,
+  { before, startedAt, isLost }: EvaluationContext,
 ): boolean {
   if (changedAt === null) return false;
   const old = before?.service?.changedAt ?? null;
@@ -111,7 +105,7 @@ function hasChangedSinceCommand(
 }
 
 /** Returns false if the time of the last change is unknown. */
-const hasChangedBeforeCommand = (service: TalosService, observation: StepEvaluationContext): boolean =>
+const hasChangedBeforeCommand = (service: TalosService, observation: EvaluationContext): boolean =>
   service.changedAt !== null && !hasChangedSinceCommand(service, observation);
 
 function evaluateServiceStop(service: TalosService): StepEvaluation {
@@ -123,7 +117,7 @@ function evaluateServiceStop(service: TalosService): StepEvaluation {
 }
 
 /** Returns text such as "kubelet is running and healthy". */
-function describeServiceSuccess(service: TalosService, verb: ServiceVerb, observation: StepEvaluationContext): string {
+function describeServiceSuccess(service: TalosService, verb: ServiceVerb, observation: EvaluationContext): string {
   const { id, health, changedAt } = service;
   const how = health === 'OK' ? 'is running and healthy' : 'is running (no health check)';
   if (!observation.isLost) return `${id} ${how}`;
@@ -136,7 +130,7 @@ function describeServiceSuccess(service: TalosService, verb: ServiceVerb, observ
 function evaluateServiceStart(
   service: TalosService,
   verb: ServiceVerb,
-  observation: StepEvaluationContext,
+  observation: EvaluationContext,
 ): StepEvaluation {
   const { id, state, health } = service;
   const { logHint = serviceLogKeyHint() } = observation;
@@ -158,7 +152,7 @@ function evaluateServiceStart(
   );
 }
 
-function evaluateServiceAction(name: string, verb: ServiceVerb, observation: StepEvaluationContext): StepEvaluation {
+function evaluateServiceAction(name: string, verb: ServiceVerb, observation: EvaluationContext): StepEvaluation {
   const { service, answers } = observation.now;
   if (!answers) return goalPending('its node is not responding');
   if (service === null) return goalPending(`${name} is not listed`);
@@ -169,7 +163,7 @@ function evaluateServiceAction(name: string, verb: ServiceVerb, observation: Ste
     : result;
 }
 
-function evaluateNodeDeletion(name: string, { now, isLost }: StepEvaluationContext): StepEvaluation {
+function evaluateNodeDeletion(name: string, { now, isLost }: EvaluationContext): StepEvaluation {
   if (now.nodeNames === null) return goalPending('the Kubernetes API does not list its nodes');
   if (now.nodeNames.includes(name)) return goalPending('the Node object still exists');
   return goalReached(
@@ -177,11 +171,7 @@ function evaluateNodeDeletion(name: string, { now, isLost }: StepEvaluationConte
   );
 }
 
-function evaluateCordon(
-  name: string,
-  shouldBeCordoned: boolean,
-  { now, isLost }: StepEvaluationContext,
-): StepEvaluation {
+function evaluateCordon(name: string, shouldBeCordoned: boolean, { now, isLost }: EvaluationContext): StepEvaluation {
   if (now.cordoned === null) return goalPending('the Kubernetes API does not list its nodes');
   if (now.cordoned.includes(name) !== shouldBeCordoned)
     return goalPending(`the node is ${shouldBeCordoned ? 'not cordoned yet' : 'still cordoned'}`);
@@ -190,7 +180,7 @@ function evaluateCordon(
 }
 
 /** The pods were already gone when the command ended, so only the cordon is checked. */
-function evaluateDrain(name: string, { now }: StepEvaluationContext): StepEvaluation {
+function evaluateDrain(name: string, { now }: EvaluationContext): StepEvaluation {
   if (now.cordoned === null) return goalPending('the Kubernetes API does not list its nodes');
   return now.cordoned.includes(name)
     ? goalReached('the node is drained, and stays cordoned')
@@ -203,7 +193,7 @@ const etcdSettleTimeMs = 10_000;
 const resetHangTimeoutMs = 5 * minuteMs;
 
 /** Passes if the node has restarted and etcd has no data. Both are checked, as a failed wipe also restarts the node. */
-function evaluateEtcdWipe(observation: StepEvaluationContext): StepEvaluation {
+function evaluateEtcdWipe(observation: EvaluationContext): StepEvaluation {
   const { now, heldMs } = observation;
   const { answers, service } = now;
   if (!answers) return goalPending('the node is restarting');
@@ -225,7 +215,7 @@ function evaluateEtcdWipe(observation: StepEvaluationContext): StepEvaluation {
   );
 }
 
-function evaluateEtcdStopped({ now: { answers, service } }: StepEvaluationContext): StepEvaluation {
+function evaluateEtcdStopped({ now: { answers, service } }: EvaluationContext): StepEvaluation {
   return answers && service?.state === 'Running'
     ? goalPending('etcd is still running')
     : goalReached('etcd has stopped');
@@ -246,7 +236,7 @@ export function findServiceTarget(request: ActionRequest, step: ActionStep): Ser
 export function evaluateActionStep(
   request: ActionRequest,
   step: ActionStep,
-  observation: StepEvaluationContext,
+  observation: EvaluationContext,
 ): StepEvaluation {
   switch (request.kind) {
     case 'service': {

@@ -40,7 +40,7 @@ export interface StepEvaluation {
   readonly words: string;
 }
 
-export interface StepEvaluationContext {
+export interface EvaluationContext {
   readonly now: StepObservation;
   /** The observation from the checks before the command, or null if there was none. */
   readonly before: StepObservation | null;

@@ -86,11 +86,7 @@ export function planForfeitLeadership(input: PlanInput, address: string): Action
 }
 
 /** Finds a responding control plane with a healthy member, other than the member that is being removed. */
-function findNodeForRemovalRequest(
-  input: PlanInput,
-  { voters }: KnownEtcdMembers,
-  memberId: string,
-): NodeRecord | null {
+function findNodeToRemove(input: PlanInput, { voters }: KnownEtcdMembers, memberId: string): NodeRecord | null {
   const healthyOthers = voters.filter(({ id, healthy }) => healthy && id !== memberId);
   const nodes = healthyOthers.map(({ address }) => (address === null ? null : findNodeByAddress(input, address)));
   return nodes.find((node) => node?.contact.state === 'answering') ?? null;
@@ -202,7 +198,7 @@ export function planRemoveMember(input: PlanInput, memberId: string): ActionStep
   const member = membership.members.find(({ id }) => id === memberId);
   if (!member) return createActionStep({ ...base, blocked: [...denied, `etcd has no member ${memberId}`] });
   const node = member.address === null ? null : findNodeByAddress(input, member.address);
-  const requestNode = findNodeForRemovalRequest(input, membership, memberId);
+  const requestNode = findNodeToRemove(input, membership, memberId);
   const noNodeBlockers = requestNode === null ? ['no control plane with a healthy member responds'] : [];
   return createActionStep({
     key,

@@ -10,11 +10,11 @@ import type {
 
 type ActionEventOfType<Type extends ActionEvent['type']> = Extract<ActionEvent, { readonly type: Type }>;
 
-const initialStepProgress: ActionStepProgress = { state: 'waiting', words: null, startedAt: null, endedAt: null };
+const initialProgress: ActionStepProgress = { state: 'waiting', words: null, startedAt: null, endedAt: null };
 
 const withoutEffects = (state: ActionState): ActionTransition => ({ state, effects: [] });
 
-const getCurrentProgress = ({ progress, at }: ActionState): ActionStepProgress => progress[at] ?? initialStepProgress;
+const getCurrentProgress = ({ progress, at }: ActionState): ActionStepProgress => progress[at] ?? initialProgress;
 
 /** True while a command may be running or its result is being checked. This phase cannot be cancelled. */
 export function isActionInProgress(state: ActionState): boolean {
@@ -30,13 +30,7 @@ export function createInitialActionState(plan: ActionPlan): ActionTransition {
   if (new Set(plan.steps.map(({ key }) => key)).size < plan.steps.length) {
     throw new RangeError('a step is in the plan twice');
   }
-  return checkCurrentStep({
-    plan,
-    at: 0,
-    progress: plan.steps.map(() => initialStepProgress),
-    ticket: 0,
-    isOver: false,
-  });
+  return checkCurrentStep({ plan, at: 0, progress: plan.steps.map(() => initialProgress), ticket: 0, isOver: false });
 }
 
 type StepPhase = ActionStepProgress['state'];
@@ -85,7 +79,7 @@ export function reduceActionEvent(state: ActionState, event: ActionEvent, now: n
   }
 }
 
-function withCurrentProgress(state: ActionState, patch: Partial<ActionStepProgress>): ActionState {
+function withProgress(state: ActionState, patch: Partial<ActionStepProgress>): ActionState {
   const progress = state.progress.map((one, index) => (index === state.at ? { ...one, ...patch } : one));
   return { ...state, progress };
 }
@@ -96,10 +90,7 @@ function checkCurrentStep(state: ActionState): ActionTransition {
     return withoutEffects({ ...state, ticket: state.ticket + 1, isOver: true });
   }
   const ticket = state.ticket + 1;
-  const next = withCurrentProgress(
-    { ...state, ticket },
-    { ...initialStepProgress, state: 'checking', refusal: undefined },
-  );
+  const next = withProgress({ ...state, ticket }, { ...initialProgress, state: 'checking', refusal: undefined });
   return { state: next, effects: [{ type: 'check', ticket, index: state.at }] };
 }
 
@@ -114,9 +105,7 @@ function handleChecked(state: ActionState, { step }: ActionEventOfType<'checked'
   const next = { ...state, plan: { ...state.plan, steps } };
   const blocked = findStepBlockers(step);
   if (blocked.length > 0) return withoutEffects(markStepFailed(next, blocked));
-  return withoutEffects(
-    withCurrentProgress({ ...next, ticket: next.ticket + 1 }, { state: 'confirming', words: null }),
-  );
+  return withoutEffects(withProgress({ ...next, ticket: next.ticket + 1 }, { state: 'confirming', words: null }));
 }
 
 /** A step with neither a command nor an equivalent to show cannot be reviewed, so it must not run. */
@@ -128,14 +117,14 @@ function findStepBlockers({ blocked, command, instead, word }: ActionStep): read
 
 function markStepFailed(state: ActionState, reasons: readonly string[], endedAt: number | null = null): ActionState {
   const next = { ...state, ticket: state.ticket + 1 };
-  return withCurrentProgress(next, { state: 'failed', words: reasons.join('; '), endedAt });
+  return withProgress(next, { state: 'failed', words: reasons.join('; '), endedAt });
 }
 
 function handleConfirmed(state: ActionState, { typed }: ActionEventOfType<'confirmed'>, now: number): ActionTransition {
   const step = state.plan.steps[state.at];
   if (!step || step.word === '' || typed !== step.word) return withoutEffects(state);
   const ticket = state.ticket + 1;
-  const next = withCurrentProgress({ ...state, ticket }, { state: 'working', words: null, startedAt: now });
+  const next = withProgress({ ...state, ticket }, { state: 'working', words: null, startedAt: now });
   return { state: next, effects: [{ type: 'start', ticket, step }] };
 }
 
@@ -143,11 +132,11 @@ function handleCommandEnded(state: ActionState, end: ActionCommandOutcome, now: 
   const [step, { startedAt }] = [state.plan.steps[state.at], getCurrentProgress(state)];
   if (!step) return withoutEffects(state);
   if (end.kind === 'refused')
-    return withoutEffects(withCurrentProgress(markStepFailed(state, [end.words], now), { refusal: end.refusal }));
+    return withoutEffects(withProgress(markStepFailed(state, [end.words], now), { refusal: end.refusal }));
   const ticket = state.ticket + 1;
   const lost = end.kind === 'lost' ? end.words : null;
   const words = lost === null ? null : `the response was lost (${lost}); checking again`;
-  const next = withCurrentProgress({ ...state, ticket }, { state: 'watching', words });
+  const next = withProgress({ ...state, ticket }, { state: 'watching', words });
   return { state: next, effects: [{ type: 'watch', ticket, step, lost, startedAt: startedAt ?? now }] };
 }
 
@@ -157,18 +146,18 @@ function handleWatchResult(
   now: number,
 ): ActionTransition {
   if (!isGoalReached) return withoutEffects(markStepFailed(state, [words], now));
-  return moveToNextStep(withCurrentProgress(state, { state: 'done', words, endedAt: now }));
+  return moveToNextStep(withProgress(state, { state: 'done', words, endedAt: now }));
 }
 
 function handleProgressText(state: ActionState, words: string): ActionTransition {
-  return withoutEffects(getCurrentProgress(state).words === words ? state : withCurrentProgress(state, { words }));
+  return withoutEffects(getCurrentProgress(state).words === words ? state : withProgress(state, { words }));
 }
 
 /** Skips the current step. If its command was already attempted, the result text is kept. */
 function handleSkipped(state: ActionState, now: number): ActionTransition {
   const { words, startedAt } = getCurrentProgress(state);
   return moveToNextStep(
-    withCurrentProgress(state, { state: 'skipped', words: startedAt === null ? null : words, endedAt: now }),
+    withProgress(state, { state: 'skipped', words: startedAt === null ? null : words, endedAt: now }),
   );
 }
 

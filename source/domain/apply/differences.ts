@@ -2,7 +2,7 @@ import { talosTuiLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
 import { actionKeyLabel } from '../custom-keys.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
-import { type ConfigDifference, type ConfigurationDocument, formatConfigLocation } from '../drift/difference.ts';
+import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../drift/difference.ts';
 import { extractVersion, findOlderSide, getEffectTiming } from '../drift/meaning.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 import { formatImage, parseImage } from '../image-reference.ts';
@@ -10,7 +10,7 @@ import { isFullVersion } from '../minor-versions.ts';
 import type { ApplyMethod } from './change.ts';
 
 /** A new value in a document. It may contain a secret, so use it only in the text that is sent to the node. */
-export interface DocumentValueChange {
+export interface ValueChange {
   readonly kind: string;
   readonly name: string | null;
   /** An empty path means the whole document. */
@@ -27,9 +27,9 @@ export interface DocumentValueChange {
  */
 export function toValueChanges(
   differences: readonly ConfigDifference[],
-  desired: readonly ConfigurationDocument[],
-): readonly DocumentValueChange[] {
-  const changes = new Map<string, DocumentValueChange>();
+  desired: readonly ConfigDocument[],
+): readonly ValueChange[] {
+  const changes = new Map<string, ValueChange>();
   for (const { kind, name, path } of differences) {
     const end = path.findIndex((step) => typeof step !== 'string');
     const fields = (end === -1 ? path : path.slice(0, end)) as readonly string[];

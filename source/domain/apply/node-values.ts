@@ -1,5 +1,5 @@
 import { getDocumentValue } from '../drift/configuration-facts.ts';
-import type { ConfigDeletion, ConfigDocuments, ConfigurationDocument } from '../drift/difference.ts';
+import type { ConfigDeletion, ConfigDocument, ConfigDocuments } from '../drift/difference.ts';
 import type { DocumentPath } from '../drift/left-to-node.ts';
 import { getListEntryName, isReplacedWhole, pairListEntries } from '../drift/merge-patches.ts';
 import { isSameTalosValue, type PublicKeyGetter } from '../drift/placeholder-values.ts';
@@ -14,7 +14,7 @@ function getEntryIdentity(entry: unknown): string | null {
   return name === null || /^(address|ip) /.test(name) ? null : name;
 }
 
-const isSameDocument = (one: Pick<ConfigDeletion, 'kind' | 'name'>, { kind, name }: ConfigurationDocument): boolean =>
+const isSameDocument = (one: Pick<ConfigDeletion, 'kind' | 'name'>, { kind, name }: ConfigDocument): boolean =>
   one.kind === kind && one.name === name;
 
 function getSection(fields: PlainObject, key: string): PlainObject {
@@ -33,10 +33,7 @@ function withoutPath(value: unknown, [key, ...path]: readonly string[]): unknown
   return path.length > 0 ? { ...value, [key]: withoutPath(inner, path) } : others;
 }
 
-function withoutDeleted(
-  document: ConfigurationDocument,
-  deletions: readonly ConfigDeletion[],
-): readonly ConfigurationDocument[] {
+function withoutDeleted(document: ConfigDocument, deletions: readonly ConfigDeletion[]): readonly ConfigDocument[] {
   const own = deletions.filter((one) => isSameDocument(one, document));
   if (own.some(({ path }) => path.length === 0)) return [];
   const value = own.reduce<unknown>((rest, { path }) => withoutPath(rest, path), document.value);

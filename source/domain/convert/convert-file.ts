@@ -1,5 +1,5 @@
 import { getDocumentValue } from '../drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../drift/difference.ts';
+import type { ConfigDocument } from '../drift/difference.ts';
 import { isPlainObject, type PlainObject } from '../plain-object.ts';
 import { createOldFormReader, getValueAtPath, parseFieldPath } from './old-form.ts';
 import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
@@ -8,7 +8,7 @@ import type { ConversionContext, MergedFilesLookup, NewDocument, Subsystem } fro
 export interface ConvertibleFile {
   /** The path is relative to the folder. */
   readonly file: string;
-  readonly documents: readonly ConfigurationDocument[];
+  readonly documents: readonly ConfigDocument[];
   /** The reason why the file cannot be edited. Its old-form settings still block new documents in other files. */
   readonly fixed?: string;
   /** The file could not be read, so `documents` is empty and its contents are unknown. */

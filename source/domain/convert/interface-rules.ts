@@ -157,12 +157,7 @@ const convertBridge = (bridge: OldFormSection) => ({
 const linkKindsByField = { bond: 'BondConfig', bridge: 'BridgeConfig', dummy: 'DummyLinkConfig' } as const;
 
 /** A patch may add to a bond or bridge of an earlier file, and then needs a document of the same kind. */
-function getLinkDocumentKind(
-  old: OldFormReader,
-  link: OldFormSection,
-  name: string,
-  earlier: MergedFilesLookup,
-): string {
+function getLinkKind(old: OldFormReader, link: OldFormSection, name: string, earlier: MergedFilesLookup): string {
   const before = earlier
     .values(interfacesPath)
     .flat()
@@ -188,7 +183,7 @@ function convertInterface(
   const name = String(link.read('interface') || (alias?.name ?? ''));
   if (link.read('ignore') === true)
     old.refuse(`${formatFieldPath(link.path)}.ignore has no equivalent in the new form`);
-  const kind = getLinkDocumentKind(old, link, name, earlier);
+  const kind = getLinkKind(old, link, name, earlier);
   if (alias && (kind !== 'LinkConfig' || link.in('vlans').entries().length > 0)) {
     old.refuse(
       `${formatFieldPath(link.path)} would get different interface names: use interface instead of deviceSelector`,

@@ -57,11 +57,7 @@ function convertMachineFile(
   return [];
 }
 
-function convertRegistryMirror(
-  old: OldFormReader,
-  mirror: OldFormSection,
-  earlier: MergedFilesLookup,
-): readonly NewDocument[] {
+function convertMirror(old: OldFormReader, mirror: OldFormSection, earlier: MergedFilesLookup): readonly NewDocument[] {
   const name = String(mirror.path.at(-1));
   const overrides = mirror.read('overridePath');
   const overridePath = overrides === true ? true : undefined;
@@ -208,7 +204,7 @@ export const machineSubsystems: readonly Subsystem[] = [
       ...old
         .at('machine.registries.mirrors')
         .entries()
-        .flatMap((mirror) => convertRegistryMirror(old, mirror, earlier)),
+        .flatMap((mirror) => convertMirror(old, mirror, earlier)),
       ...old
         .at('machine.registries.config')
         .entries()

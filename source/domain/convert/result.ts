@@ -1,8 +1,8 @@
 import { compareConfigurations } from '../drift/compare.ts';
 import {
   type ConfigDifference,
+  type ConfigDocument,
   type ConfigDocuments,
-  type ConfigurationDocument,
   formatConfigLocation,
 } from '../drift/difference.ts';
 import { withPatchLayers } from '../drift/merge-patches.ts';
@@ -13,7 +13,7 @@ import { type FileConversionPlan, type MachineToConvert, type MovedSubsystem, pl
 import { conflictingPathsByKind, convertibleSubsystems } from './rules.ts';
 import type { NewDocument } from './subsystem.ts';
 
-const isMainDocument = ({ kind }: ConfigurationDocument): boolean => kind === 'v1alpha1';
+const isMainDocument = ({ kind }: ConfigDocument): boolean => kind === 'v1alpha1';
 
 function toPlainValue(content: DocumentContent): unknown {
   if (content instanceof MovedValue) return content.value;

@@ -154,7 +154,7 @@ export type DiskIdentifier =
 const globCharacterPattern = /[*?[\]{}\\!]/;
 
 /** @param all - all disks of the machine, because cheap disks can share a serial number */
-export function getDiskIdentifier(disk: DiskView, all: readonly DiskView[]): DiskIdentifier {
+export function getDiskId(disk: DiskView, all: readonly DiskView[]): DiskIdentifier {
   const { serial, wwid, path } = disk;
   const isUnique = (key: 'serial' | 'wwid'): boolean =>
     !globCharacterPattern.test(disk[key] ?? '') && all.filter((one) => one[key] === disk[key]).length === 1;
@@ -168,7 +168,7 @@ export const hasDisk = ({ disks }: BareMachine, identifier: string): boolean =>
   disks.some(({ serial, wwid, path }) => [serial, wwid, path].includes(identifier));
 
 /** Returns e.g. "nvme0n1, 1.0 TB, Samsung SSD 980, S5GXNF0R". `data` comes early so that it is not truncated. */
-export const formatDiskSummary = ({ id, bytes, model, serial }: DiskView, data: string | null = null): string =>
+export const summarizeDisk = ({ id, bytes, model, serial }: DiskView, data: string | null = null): string =>
   [id, bytes === null ? null : formatBytes(bytes), data, model, serial].filter(Boolean).join(', ');
 
 export const hostnamePattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;

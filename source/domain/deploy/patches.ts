@@ -7,7 +7,7 @@ import {
   type MachineChoices,
   type PatchDocument,
 } from './choices.ts';
-import { type BareMachine, type DiskIdentifier, findContactAddress, getDiskIdentifier } from './machine.ts';
+import { type BareMachine, type DiskIdentifier, findContactAddress, getDiskId } from './machine.ts';
 
 /**
  * Returns the minor version of a `contract` such as "v1.13.3", or null if it is invalid. The contract comes from
@@ -39,7 +39,7 @@ interface InstallSettings {
 
 function getInstallSettings(machine: BareMachine, { disk: id }: MachineChoices, image: string): InstallSettings {
   const disk = machine.disks.find((one) => one.id === id);
-  const mark: DiskIdentifier = disk ? getDiskIdentifier(disk, machine.disks) : { by: 'path', value: '' };
+  const mark: DiskIdentifier = disk ? getDiskId(disk, machine.disks) : { by: 'path', value: '' };
   return { mark, path: disk?.path ?? '', image, wipe: Boolean(disk?.volumes?.length) };
 }
 

@@ -1,5 +1,5 @@
 import { getDocumentValue } from '../drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../drift/difference.ts';
+import type { ConfigDocument } from '../drift/difference.ts';
 import { isPlainObject, type PlainObject } from '../plain-object.ts';
 import type { PatchDocument, SharedSettings } from './choices.ts';
 import { buildPatchDocument, supportsAllDocumentKinds } from './patches.ts';
@@ -48,7 +48,7 @@ const isEmpty = (fields: PlainObject): boolean => Object.keys(fields).length ===
 const controlPlaneTaintKey = 'node-role.kubernetes.io/control-plane';
 
 /** Reads the settings from both forms. They cannot conflict, because Talos rejects a setting that is in both. */
-function readClusterSettings(documents: readonly ConfigurationDocument[]): ClusterSettings {
+function readClusterSettings(documents: readonly ConfigDocument[]): ClusterSettings {
   const old = (...path: readonly string[]): unknown => getDocumentValue(documents, 'v1alpha1', 'cluster', ...path);
   const found = (kind: string): PlainObject | undefined => documents.find((one) => one.kind === kind)?.value;
   const { cni: _, ...network } = pickNonDefaults(old('network'));
@@ -144,7 +144,7 @@ function buildNewFormPatches(settings: ClusterSettings): SharedPatches {
   };
 }
 
-function findVirtualAddress(documents: readonly ConfigurationDocument[]): string | null {
+function findVirtualAddress(documents: readonly ConfigDocument[]): string | null {
   const named = documents.find(({ kind }) => kind === 'Layer2VIPConfig')?.name;
   if (named) return named;
   const links = getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'interfaces');
@@ -158,7 +158,7 @@ function findVirtualAddress(documents: readonly ConfigurationDocument[]): string
  * @param documents - the configuration of a running control plane, in either form
  * @param contract - the Talos version that the new configurations are generated for
  */
-export function extractSharedSettings(documents: readonly ConfigurationDocument[], contract: string): SharedSettings {
+export function extractSharedSettings(documents: readonly ConfigDocument[], contract: string): SharedSettings {
   const settings = readClusterSettings(documents);
   const written = supportsAllDocumentKinds(contract) ? buildNewFormPatches(settings) : buildOldFormPatches(settings);
   return { ...written, virtualAddress: findVirtualAddress(documents) };

@@ -1,7 +1,7 @@
 import { isPlainObject } from '../plain-object.ts';
 import { getFieldsForKind, type KnownConfigField } from '../tabs/known-fields.ts';
 import { hiddenSecretText, redactField } from '../tabs/secrets.ts';
-import type { ConfigDifference, ConfigurationDocument, KeyPathSegment } from './difference.ts';
+import type { ConfigDifference, ConfigDocument, KeyPathSegment } from './difference.ts';
 import { pairListEntries } from './merge-patches.ts';
 import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './placeholder-values.ts';
 
@@ -46,7 +46,7 @@ const talosDefaultsByPath: Readonly<Record<string, unknown>> = {
 export const getTalosDefault = (location: string): unknown => talosDefaultsByPath[location];
 
 interface CompareContext {
-  readonly document: Pick<ConfigurationDocument, 'kind' | 'name'>;
+  readonly document: Pick<ConfigDocument, 'kind' | 'name'>;
   readonly path: readonly KeyPathSegment[];
   readonly field: KnownConfigField;
   /** True inside maps with arbitrary keys, such as labels and sysctls, where an empty value differs from none. */
@@ -163,15 +163,15 @@ function diffValues(folder: unknown, node: unknown, location: CompareContext): r
   return [createDifference(location, folder, node)];
 }
 
-const getDocumentKey = ({ kind, name }: ConfigurationDocument): string => `${kind} ${name ?? ''}`;
+const getDocumentKey = ({ kind, name }: ConfigDocument): string => `${kind} ${name ?? ''}`;
 
 /**
  * Returns the differences in meaning between the folder's and the node's configuration. It ignores order, comments,
  * quotes, explicit defaults and alternative spellings of a value.
  */
 export function compareConfigurations(
-  folder: readonly ConfigurationDocument[],
-  node: readonly ConfigurationDocument[],
+  folder: readonly ConfigDocument[],
+  node: readonly ConfigDocument[],
   publicKeyOf: PublicKeyGetter,
 ): readonly ConfigDifference[] {
   const [inFolder, onNode] = [folder, node].map(

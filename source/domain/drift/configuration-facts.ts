@@ -1,8 +1,8 @@
-import type { ConfigurationDocument } from './difference.ts';
+import type { ConfigDocument } from './difference.ts';
 
 /** Returns the value at `path` in the first document of this kind, or undefined if there is none. */
 export function getDocumentValue(
-  documents: readonly ConfigurationDocument[],
+  documents: readonly ConfigDocument[],
   kind: string,
   ...path: readonly string[]
 ): unknown {
@@ -19,7 +19,7 @@ const getField = (value: unknown, key: string): unknown =>
   typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[key] : undefined;
 
 /** The non-secret information that a configuration gives about its machine and its cluster. */
-export interface ConfigurationFacts {
+export interface ConfigFacts {
   readonly role: 'controlplane' | 'worker' | null;
   readonly hostname: string | null;
   /** The machine's own addresses, without their prefix length. Shared addresses are left out. */
@@ -28,7 +28,7 @@ export interface ConfigurationFacts {
   readonly kubeletImage: string | null;
 }
 
-function listStaticAddresses(documents: readonly ConfigurationDocument[]): readonly string[] {
+function listStaticAddresses(documents: readonly ConfigDocument[]): readonly string[] {
   const interfaces = asArray(getDocumentValue(documents, 'v1alpha1', 'machine', 'network', 'interfaces'));
   const written = interfaces.flatMap((one) => asArray(getField(one, 'addresses')));
   const linked = documents
@@ -40,7 +40,7 @@ function listStaticAddresses(documents: readonly ConfigurationDocument[]): reado
   return [...written, ...linked].flatMap((one) => (typeof one === 'string' ? [one.replace(/\/\d+$/, '')] : []));
 }
 
-export function getConfigurationFacts(documents: readonly ConfigurationDocument[]): ConfigurationFacts {
+export function getConfigFacts(documents: readonly ConfigDocument[]): ConfigFacts {
   const type = getDocumentValue(documents, 'v1alpha1', 'machine', 'type');
   return {
     role: type === 'worker' ? 'worker' : type === 'controlplane' || type === 'init' ? 'controlplane' : null,

@@ -1,4 +1,4 @@
-export interface ConfigurationDocument {
+export interface ConfigDocument {
   /** This is "v1alpha1" for the main document, which has no kind. */
   readonly kind: string;
   /** This is null for kinds that occur only once. */
@@ -6,7 +6,7 @@ export interface ConfigurationDocument {
   readonly value: Readonly<Record<string, unknown>>;
 }
 
-export type ConfigDocuments = readonly ConfigurationDocument[];
+export type ConfigDocuments = readonly ConfigDocument[];
 
 export type KeyPathSegment = string | ListEntrySegment;
 

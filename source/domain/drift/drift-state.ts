@@ -2,12 +2,7 @@ import { pluralize } from '../count-text.ts';
 import type { Failure } from '../failure.ts';
 import { isPlainObject } from '../plain-object.ts';
 import type { PatchAssignment, PatchAssignments } from './assignment.ts';
-import {
-  type ConfigDeletion,
-  type ConfigDifference,
-  type ConfigurationDocument,
-  formatConfigLocation,
-} from './difference.ts';
+import { type ConfigDeletion, type ConfigDifference, type ConfigDocument, formatConfigLocation } from './difference.ts';
 import type { ValuesLeftToNode } from './left-to-node.ts';
 import type { FolderConfigEntry } from './match-nodes.ts';
 import type { NodeDrift, RunningVersions } from './node-drift.ts';
@@ -49,13 +44,13 @@ export interface PartialReadReason {
 }
 
 /** The folder's machine configuration for one node. It contains secrets, so it is compared but never shown. */
-export interface FolderConfiguration extends FolderConfigEntry {
-  readonly documents: readonly ConfigurationDocument[];
+export interface FolderConfig extends FolderConfigEntry {
+  readonly documents: readonly ConfigDocument[];
   /** The reason why the configuration could not be read or rendered. If set, there are no documents. */
   readonly problem?: string;
   readonly leftToNode?: ValuesLeftToNode;
   /** The readable patches, in order. They replace `documents`, and only the fields that they set are compared. */
-  readonly layers?: readonly (readonly ConfigurationDocument[])[];
+  readonly layers?: readonly (readonly ConfigDocument[])[];
   /** The names of the fields that an unreadable source may also set. If this is undefined, it may set any field. */
   readonly alsoSet?: ReadonlySet<string>;
   /** This is set if the configuration was only partly read. */
@@ -104,7 +99,7 @@ export type FolderReading =
   | {
       readonly kind: 'read';
       readonly path: string;
-      readonly entries: readonly FolderConfiguration[];
+      readonly entries: readonly FolderConfig[];
       readonly mistakes: readonly FolderFileError[];
       readonly given: ValuesFromNodes;
       /** Some of the `given` values apply to the whole cluster, so they can be written into the folder. */

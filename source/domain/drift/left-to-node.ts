@@ -1,6 +1,6 @@
 import { isPlainObject, type PlainObject } from '../plain-object.ts';
 import { getDocumentValue } from './configuration-facts.ts';
-import type { ConfigurationDocument } from './difference.ts';
+import type { ConfigDocument } from './difference.ts';
 
 /** Says which values the folder leaves unset. For these, each node keeps its own value. */
 export interface ValuesLeftToNode {
@@ -25,10 +25,7 @@ const pathsBySetting: Readonly<Record<'installer' | 'disk', readonly DocumentPat
   ],
 };
 
-export const hasInstallSetting = (
-  documents: readonly ConfigurationDocument[],
-  setting: 'installer' | 'disk',
-): boolean =>
+export const hasInstallSetting = (documents: readonly ConfigDocument[], setting: 'installer' | 'disk'): boolean =>
   pathsBySetting[setting].some(([kind, ...path]) => getDocumentValue(documents, kind, ...path) !== undefined);
 
 /** Returns a copy with the value set at this path, provided that its parent exists. */
@@ -41,10 +38,10 @@ function setAtPath(fields: PlainObject, [key, ...rest]: readonly string[], value
 
 /** Fills the values that the folder leaves unset with the node's own. */
 export function fillFromNode(
-  folder: readonly ConfigurationDocument[],
-  node: readonly ConfigurationDocument[],
+  folder: readonly ConfigDocument[],
+  node: readonly ConfigDocument[],
   left: ValuesLeftToNode,
-): readonly ConfigurationDocument[] {
+): readonly ConfigDocument[] {
   const open = (['installer', 'disk'] as const).flatMap((setting) => (left[setting] ? pathsBySetting[setting] : []));
   return folder.map((document) => {
     const { kind, name } = document;

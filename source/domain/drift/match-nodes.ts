@@ -1,6 +1,6 @@
-import type { ConfigurationFacts } from './configuration-facts.ts';
+import type { ConfigFacts } from './configuration-facts.ts';
 
-export interface FolderConfigEntry extends ConfigurationFacts {
+export interface FolderConfigEntry extends ConfigFacts {
   /** A path relative to the folder, or the name of the program that printed the configuration. */
   readonly file: string;
 }

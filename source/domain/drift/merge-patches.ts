@@ -1,5 +1,5 @@
 import { isPlainObject, type PlainObject } from '../plain-object.ts';
-import type { ConfigDeletion, ConfigDocuments, ConfigurationDocument, KeyPathSegment } from './difference.ts';
+import type { ConfigDeletion, ConfigDocument, ConfigDocuments, KeyPathSegment } from './difference.ts';
 import { hasPlaceholder, isLooselyEqual, isValuePlaceholder, placeholderMarker } from './placeholder-values.ts';
 
 interface IndexedEntry {
@@ -254,7 +254,7 @@ const withoutPatchOnlyLists = (
     return { ...document, value: value as PlainObject };
   });
 
-const isSameDocument = (one: ConfigurationDocument, other: ConfigurationDocument): boolean =>
+const isSameDocument = (one: ConfigDocument, other: ConfigDocument): boolean =>
   one.kind === other.kind && one.name === other.name;
 
 /**

@@ -1,14 +1,14 @@
 import { findSchematicId, parseImage } from '../image-reference.ts';
 import { compareConfigurations } from './compare.ts';
-import { getConfigurationFacts, getDocumentValue } from './configuration-facts.ts';
-import type { ConfigDifference, ConfigurationDocument } from './difference.ts';
+import { getConfigFacts, getDocumentValue } from './configuration-facts.ts';
+import type { ConfigDifference, ConfigDocument } from './difference.ts';
 import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './placeholder-values.ts';
 
 export interface NodeConfiguration {
   /** The time of the last write in epoch milliseconds, or null if it is unknown. */
   readonly updatedAt: number | null;
   /** This is null if the configuration cannot be read. */
-  readonly documents: readonly ConfigurationDocument[] | null;
+  readonly documents: readonly ConfigDocument[] | null;
   /** The raw text as Talos stores it, with comments and secrets. Never show, log or write it. */
   readonly text?: string;
 }
@@ -27,8 +27,8 @@ const clusterIdentityPaths: readonly (readonly (readonly [kind: string, ...path:
  * because the CA may have been rotated, or the cluster recreated from old secrets with a new ID.
  */
 function isSameCluster(
-  folder: readonly ConfigurationDocument[],
-  node: readonly ConfigurationDocument[],
+  folder: readonly ConfigDocument[],
+  node: readonly ConfigDocument[],
   publicKeyOf: PublicKeyGetter,
 ): boolean | null {
   const matches = clusterIdentityPaths.flatMap((paths) => {
@@ -49,10 +49,7 @@ export interface ActiveAndDiskConfigs {
 }
 
 /** Returns the configuration on disk, else the active one (before Talos 1.10), else undefined. */
-export const getPersistedDocuments = ({
-  active,
-  disk,
-}: ActiveAndDiskConfigs): readonly ConfigurationDocument[] | undefined =>
+export const getPersistedDocuments = ({ active, disk }: ActiveAndDiskConfigs): readonly ConfigDocument[] | undefined =>
   disk?.documents ?? active?.documents ?? undefined;
 
 /** The versions that run on a node. Unknown ones are null. */
@@ -105,8 +102,8 @@ const createVersionDifference = (name: string, folder: string, node: string): Co
 
 const stripVersionPrefix = (version: string): string => version.replace(/^v/, '');
 
-export function getDesiredVersions(folder: readonly ConfigurationDocument[]): RunningVersions {
-  const { installImage, kubeletImage } = getConfigurationFacts(folder);
+export function getDesiredVersions(folder: readonly ConfigDocument[]): RunningVersions {
+  const { installImage, kubeletImage } = getConfigFacts(folder);
   const [installer, kubelet] = [installImage, kubeletImage].map((image) => (image === null ? null : parseImage(image)));
   // A custom image may have any tag.
   const tag = installer?.tag ?? '';
@@ -136,7 +133,7 @@ function diffRunningVersions(desired: RunningVersions, running: RunningVersions)
  * the node's configuration cannot be read.
  */
 export function computeNodeDrift(
-  folder: readonly ConfigurationDocument[],
+  folder: readonly ConfigDocument[],
   configurations: ActiveAndDiskConfigs,
   running: RunningVersions,
   publicKeyOf: PublicKeyGetter,

@@ -1,25 +1,17 @@
 import { isPlainObject, type PlainObject } from '../plain-object.ts';
-import type { ConfigurationDocument, KeyPathSegment } from './difference.ts';
+import type { ConfigDocument, KeyPathSegment } from './difference.ts';
 
 /** Returns an identity that survives reissuing, e.g. a public key hash, or null if `pem` is no certificate. */
 export type PublicKeyGetter = (pem: string) => string | null;
 
-const nanosecondsByUnit: Readonly<Record<string, number>> = {
-  ns: 1,
-  us: 1e3,
-  µs: 1e3,
-  ms: 1e6,
-  s: 1e9,
-  m: 60e9,
-  h: 3600e9,
-};
+const nsByUnit: Readonly<Record<string, number>> = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
 const durationPartPattern = /(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/g;
 
 /** Returns null if the text is not a Go duration such as "168h0m0s". */
 function parseGoDurationNs(text: string): number | null {
   if (!/^(?:\d+(?:\.\d+)?(?:ns|us|µs|ms|s|m|h))+$/.test(text)) return null;
   return [...text.matchAll(durationPartPattern)].reduce(
-    (sum, [, count, unit = '']) => sum + Number(count) * (nanosecondsByUnit[unit] ?? Number.NaN),
+    (sum, [, count, unit = '']) => sum + Number(count) * (nsByUnit[unit] ?? Number.NaN),
     0,
   );
 }
@@ -150,15 +142,15 @@ function resolveValue(folder: unknown, node: unknown, path: KeyPath, report: (pa
 }
 
 interface ResolvedDocuments {
-  readonly documents: readonly ConfigurationDocument[];
+  readonly documents: readonly ConfigDocument[];
   /** The first value that neither the folder nor the node has, or null if there is none. */
-  readonly open: (Pick<ConfigurationDocument, 'kind' | 'name'> & { readonly path: KeyPath }) | null;
+  readonly open: (Pick<ConfigDocument, 'kind' | 'name'> & { readonly path: KeyPath }) | null;
 }
 
 /** Replaces the placeholders in the folder's configuration with the node's own values. */
 export function resolvePlaceholders(
-  folder: readonly ConfigurationDocument[],
-  node: readonly ConfigurationDocument[],
+  folder: readonly ConfigDocument[],
+  node: readonly ConfigDocument[],
 ): ResolvedDocuments {
   if (!folder.some(({ value }) => hasPlaceholder(value))) return { documents: folder, open: null };
   let open: ResolvedDocuments['open'] = null;

@@ -1,6 +1,6 @@
 import { formatSchematicYaml, parseSchematicExtensions } from '../deploy/extensions.ts';
 import { hideSecrets } from '../logs/secrets.ts';
-import { normalizeExtensionName, type SchematicEdit } from '../schematic-change.ts';
+import { normalizeExtension, type SchematicEdit } from '../schematic-change.ts';
 
 const kernelArgsBlockPattern = /^ {4}extraKernelArgs:\n((?: {8}.*\n)*)/m;
 /** Matches the sections that the Image Factory writes after the kernel arguments. */
@@ -30,7 +30,7 @@ function withKernelArgs(schematic: string, lines: readonly string[]): string {
 function applyEdit(schematic: string, { kind, name, isAdded }: SchematicEdit): string {
   if (kind === 'extension') {
     const all = parseSchematicExtensions(schematic);
-    const others = all.filter((one) => normalizeExtensionName(one) !== normalizeExtensionName(name));
+    const others = all.filter((one) => normalizeExtension(one) !== normalizeExtension(name));
     if (isAdded === others.length < all.length) return schematic;
     return formatSchematicYaml(isAdded ? [...all, name] : others, schematic);
   }

@@ -5,13 +5,7 @@ import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { NodeRecord } from '../node.ts';
 import { isUnresponsive } from '../node.ts';
-import {
-  createHealthCheck,
-  createHealthFinding,
-  type HealthCheck,
-  type HealthFinding,
-  type InspectTarget,
-} from './types.ts';
+import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
 
 const etcdPageTarget: InspectTarget = { kind: 'etcd' };
 
@@ -40,7 +34,7 @@ function listMemberFindings(
   return listEtcdMemberProblems(etcd)
     .filter(({ name }) => names.includes(name))
     .map(({ name, wording, member, ...problem }) =>
-      createHealthFinding(
+      healthFinding(
         name === 'etcd-join' ? 'warning' : 'failed',
         `${member.name}: ${wording}`,
         name === 'etcd-member' ? getMemberTarget(member.address, nodes) : etcdPageTarget,
@@ -51,11 +45,11 @@ function listMemberFindings(
 
 function listQuorumFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   const { error, findings } = checkEtcdQuorum(etcd);
-  if (error) return [createHealthFinding('warning', error.message, etcdPageTarget, error.hint)];
-  const lost = findings.map((one) => createHealthFinding('failed', one.text, etcdPageTarget, formatRemedyClause(one)));
+  if (error) return [healthFinding('warning', error.message, etcdPageTarget, error.hint)];
+  const lost = findings.map((one) => healthFinding('failed', one.text, etcdPageTarget, formatRemedyClause(one)));
   if (lost.length > 0 || etcd.members?.filter(({ learner }) => !learner).length !== 2) return lost;
   const reason = 'etcd has two members and stops if either is down';
-  return [createHealthFinding('warning', reason, etcdPageTarget, 'add a third control plane')];
+  return [healthFinding('warning', reason, etcdPageTarget, 'add a third control plane')];
 }
 
 function describeQuorum({ quorum, healthyVoters }: EtcdSummary): string {
@@ -67,7 +61,7 @@ function listUnknownEtcdFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   const failure = explainUnknownEtcdState(etcd);
   if (failure === null) return [];
   const state = failure.kind === 'permission' ? 'not allowed' : etcd.error ? 'failed' : 'warning';
-  return [createHealthFinding(state, failure.message, etcdPageTarget, failure.hint)];
+  return [healthFinding(state, failure.message, etcdPageTarget, failure.hint)];
 }
 
 export function checkEtcdHealth(etcd: EtcdSummary, nodes: readonly NodeRecord[]): readonly HealthCheck[] {
@@ -82,7 +76,7 @@ export function checkEtcdHealth(etcd: EtcdSummary, nodes: readonly NodeRecord[])
       reading: isReading ? 'reading etcd' : null,
     });
   const memberFindings = listMemberFindings(etcd, nodes, ['etcd-member', 'etcd-join']);
-  const leaderless = leaderId === null ? [createHealthFinding('failed', 'etcd has no leader', etcdPageTarget)] : [];
+  const leaderless = leaderId === null ? [healthFinding('failed', 'etcd has no leader', etcdPageTarget)] : [];
   return [
     check('etcd-members', pluralize(members?.length ?? 0, 'member'), memberFindings),
     check('etcd-quorum', describeQuorum(etcd), listQuorumFindings(etcd)),

@@ -10,13 +10,7 @@ import { isProblemFinding } from '../finding-kinds.ts';
 import { describeServiceProblem, isServiceDown } from '../health.ts';
 import { getLastValue } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
-import {
-  createHealthCheck,
-  createHealthFinding,
-  type HealthCheck,
-  type HealthFinding,
-  type InspectTarget,
-} from './types.ts';
+import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
 
 type NodeChecker = (node: NodeRecord) => readonly DoctorCheck[];
 
@@ -37,16 +31,13 @@ function getFindingTarget({ opens, key }: DoctorFinding, address: string): Inspe
 function toHealthFindings(node: NodeRecord, { findings, error }: DoctorCheck): readonly HealthFinding[] {
   const [name, { address }] = [nodeName(node), node];
   const failed = findings.map((one) =>
-    createHealthFinding('failed', `${name}: ${one.text}`, getFindingTarget(one, address), one.next || null),
+    healthFinding('failed', `${name}: ${one.text}`, getFindingTarget(one, address), one.next || null),
   );
   if (error === null) return failed;
   if (error.kind === 'permission') {
-    return [...failed, createHealthFinding('not allowed', `${name}: the role of the talosconfig cannot read it`)];
+    return [...failed, healthFinding('not allowed', `${name}: the role of the talosconfig cannot read it`)];
   }
-  return [
-    ...failed,
-    createHealthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address }),
-  ];
+  return [...failed, healthFinding('failed', `${name}: cannot be read: ${error.message}`, { kind: 'node', address })];
 }
 
 function checkNodes(
@@ -58,10 +49,10 @@ function checkNodes(
     if (!isUnresponsive(node) || titles.id === 'answers')
       return checks.flatMap((check) => toHealthFindings(node, check));
     const unknown = `${nodeName(node)}: unknown, because it is not responding`;
-    return [createHealthFinding('warning', unknown, { kind: 'node', address: node.address })];
+    return [healthFinding('warning', unknown, { kind: 'node', address: node.address })];
   });
   const pending = results.filter(({ checks }) => checks.some(({ state }) => state === 'reading'));
-  const none = nodes.length === 0 ? [createHealthFinding('warning', 'no node is known')] : [];
+  const none = nodes.length === 0 ? [healthFinding('warning', 'no node is known')] : [];
   const reading = describePendingReads(pending.map(({ node }) => node));
   return createHealthCheck({ ...titles, findings: [...findings, ...none], reading });
 }
@@ -70,11 +61,11 @@ function checkNodes(
 export function checkNodesRespond(nodes: readonly NodeRecord[], failure: Failure | null): HealthCheck {
   const titles = { id: 'answers', title: 'nodes respond', passed: `${nodes.length} of ${nodes.length}` };
   if (failure) {
-    const findings = [createHealthFinding('failed', failure.message, null, failure.hint)];
+    const findings = [healthFinding('failed', failure.message, null, failure.hint)];
     return createHealthCheck({ ...titles, findings, reading: null });
   }
   if (nodes.length > 0) return checkNodes(nodes, { ...titles, look: (node) => [checkTalosApiContact({ node })] });
-  const findings = [createHealthFinding('failed', 'no node is known; set one with --nodes')];
+  const findings = [healthFinding('failed', 'no node is known; set one with --nodes')];
   return createHealthCheck({ ...titles, findings, reading: null });
 }
 

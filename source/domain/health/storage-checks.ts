@@ -2,7 +2,7 @@ import { formatNameList } from '../count-text.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import { getStorageReadProblem, makeUnreadableBlocker } from '../storage/blockers.ts';
 import type { DataDamage, StorageReading } from '../storage/types.ts';
-import { createHealthCheck, createHealthFinding, type HealthCheck } from './types.ts';
+import { createHealthCheck, type HealthCheck, healthFinding } from './types.ts';
 
 type LoadedStorage = Loaded<readonly StorageReading[]>;
 
@@ -37,10 +37,10 @@ export function checkStorageHealth(storage: LoadedStorage, isMuted: boolean): re
   const degraded = listDamages(storage).filter((one) => one.gravity === 'degraded' && one.problem === undefined);
   const findings = [
     ...listUnavailableData(storage).map(({ message, remedy }) =>
-      createHealthFinding(isMuted ? 'warning' : 'failed', message, null, remedy),
+      healthFinding(isMuted ? 'warning' : 'failed', message, null, remedy),
     ),
-    ...describeUnknownStorage(storage).map((reason) => createHealthFinding('warning', reason)),
-    ...degraded.map(({ message, remedy }) => createHealthFinding('warning', message, null, remedy)),
+    ...describeUnknownStorage(storage).map((reason) => healthFinding('warning', reason)),
+    ...degraded.map(({ message, remedy }) => healthFinding('warning', message, null, remedy)),
   ];
   if (titles.length + findings.length === 0) return [];
   return [

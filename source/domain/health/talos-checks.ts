@@ -8,7 +8,7 @@ import { failureThreshold, type NodeRecord, nodeName } from '../node.ts';
 import { compareVersions } from '../versions.ts';
 import { checkEtcdHealth } from './etcd-checks.ts';
 import { checkApiServersServing, checkMachinesReady, checkNodesRespond, checkServicesUp } from './node-checks.ts';
-import { createHealthCheck, createHealthFinding, type HealthCheck, type HealthFinding } from './types.ts';
+import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding } from './types.ts';
 
 /** This data comes from Talos only, without Kubernetes. */
 export interface TalosHealthInput {
@@ -22,9 +22,9 @@ export interface TalosHealthInput {
 
 function checkTalosconfigCert(view: TalosHealthInput): HealthCheck {
   const { certificateNotAfter: notAfter } = view;
-  const unknown = createHealthFinding('warning', 'expiry date unknown', null, `run: ${talosctlLine('config', 'info')}`);
+  const unknown = healthFinding('warning', 'expiry date unknown', null, `run: ${talosctlLine('config', 'info')}`);
   const findings = checkClientCertificate(view, findIssuerAddress(view.nodes)).findings.map((one) =>
-    createHealthFinding(one.gravity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one)),
+    healthFinding(one.gravity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one)),
   );
   return createHealthCheck({
     id: 'certificate',
@@ -66,11 +66,11 @@ function checkVersionsMatch({ nodes }: TalosHealthInput): HealthCheck {
     const error = getLastValue(version) === null ? getLoadError(version) : null;
     if (!error) return [];
     const state = isNotAllowed(version) ? 'not allowed' : 'warning';
-    return [createHealthFinding(state, `${nodeName(node)}: cannot be read: ${error.message}`)];
+    return [healthFinding(state, `${nodeName(node)}: cannot be read: ${error.message}`)];
   });
   const nobody =
-    responding.length === 0 && !isReading ? [createHealthFinding('warning', 'unknown, because no node responds')] : [];
-  const mixed = byVersion.size > 1 ? [createHealthFinding('warning', formatVersionGroups(byVersion))] : [];
+    responding.length === 0 && !isReading ? [healthFinding('warning', 'unknown, because no node responds')] : [];
+  const mixed = byVersion.size > 1 ? [healthFinding('warning', formatVersionGroups(byVersion))] : [];
   return createHealthCheck({
     id: 'versions',
     title: 'Talos version',

@@ -4,13 +4,13 @@ import { getLastValue } from '../loaded.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
 import { findInspectTarget, splitStepMessage, withNodeName } from './inspect-target.ts';
 import {
-  createHealthFinding,
   getWorstState,
   type HealthCheck,
   type HealthCheckState,
   type HealthFinding,
   type HealthReport,
   type HealthStep,
+  healthFinding,
   schedulableStepName,
 } from './types.ts';
 
@@ -30,7 +30,7 @@ function listStepFindings(
   const parts = splitStepMessage(step);
   const messages = parts.length === 0 && state === 'failed' ? ['timed out'] : parts;
   return messages.map((part) =>
-    createHealthFinding(
+    healthFinding(
       state,
       withNodeName(part, nodes),
       findInspectTarget(step.name, part, nodes),
@@ -42,7 +42,7 @@ function listStepFindings(
 /** talosctl would wait for as long as a node is cordoned. A cordon is no fault, so this step only gets a warning. */
 function buildCordonedCheck(step: HealthStep, cordoned: readonly NodeRecord[]): HealthCheck {
   const findings = cordoned.map((node) =>
-    createHealthFinding(
+    healthFinding(
       'warning',
       `${nodeName(node)}: cordoned`,
       { kind: 'node', address: node.address },
@@ -71,7 +71,7 @@ function toStepCheck(step: HealthStep, isOver: boolean, nodes: readonly NodeReco
 
 /** Reports why `talosctl health` ended if no step failed. */
 function buildEarlyExitCheck(problem: string): HealthCheck {
-  const findings = [createHealthFinding('failed', problem)];
+  const findings = [healthFinding('failed', problem)];
   return {
     id: 'ended',
     title: 'talosctl health completes',

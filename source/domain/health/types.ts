@@ -40,7 +40,7 @@ export function getWorstState(states: readonly HealthCheckState[]): HealthCheckS
   );
 }
 
-export function createHealthFinding(
+export function healthFinding(
   state: HealthFinding['state'],
   reason: string,
   lookAt: InspectTarget | null = null,

@@ -14,9 +14,9 @@ type ForwardLineSet = Pick<RingLineSet, 'ring' | 'atOrAfter'>;
 /** The nearest position comes first. A null `position` starts at the beginning. */
 export function listPositionsAfter(
   lineSets: readonly RingLineSet[],
-  position: LogLinePosition | null,
+  position: LinePosition | null,
   count: number,
-): readonly LogLinePosition[] {
+): readonly LinePosition[] {
   const cursors = position === null ? lineSets.map(({ ring }) => ring.first) : findCursors(lineSets, position);
   return mergeForwards(lineSets, position === null ? cursors : skipOwnLine(lineSets, cursors, position), count);
 }
@@ -24,9 +24,9 @@ export function listPositionsAfter(
 /** The latest position comes first. A null `position` starts at the end. */
 export function listPositionsBefore(
   lineSets: readonly RingLineSet[],
-  position: LogLinePosition | null,
+  position: LinePosition | null,
   count: number,
-): readonly LogLinePosition[] {
+): readonly LinePosition[] {
   const cursors = position === null ? lineSets.map(({ ring }) => ring.next) : findCursors(lineSets, position);
   return mergeByTime(lineSets, cursors, count, backwardDirection);
 }
@@ -36,7 +36,7 @@ export function listPositionsFromTime(
   lineSets: readonly RingLineSet[],
   time: number,
   count: number,
-): readonly LogLinePosition[] {
+): readonly LinePosition[] {
   const cursors = lineSets.map(({ ring }) => findFirstLineFrom(ring, time, false));
   return mergeForwards(lineSets, cursors, count);
 }
@@ -46,7 +46,7 @@ export function mergeForwards(
   lineSets: readonly ForwardLineSet[],
   cursors: readonly number[],
   count: number,
-): readonly LogLinePosition[] {
+): readonly LinePosition[] {
   return mergeByTime(lineSets, cursors, count, forwardDirection);
 }
 
@@ -77,10 +77,10 @@ function mergeByTime<L extends ForwardLineSet>(
   cursors: readonly number[],
   count: number,
   { next, behind, isFirst }: MergeDirection<L>,
-): readonly LogLinePosition[] {
+): readonly LinePosition[] {
   const lines = lineSets.map((lineSet, index) => next(lineSet, cursors[index] as number));
   const times = Float64Array.from(lineSets, ({ ring }, index) => ring.time(lines[index] ?? 0));
-  const positions: LogLinePosition[] = [];
+  const positions: LinePosition[] = [];
   while (positions.length < count) {
     let nearest = -1;
     for (let index = 0; index < lineSets.length; index++) {
@@ -99,7 +99,7 @@ function mergeByTime<L extends ForwardLineSet>(
 }
 
 /** Returns the first line at or after the position for each set. */
-function findCursors(lineSets: readonly RingLineSet[], { ring: own, line }: LogLinePosition): readonly number[] {
+function findCursors(lineSets: readonly RingLineSet[], { ring: own, line }: LinePosition): readonly number[] {
   const time = own.time(line);
   const rank = lineSets.findIndex(({ ring }) => ring === own);
   return lineSets.map(({ ring }, index) =>
@@ -111,7 +111,7 @@ function findCursors(lineSets: readonly RingLineSet[], { ring: own, line }: LogL
 function skipOwnLine(
   lineSets: readonly RingLineSet[],
   cursors: readonly number[],
-  position: LogLinePosition,
+  position: LinePosition,
 ): readonly number[] {
   return cursors.map((cursor, index) =>
     lineSets[index]?.ring === position.ring && cursor === position.line ? cursor + 1 : cursor,
@@ -119,7 +119,7 @@ function skipOwnLine(
 }
 
 /** A line of a ring. It keeps its position in the order even after the line is dropped. */
-export interface LogLinePosition {
+export interface LinePosition {
   readonly ring: LogRing;
   readonly line: number;
 }
@@ -133,11 +133,11 @@ export interface LogSequence {
    * Returns the next positions, nearest first, or those from the start for null. The given position need not be in the
    * sequence or still be retained.
    */
-  after(position: LogLinePosition | null, count: number): readonly LogLinePosition[];
+  after(position: LinePosition | null, count: number): readonly LinePosition[];
   /** Returns the previous positions, latest first, or those from the end for null. */
-  before(position: LogLinePosition | null, count: number): readonly LogLinePosition[];
+  before(position: LinePosition | null, count: number): readonly LinePosition[];
   /** Returns the positions at or after `time` (epoch milliseconds), earliest first. */
-  from(time: number, count: number): readonly LogLinePosition[];
+  from(time: number, count: number): readonly LinePosition[];
   /** The known number of retained lines in the sequence, excluding marks. */
   readonly count: number;
   /** The number of lines that arrived since the sequence was created, shown as e.g. "12 new". It never decreases. */

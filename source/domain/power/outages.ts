@@ -8,7 +8,7 @@ import { checkStorageForPlan, type NodeOutage } from '../preflight/storage.ts';
 import type { Finding } from '../preflight/survey.ts';
 import { checkUpgradeControllers } from '../preflight/upgraders.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../preflight/virtual-machines.ts';
-import { findChangedKubernetesParts, shouldDrainForStep } from '../upgrade-k8s/images.ts';
+import { findChangedParts, shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { getChangeStatus, isRebootFree, stagedRebootTask } from './apply.ts';
 import { decideDrain, isSelfDraining, type NodeGoingDown } from './going-down.ts';
 import { isRejoiningAfterReset, type PowerTask } from './types.ts';
@@ -18,7 +18,7 @@ export function isDrainedForKubelet(input: PlanInput, task: PowerTask, { record 
   const state = getChangeStatus(input, record.address);
   if (task.kind !== 'apply' || !task.upgrade || state.kind !== 'ready') return false;
   const { upgrade } = task;
-  const parts = upgrade.part ? [upgrade.part] : findChangedKubernetesParts(state.change.differences);
+  const parts = upgrade.part ? [upgrade.part] : findChangedParts(state.change.differences);
   return parts.some((part) => shouldDrainForStep({ ...upgrade, part }));
 }
 

@@ -77,7 +77,7 @@ function explainUnreadValue(loaded: Loaded<unknown>, address: string, { trouble,
 }
 
 /** @param pick - returns the value for the node with the given address */
-export function groupNodeReadResults<T, N extends NodeLabel = NodePlan>(
+export function groupReadResults<T, N extends NodeLabel = NodePlan>(
   nodes: readonly N[],
   input: PlanInput,
   pick: (address: string) => Loaded<T>,

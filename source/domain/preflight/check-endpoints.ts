@@ -6,7 +6,7 @@ import {
   createGroupFinding,
   createUnreadWarnings,
   describePendingRead,
-  groupNodeReadResults,
+  groupReadResults,
   type NodeLabel,
 } from './answers.ts';
 import { chooseEndpointForNode, getVirtualIps, listUnknownRoleEndpoints } from './endpoint.ts';
@@ -95,7 +95,7 @@ function findMissingVirtualIpReads(
     ({ endpoint, kind }) =>
       (kind === 'another node' || kind === 'virtual') && !named.has(toCanonicalHost(endpoint ?? '')),
   );
-  const { reading, unread } = groupNodeReadResults(
+  const { reading, unread } = groupReadResults(
     unsure.length > 0 ? controlPlanes : [],
     input,
     (address) => getNodeSurvey(input.survey, address).configuration,

@@ -92,10 +92,7 @@ export function getNodeEtcdState(observation: RestoreObservation, node: NodeReco
 }
 
 /** Returns null if it is unknown whether etcd has its own partition. */
-export function hasDedicatedEtcdVolume(
-  observation: Pick<RestoreObservation, 'details'>,
-  node: NodeRecord,
-): boolean | null {
+export function hasOwnEtcdVolume(observation: Pick<RestoreObservation, 'details'>, node: NodeRecord): boolean | null {
   const { volumes } = getControlPlaneDetails(observation, node);
   if (volumes) return hasEtcdPartition(volumes);
   const minor = getMinorVersion(getLastValue(node.facts.version)?.talosVersion ?? '');

@@ -5,7 +5,7 @@ import {
   type ControlPlaneEtcdState,
   getControlPlaneDetails,
   getNodeEtcdState,
-  hasDedicatedEtcdVolume,
+  hasOwnEtcdVolume,
   isRestartingAfterWipe,
   isWaitingForTimeSync,
 } from './control-plane-state.ts';
@@ -99,7 +99,7 @@ function checkPreconditions({
   const isUnread = (node: NodeRecord): boolean =>
     getControlPlaneDetails(observation, node).isInit === null ||
     getNodeEtcdState(observation, node) === 'unread' ||
-    (withData.includes(node) && hasDedicatedEtcdVolume(observation, node) === null);
+    (withData.includes(node) && hasOwnEtcdVolume(observation, node) === null);
   // Waiting for a wiped machine would let it rejoin the corrupt etcd.
   const open = (nodes: readonly NodeRecord[]) =>
     nodes.filter(
@@ -195,9 +195,7 @@ function nextPreparationStep(context: RestoreContext): RestoreStep | null {
   if (plane) return { kind: 'save', plane, canAsk: getNodeEtcdState(observation, plane) !== 'crashes' };
   const saved = findNewerSavedData(context);
   if (saved && saved.revision !== memory.choice?.revision) return { kind: 'choose', saved };
-  const planes = withData.filter(
-    (node) => !hasDedicatedEtcdVolume(observation, node) && !memory.measured.has(node.address),
-  );
+  const planes = withData.filter((node) => !hasOwnEtcdVolume(observation, node) && !memory.measured.has(node.address));
   return findFirstApplicableStep({ kind: 'measure', planes });
 }
 

@@ -1,6 +1,6 @@
 import {
   findMachineNodeObjects,
-  getMachineIdentifiers,
+  getMachineIds,
   mayStillBeRunningMessage,
   stillCheckingMessage,
 } from '../actions/dead-machine.ts';
@@ -81,7 +81,7 @@ function describeRespondingNode(name: string, member: EtcdMemberView | null): st
 }
 
 const findOwnNodeObjects = ({ node, nodes, member, objects }: ReplacementObservation): readonly KubernetesMachine[] =>
-  objects.status === 'ok' ? findMachineNodeObjects(getMachineIdentifiers(node, member), objects.value, nodes) : [];
+  objects.status === 'ok' ? findMachineNodeObjects(getMachineIds(node, member), objects.value, nodes) : [];
 
 const getRemovalKey = (request: RemovalRequest): string =>
   request.kind === 'remove member' ? `member ${request.memberId}` : `node ${request.name}`;

@@ -4,7 +4,7 @@ import { buildEtcdRestoreArgs, buildEtcdWipeArgs, type SnapshotToRestore } from 
 import { hasSingleControlPlane } from '../etcd-members.ts';
 import type { MessageLine } from '../lines.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
-import { hasDedicatedEtcdVolume } from './control-plane-state.ts';
+import { hasOwnEtcdVolume } from './control-plane-state.ts';
 import { isEtcdUsable, nextRestoreStep } from './next-restore.ts';
 import { describeRestoreOutcome } from './restore-end.ts';
 import {
@@ -80,7 +80,7 @@ function formatStepInstructions(
 ): readonly MessageLine[] {
   const { step } = preview;
   const wipe = (node: NodeRecord): MessageLine =>
-    directTalosctlLine(node, ...buildEtcdWipeArgs(hasDedicatedEtcdVolume(observation, node) ?? false));
+    directTalosctlLine(node, ...buildEtcdWipeArgs(hasOwnEtcdVolume(observation, node) ?? false));
   switch (step.kind) {
     case 'wipe':
       return [

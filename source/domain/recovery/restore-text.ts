@@ -11,7 +11,7 @@ import { joinNodeNames, type NodeRecord, nameWithAddress, nodeName } from '../no
 import {
   getControlPlaneDetails,
   getNodeEtcdState,
-  hasDedicatedEtcdVolume,
+  hasOwnEtcdVolume,
   isRestartingAfterWipe,
 } from './control-plane-state.ts';
 import type { RecoveryUiMode } from './guide.ts';
@@ -155,7 +155,7 @@ export function formatJoinAdvice(
   const name = nodeName(plane);
   switch (problem) {
     case 'old data': {
-      const isApart = hasDedicatedEtcdVolume(observation, plane) ?? false;
+      const isApart = hasOwnEtcdVolume(observation, plane) ?? false;
       return [
         `etcd on ${name} has data from before the restore, so it cannot join. Do not start another old control plane: together they would form a second cluster.`,
         `Wipe it in another terminal.${isApart ? '' : ' This also deletes its local volumes and images.'}`,

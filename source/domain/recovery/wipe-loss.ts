@@ -3,7 +3,7 @@ import type { VolumeStatus } from '../disks.ts';
 import { joinNodeNames, type NodeRecord, nodeName } from '../node.ts';
 import { checkPendingConfig } from '../preflight/pending.ts';
 import type { DiskUsageTree } from '../tabs/files.ts';
-import { getControlPlaneDetails, hasDedicatedEtcdVolume } from './control-plane-state.ts';
+import { getControlPlaneDetails, hasOwnEtcdVolume } from './control-plane-state.ts';
 import type { RestoreObservation, RestoreProgress } from './restore-state.ts';
 
 /** Talos and Kubernetes recreate these folders. */
@@ -56,7 +56,7 @@ export function describeWipeLosses(
   { measured }: Pick<RestoreProgress, 'measured'>,
   planes: readonly NodeRecord[],
 ): readonly string[] {
-  const apart = planes.filter((node) => hasDedicatedEtcdVolume(observation, node));
+  const apart = planes.filter((node) => hasOwnEtcdVolume(observation, node));
   const shared = planes.filter((node) => !apart.includes(node));
   const partitionWarnings =
     apart.length === 0

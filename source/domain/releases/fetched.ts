@@ -16,14 +16,14 @@ export interface FetchedReleases {
 const stableVersionPattern = /^v[1-9]\d{0,2}(?:\.(?:0|[1-9]\d{0,3})){2}$/;
 
 /** The input is untrusted. Anything other than a list of versions gives an empty result. */
-export function extractStableVersions(list: unknown): readonly string[] {
+export function listStableVersions(list: unknown): readonly string[] {
   if (!Array.isArray(list)) return [];
   return [...new Set(list.filter((one): one is string => typeof one === 'string' && stableVersionPattern.test(one)))];
 }
 
 /** Returns the latest stable patch of each minor, oldest first, or nothing if the value is not a version list. */
 export function listLatestPatches(list: unknown): readonly string[] {
-  const sorted = extractStableVersions(list).toSorted(compareVersions);
+  const sorted = listStableVersions(list).toSorted(compareVersions);
   return [...new Map(sorted.map((version) => [getMinorVersion(version), version])).values()];
 }
 
@@ -35,7 +35,7 @@ export function parseWithdrawnVersions(response: unknown, offered: readonly stri
   // Go writes an empty list as null.
   if (response === null) return [];
   if (!Array.isArray(response)) return null;
-  const [versions, good] = [extractStableVersions(response), new Set(offered)];
+  const [versions, good] = [listStableVersions(response), new Set(offered)];
   return versions.length > 1000 || versions.some((version) => good.has(version)) ? null : versions;
 }
 
@@ -54,17 +54,14 @@ function filterPlausiblePatches(known: readonly { readonly minor: string }[], fe
  * For a new minor, only the latest patch is added; its Kubernetes range is never guessed. A list that is older than the
  * table is ignored.
  */
-export function withFetchedTalosReleases(table: ReleaseTable, fetched: FetchedReleases | null): ReleaseTable {
+export function withTalosReleases(table: ReleaseTable, fetched: FetchedReleases | null): ReleaseTable {
   if (fetched === null || fetched.date < table.date) return table;
   const newer = filterPlausiblePatches(table.releases, fetched.latest);
   return { ...extendReleases(table, newer), date: fetched.date, source: fetched.source };
 }
 
 /** A list that is older than the known one is ignored. The end of life of a new minor is unknown. */
-export function withFetchedKubeReleases(
-  known: KubernetesReleaseList,
-  fetched: FetchedReleases | null,
-): KubernetesReleaseList {
+export function withKubeReleases(known: KubernetesReleaseList, fetched: FetchedReleases | null): KubernetesReleaseList {
   if (fetched === null || fetched.date < known.date) return known;
   const byMinor = new Map(known.releases.map((release) => [release.minor, release]));
   for (const newer of filterPlausiblePatches(known.releases, fetched.latest)) {

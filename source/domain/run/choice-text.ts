@@ -2,7 +2,7 @@ import { formatCountOfTotal } from '../count-text.ts';
 import { formatCoarseDuration } from '../duration.ts';
 import { getEvictionRemedy } from '../preflight/disruptions.ts';
 import type { BlockedEviction } from '../preflight/survey.ts';
-import { summarizeStorageBlockers } from '../storage/blockers.ts';
+import { summarizeBlockers } from '../storage/blockers.ts';
 import { getConditionLabel } from './condition-text.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getRunUnit, infoByAction, stepDefinitionByKind } from './kinds.ts';
@@ -185,7 +185,7 @@ const describerByChoice: Readonly<Record<RunUserChoice, ChoiceDescriber>> = {
   override: ({ node }, { storage, phase }) =>
     phase === 'failed'
       ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. ${node.name} is checked next, and asks for confirmation.`
-      : `Stops waiting, although the storage is not ready: ${summarizeStorageBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
+      : `Stops waiting, although the storage is not ready: ${summarizeBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
   skip: describeSkip,
   abort: (_turn, state) => describeAbort(state),
 };

@@ -8,7 +8,7 @@ import {
   getCurrentStep,
   getKubeUpgrade,
   getTaskAt,
-  haltRunForUser,
+  haltForUser,
   isAwaitingStorage,
   isInFinalCheck,
   resumeWatchingNode,
@@ -19,7 +19,6 @@ import {
 } from './transitions.ts';
 import type {
   NodeCondition,
-  NodeStateBeforeStep,
   PendingConfirmation,
   RunEffect,
   RunEventOfType,
@@ -29,6 +28,7 @@ import type {
   RunState,
   RunTransition,
   RunUserChoice,
+  StateBeforeStep,
   StepAttempt,
 } from './types.ts';
 
@@ -119,11 +119,11 @@ export function handleChecked(state: RunState, { blocked, found }: RunEventOfTyp
   const turn = getCurrentStep(state);
   // A blocked `keep` does not halt the run. The trial ends by itself, and the node is watched until then.
   if (state.action === 'keep' && blocked.length > 0) return resumeWatchingNode(state, blocked);
-  if (!turn || blocked.length > 0) return haltRunForUser(state, blocked);
+  if (!turn || blocked.length > 0) return haltForUser(state, blocked);
   const { node } = turn;
-  if (!found) return haltRunForUser(state, [`${node.name} could not be checked, or there is no command for it`]);
+  if (!found) return haltForUser(state, [`${node.name} could not be checked, or there is no command for it`]);
   const reason = findConfirmationBlocker(state, node, found);
-  if (reason !== null) return haltRunForUser(state, [reason]);
+  if (reason !== null) return haltForUser(state, [reason]);
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
   const asked: PendingConfirmation = {
@@ -138,7 +138,7 @@ function getOriginalNodeState(
   state: RunState,
   turn: CurrentStep,
   { before }: PendingConfirmation,
-): Partial<NodeStateBeforeStep> {
+): Partial<StateBeforeStep> {
   const { node, own } = turn;
   // Follow-up actions concern the same configuration, so it is carried over.
   const configuration = before.configuration ?? own.before?.configuration;
@@ -159,7 +159,7 @@ function findConfirmationBlocker({ action }: RunState, node: RunPlanNode, found:
 }
 
 /** It does not matter who upgraded the node. If only the image changes, the version proves nothing. */
-function isAlreadyAtTarget(node: RunPlanNode, before: NodeStateBeforeStep): boolean {
+function isAlreadyAtTarget(node: RunPlanNode, before: StateBeforeStep): boolean {
   const isSameImage = node.schematic === null || before.schematic === node.schematic;
   return node.fromVersion !== node.toVersion && before.version === node.toVersion && isSameImage;
 }

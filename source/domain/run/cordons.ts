@@ -4,14 +4,10 @@ import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { getDefaultBootVersion } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { PlanSurvey } from '../preflight/survey.ts';
-import type { NodeStateBeforeStep } from './types.ts';
+import type { StateBeforeStep } from './types.ts';
 
 /** Returns null if the node's version is unknown. `bootId` has just been read, and is null if that failed. */
-export function captureStateBeforeStep(
-  input: PlanInput,
-  node: NodeRecord,
-  bootId: string | null,
-): NodeStateBeforeStep | null {
+export function captureStateBefore(input: PlanInput, node: NodeRecord, bootId: string | null): StateBeforeStep | null {
   const version = getTalosVersion(node);
   if (version === null) return null;
   const defaultVersion = getDefaultBootVersion(input.survey, node.address) ?? version;

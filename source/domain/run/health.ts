@@ -1,6 +1,6 @@
 import { isServiceDown } from '../health.ts';
 import type { KubernetesNode, MachineStatus, NodeExtensions, TalosService, VersionInfo } from '../node.ts';
-import type { NodeStateBeforeStep, RunNodeObservation, StepVerdict, TalosctlExit, WorkloadKind } from './types.ts';
+import type { NodeObservation, StateBeforeStep, StepVerdict, TalosctlExit, WorkloadKind } from './types.ts';
 
 /** These values are read from a node in one pass. A value that it did not report is undefined. */
 export interface ObservedFacts {
@@ -12,12 +12,12 @@ export interface ObservedFacts {
   /** This is null if the node is not registered in Kubernetes. */
   readonly kubernetes?: KubernetesNode | null | undefined;
   /** This is the other members' view, so it does not prove that the node is alive. It is null for workers. */
-  readonly member: RunNodeObservation['member'];
-  readonly configuration?: RunNodeObservation['configuration'];
+  readonly member: NodeObservation['member'];
+  readonly configuration?: NodeObservation['configuration'];
 }
 
 /** A node that reported nothing itself counts as not responding. */
-export function buildObservation(facts: ObservedFacts): RunNodeObservation {
+export function buildObservation(facts: ObservedFacts): NodeObservation {
   const { machineStatus, version, bootId, extensions, services, kubernetes, member, configuration } = facts;
   const reported = [machineStatus, version, bootId, extensions, services, kubernetes];
   const unmet = machineStatus?.unmetConditions.map(({ name }) => name) ?? [];
@@ -40,21 +40,21 @@ export function buildObservation(facts: ObservedFacts): RunNodeObservation {
 }
 
 /** Returns null if neither the boot id, the boot marker nor the version shows whether the node has rebooted. */
-export function hasRebooted(before: NodeStateBeforeStep, now: RunNodeObservation): boolean | null {
+export function hasRebooted(before: StateBeforeStep, now: NodeObservation): boolean | null {
   if (before.bootId !== null && now.bootId !== null) return before.bootId !== now.bootId;
   if (before.bootMarker !== null && now.bootMarker !== null) return before.bootMarker !== now.bootMarker;
   return now.version !== null && now.version !== before.version ? true : null;
 }
 
 /** Returns the version that the next boot starts, if it is known to differ from the running one. */
-export function getOtherBootVersion(seen: RunNodeObservation | null): string | null {
+export function getOtherBootVersion(seen: NodeObservation | null): string | null {
   return seen?.defaultVersion !== undefined && seen.defaultVersion !== seen.version ? seen.defaultVersion : null;
 }
 
 export const isSuccessfulExit = (end: TalosctlExit | null): boolean => end?.kind === 'code' && end.code === 0;
 
 /** Whether the node is cordoned now but was not before. */
-export function isLeftCordoned(before: NodeStateBeforeStep | null, now: RunNodeObservation | null): boolean {
+export function isLeftCordoned(before: StateBeforeStep | null, now: NodeObservation | null): boolean {
   return before?.cordoned === false && now?.cordoned === true;
 }
 
@@ -66,9 +66,9 @@ const talosConditionByWorkload: Partial<Record<WorkloadKind, string>> = {
 
 /** Ignores the cordon and anything that was already broken. An unknown state counts as unhealthy. */
 export function listHealthProblems(
-  before: Pick<NodeStateBeforeStep, 'cordoned' | 'workloads'>,
+  before: Pick<StateBeforeStep, 'cordoned' | 'workloads'>,
   expected: { readonly isMember: boolean },
-  now: RunNodeObservation,
+  now: NodeObservation,
 ): readonly string[] {
   const broken = before.workloads?.broken ?? [];
   const isExcused = now.unmet?.every((name) => broken.some(({ kind }) => talosConditionByWorkload[kind] === name));
@@ -82,14 +82,14 @@ export function listHealthProblems(
   ];
 }
 
-export function listStageProblems({ stage }: RunNodeObservation): readonly string[] {
+export function listStageProblems({ stage }: NodeObservation): readonly string[] {
   if (stage === 'running') return [];
   return [stage === null ? 'its stage is unknown' : `stage ${stage}`];
 }
 
 function listEtcdMemberProblems(
   { isMember }: { readonly isMember: boolean },
-  { member }: RunNodeObservation,
+  { member }: NodeObservation,
 ): readonly string[] {
   if (!isMember || member === 'healthy') return [];
   if (member === 'behind') return ['its etcd member lags behind the others or is not healthy'];
@@ -97,15 +97,15 @@ function listEtcdMemberProblems(
 }
 
 function listKubernetesProblems(
-  before: Pick<NodeStateBeforeStep, 'cordoned'>,
-  { kubernetesReady }: RunNodeObservation,
+  before: Pick<StateBeforeStep, 'cordoned'>,
+  { kubernetesReady }: NodeObservation,
 ): readonly string[] {
   if (kubernetesReady === true) return [];
   if (kubernetesReady === false) return ['not ready in Kubernetes'];
   return before.cordoned === null ? [] : ['unknown whether it is ready in Kubernetes'];
 }
 
-export function listCordonProblems(before: NodeStateBeforeStep, { cordoned }: RunNodeObservation): readonly string[] {
+export function listCordonProblems(before: StateBeforeStep, { cordoned }: NodeObservation): readonly string[] {
   if (cordoned === before.cordoned) return [];
   if (cordoned === null) return ['unknown whether it is cordoned'];
   if (!cordoned) return before.cordoned === true ? ['its earlier cordon is gone'] : [];
@@ -113,7 +113,7 @@ export function listCordonProblems(before: NodeStateBeforeStep, { cordoned }: Ru
 }
 
 /** The endpoint is named because the route through it may be all that is failing. */
-export const createNoResponseVerdict = ({ through }: RunNodeObservation): StepVerdict =>
+export const createNoResponseVerdict = ({ through }: NodeObservation): StepVerdict =>
   createPendingVerdict('does not answer', [
     through === undefined ? 'not responding' : `not responding through the endpoint ${through}`,
   ]);

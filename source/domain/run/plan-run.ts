@@ -8,7 +8,7 @@ import type { NodePlan, PlanInput, TalosUpgradeStep, UpgradePlan } from '../pref
 import type { PlanSurvey } from '../preflight/survey.ts';
 import { findRelease, type ReleaseTable } from '../releases.ts';
 import { applyExtensionEdits } from '../schematic-change.ts';
-import { findChangedKubernetesParts, isKubernetesDowngrade, withoutTagVariant } from '../upgrade-k8s/images.ts';
+import { findChangedParts, isKubernetesDowngrade, withoutTagVariant } from '../upgrade-k8s/images.ts';
 import { type KubernetesPart, kubernetesParts } from '../upgrade-k8s/pods.ts';
 import { compareVersions } from '../versions.ts';
 import { buildProblemBaseline } from './final-check.ts';
@@ -110,9 +110,7 @@ export function orderKubernetesSteps<Node extends { readonly address: string }>(
   };
   const isBack = nodes.some((node) => isKubernetesDowngrade(differencesOn(node)));
   const steps = (isBack ? kubernetesParts.toReversed() : kubernetesParts).flatMap((part) =>
-    nodes
-      .filter((node) => findChangedKubernetesParts(differencesOn(node)).includes(part))
-      .map((node) => ({ node, part })),
+    nodes.filter((node) => findChangedParts(differencesOn(node)).includes(part)).map((node) => ({ node, part })),
   );
   const repairs = steps.filter(({ node, part }) => part === 'kube-apiserver' && survey.repairs?.includes(node.address));
   return [...repairs, ...steps.filter((step) => !repairs.includes(step))];

@@ -17,7 +17,7 @@ import { chooseTalosctl, planCommandOnNode } from '../preflight/planned-commands
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
-import { captureStateBeforeStep, getCordonState } from './cordons.ts';
+import { captureStateBefore, getCordonState } from './cordons.ts';
 import { findApiServerBlocker, listNodesTakenDown } from './etcd.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
@@ -90,7 +90,7 @@ export function recheckPowerStep(
   );
   const findings = checks.flatMap((check) => check.findings);
   const isCordonKnown = record !== undefined && getCordonState(input, record) !== undefined;
-  const before = record ? captureStateBeforeStep(input, record, bootId) : null;
+  const before = record ? captureStateBefore(input, record, bootId) : null;
   const reading = plan.checks.filter(({ status }) => status === 'reading');
   const isUnknown = ({ id }: PowerCheck): boolean => id === 'kubernetes';
   const isLastNow = planned?.confirmation === 'cluster' && node.confirmation !== 'cluster';
@@ -238,7 +238,7 @@ function buildRestartConfirmation(
   etcdWarnings: readonly string[],
 ): RecheckResult['found'] {
   const { input, record, role, node, bootId } = restart;
-  const before = captureStateBeforeStep(input, record, bootId);
+  const before = captureStateBefore(input, record, bootId);
   const command = planCommandOnNode(input, record, buildRestartArgs(restart, action));
   if (!before || !command) return null;
   const goingDown = { role, memberId: before.memberId, address: record.address };

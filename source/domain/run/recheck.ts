@@ -5,7 +5,7 @@ import type { Finding, PlanSurvey } from '../preflight/survey.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { buildUpgradePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
-import { captureStateBeforeStep, getCordonState, mapLoaded, uncordonInReport, withoutCordon } from './cordons.ts';
+import { captureStateBefore, getCordonState, mapLoaded, uncordonInReport, withoutCordon } from './cordons.ts';
 import { listNodesTakenDown } from './etcd.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { isPowerTask } from './kinds.ts';
@@ -155,7 +155,7 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
   const isCordonLeft = isOwnCordon(run, context) && record !== undefined && getCordonState(input, record) === true;
   const isCordonKnown = own.starts > 0 || (record && getCordonState(input, record) !== undefined);
   const reading = checks.filter(({ status }) => status === 'reading');
-  const before = record ? captureStateBeforeStep(input, record, bootId) : null;
+  const before = record ? captureStateBefore(input, record, bootId) : null;
   const warnings = [
     ...findings.filter(isWarning).map(({ reason }) => reason),
     ...(isCordonLeft ? [`${node.name} is still cordoned from the last try`] : []),

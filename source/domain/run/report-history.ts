@@ -1,5 +1,5 @@
 import type { PlannedCommand } from '../preflight/plan.ts';
-import { summarizeStorageBlockers } from '../storage/blockers.ts';
+import { summarizeBlockers } from '../storage/blockers.ts';
 import { describeRunChoice } from './choice-text.ts';
 import { infoByAction } from './kinds.ts';
 import { advanceRun, initRunState } from './state-machine.ts';
@@ -154,7 +154,7 @@ function describeIncident({ event, before, after }: StateTransition): string | n
     case 'storage awaited':
       return before.storage?.awaited.length
         ? null
-        : `before ${name}: waited for the storage: ${summarizeStorageBlockers(event.awaited)}`;
+        : `before ${name}: waited for the storage: ${summarizeBlockers(event.awaited)}`;
     case 'disturbed':
       return `paused because: ${event.reasons.join('; ')}`;
     case 'paused':

@@ -23,12 +23,12 @@ import {
   isRunComplete,
 } from './transitions.ts';
 import type {
-  NodeStateBeforeStep,
-  RunNodeObservation,
+  NodeObservation,
   RunNodeState,
   RunPlanNode,
   RunState,
   RunTask,
+  StateBeforeStep,
   TalosctlExit,
 } from './types.ts';
 
@@ -151,7 +151,7 @@ export function getRunConfirmationText(state: RunState): RunConfirmationText | n
   return { word, prompt: `Type ${word} to ${purpose}`, purpose, why: reason };
 }
 
-const listHealthyParts = (seen: RunNodeObservation, before: NodeStateBeforeStep | null): readonly string[] => [
+const listHealthyParts = (seen: NodeObservation, before: StateBeforeStep | null): readonly string[] => [
   ...(seen.servicesDown?.length === 0 ? ['services'] : []),
   ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
   ...(seen.kubernetesReady === true ? ['Ready'] : []),
@@ -164,8 +164,8 @@ const listHealthyParts = (seen: RunNodeObservation, before: NodeStateBeforeStep 
 /** Returns e.g. "verified: version, boot id, schematic, services, Ready" from a finished node's last observation. */
 export function describeVerifiedFacts(
   node: RunPlanNode,
-  seen: RunNodeObservation | null,
-  before: NodeStateBeforeStep | null = null,
+  seen: NodeObservation | null,
+  before: StateBeforeStep | null = null,
 ): string {
   if (seen === null) return 'verified';
   const isBootIdKnown = seen.bootId !== null && before?.bootId !== null;

@@ -9,11 +9,11 @@ import {
   getCurrentStep,
   getStepDisturbances,
   getTaskAt,
-  haltRunForUser,
+  goToNextPhase,
+  haltForUser,
   isAwaitingStorage,
   isInFinalCheck,
   moveToNextStep,
-  proceedToNextPhase,
   resumeWatchingNode,
   withNodeState,
   withoutEffects,
@@ -38,24 +38,20 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
     return withoutEffects(state);
   switch (choice) {
     case 'retry':
-      return proceedToNextPhase({
-        ...state,
-        action: turn.task.kind,
-        ...(state.failedDrain && { failedDrain: undefined }),
-      });
+      return goToNextPhase({ ...state, action: turn.task.kind, ...(state.failedDrain && { failedDrain: undefined }) });
     case 'reboot':
     case 'rollback':
     case 'keep':
-      return proceedToNextPhase({ ...state, action: choice });
+      return goToNextPhase({ ...state, action: choice });
     case 'revert':
       return resumeWatchingNode(state.step ? { ...state, step: { ...state.step, isRevertChosen: true } } : state);
     case 'stop waiting':
       return isInFinalCheck(state) ? finishFinalCheck(state) : stopWaitingForNode(state);
     case 'override': {
       if (state.phase === 'failed' && state.failedDrain)
-        return proceedToNextPhase({ ...state, failedDrain: { ...state.failedDrain, isOverridden: true } });
+        return goToNextPhase({ ...state, failedDrain: { ...state.failedDrain, isOverridden: true } });
       const { overridden = [], awaited = [] } = state.storage ?? {};
-      return proceedToNextPhase(withStorageWait(state, { overridden: [...overridden, ...awaited] }), true);
+      return goToNextPhase(withStorageWait(state, { overridden: [...overridden, ...awaited] }), true);
     }
     case 'skip':
       return moveToNextStep(state, { state: 'skipped' });
@@ -101,7 +97,7 @@ export function initRunState(plan: RunPlan): RunTransition {
     const task = getTaskAt(plan, at);
     return !stepDefinitionByKind[task.kind].needsPreparation(task, node);
   });
-  return proceedToNextPhase({
+  return goToNextPhase({
     plan,
     phase: 'preparing',
     at: 0,
@@ -132,12 +128,10 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
       return isExpectedResponse(state, 'preparing', event) ? handlePrepared(state, event) : withoutEffects(state);
     case 'gate passed':
       return isExpectedResponse(state, 'between', event)
-        ? proceedToNextPhase({ ...state, isGatePassed: true })
+        ? goToNextPhase({ ...state, isGatePassed: true })
         : withoutEffects(state);
     case 'gate failed':
-      return isExpectedResponse(state, 'between', event)
-        ? haltRunForUser(state, [event.reason])
-        : withoutEffects(state);
+      return isExpectedResponse(state, 'between', event) ? haltForUser(state, [event.reason]) : withoutEffects(state);
     case 'storage awaited':
     case 'storage whole':
       return handleStorageEvent(state, event);
@@ -185,7 +179,7 @@ function handleStorageEvent(
   if (!isAwaitingStorage(state) || event.ticket !== state.ticket) return withoutEffects(state);
   if (event.type === 'storage awaited') return withoutEffects(withStorageWait(state, { awaited: event.awaited }));
   // The wait before a repair does not check that the storage status is fresh, so `wasNodeDown` stays set.
-  return proceedToNextPhase(state.storage?.isRepair ? state : withStorageWait(state, { wasNodeDown: false }), true);
+  return goToNextPhase(state.storage?.isRepair ? state : withStorageWait(state, { wasNodeDown: false }), true);
 }
 
 function handleClusterChecked(
@@ -201,13 +195,13 @@ function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): 
   const state = { ...before, plan: withoutOverrides(before.plan, event.endedOverrides ?? []) };
   if (!event.isStorageFound || state.storage) return handleChecked(state, event);
   const wasNodeDown = state.nodes.some(({ starts }) => starts > 0);
-  return proceedToNextPhase({ ...state, storage: { ...emptyStorageWait, wasNodeDown } });
+  return goToNextPhase({ ...state, storage: { ...emptyStorageWait, wasNodeDown } });
 }
 
 /** An earlier etcd snapshot is kept, because a repeated preparation may only pull images and take no new snapshot. */
 function handlePrepared(state: RunState, { problems, snapshot }: RunEventOfType<'prepared'>): RunTransition {
   const next = { ...state, snapshot: snapshot ?? state.snapshot };
-  return problems.length > 0 ? haltRunForUser(next, problems) : proceedToNextPhase({ ...next, isPrepared: true });
+  return problems.length > 0 ? haltForUser(next, problems) : goToNextPhase({ ...next, isPrepared: true });
 }
 
 /** The trial was not kept in time, so the prompt is withdrawn and the node is observed again. */
@@ -247,7 +241,7 @@ function pauseRun(state: RunState, reasons: readonly string[], disturbances: rea
         disturbances: union(getStepDisturbances(state), disturbances),
       });
     default:
-      return haltRunForUser(state, reasons, disturbances);
+      return haltForUser(state, reasons, disturbances);
   }
 }
 
@@ -257,7 +251,7 @@ const union = (some: readonly string[], others: readonly string[]): readonly str
 
 function handleUnpaused(state: RunState): RunTransition {
   if (state.phase === 'working') return withoutEffects({ ...state, pauseWanted: null });
-  return state.phase === 'paused' ? proceedToNextPhase(state) : withoutEffects(state);
+  return state.phase === 'paused' ? goToNextPhase(state) : withoutEffects(state);
 }
 
 /**
@@ -267,7 +261,7 @@ function handleUnpaused(state: RunState): RunTransition {
 function handleResumed(state: RunState): RunTransition {
   const [turn, { step, phase }] = [getCurrentStep(state), state];
   if (phase === 'paused' || !turn) return withoutEffects(state);
-  if (phase !== 'working' && phase !== 'failed') return proceedToNextPhase(state);
+  if (phase !== 'working' && phase !== 'failed') return goToNextPhase(state);
   if (!step) return withoutEffects(state);
   const about = { address: turn.node.address, ticket: step.ticket };
   return {

@@ -6,16 +6,16 @@ import {
   failCurrentNode,
   getCurrentStep,
   getKubeUpgrade,
+  goToNextPhase,
   moveToNextStep,
-  proceedToNextPhase,
   withNodeState,
   withoutEffects,
 } from './transitions.ts';
 import type {
   NodeCondition,
+  NodeObservation,
   RunEffect,
   RunEventOfType,
-  RunNodeObservation,
   RunNodeState,
   RunState,
   RunTransition,
@@ -106,7 +106,7 @@ function handleSequenceDone(state: RunState, { node, step }: ActiveStep): RunTra
   };
 }
 
-function handleObservation(state: RunState, observation: RunNodeObservation, current: ActiveStep): RunTransition {
+function handleObservation(state: RunState, observation: NodeObservation, current: ActiveStep): RunTransition {
   const { task, own, step } = current;
   const verdict = getCurrentVerdict(current, observation);
   const { condition, reasons, needsReboot } = verdict;
@@ -119,7 +119,7 @@ function handleObservation(state: RunState, observation: RunNodeObservation, cur
   if (state.phase === 'failed') return withoutEffects(next);
   if (isDone && step.end !== null) return moveToNextStep(next, buildDoneNodeState(step));
   const follows = stepDefinitionByKind[task.kind].follows?.(condition, step) ?? null;
-  if (follows !== null) return proceedToNextPhase({ ...next, action: follows });
+  if (follows !== null) return goToNextPhase({ ...next, action: follows });
   if (condition === 'reverted' && step.isRevertChosen) return moveToNextStep(next, { state: 'skipped' });
   // After a drain without a reboot, the step fails only once uncordoned, because a CLI command exits on failure.
   const isDrainWasted = isDrainedWithoutReboot(current, verdict, observation);
@@ -127,11 +127,7 @@ function handleObservation(state: RunState, observation: RunNodeObservation, cur
   return { state: next, effects: getObservationEffects(current, verdict, observation) };
 }
 
-function getObservationEffects(
-  current: ActiveStep,
-  verdict: StepVerdict,
-  now: RunNodeObservation,
-): readonly RunEffect[] {
+function getObservationEffects(current: ActiveStep, verdict: StepVerdict, now: NodeObservation): readonly RunEffect[] {
   const { node, own, step } = current;
   const hasChanged = own.seen === null || own.condition !== verdict.condition;
   if (!hasChanged) return getRestoreCordonEffects(current, now);
@@ -147,7 +143,7 @@ const isCordonFromOwnDrain = ({ task, own }: ActiveStep, condition: NodeConditio
   condition === 'left cordoned' && (shouldDrainForStep(getKubeUpgrade(task)) || own.before?.isDrainedFirst === true);
 
 /** Whether the run cordoned the node but talosctl failed before the reboot, e.g. during the installation. */
-function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: RunNodeObservation): boolean {
+function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: NodeObservation): boolean {
   const { own, step } = current;
   const hasFailed = step.isLostInDrain === true || (step.end?.kind === 'code' && !isSuccessfulExit(step.end));
   const isCordonLeft = own.before?.isDrainedFirst === true && isLeftCordoned(own.before, now);
@@ -157,7 +153,7 @@ function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: 
 /** The reasons are saved because, once a trial has reverted, the node no longer shows what was wrong. */
 function withTrialFailureReasons(
   { own, step }: ActiveStep,
-  { configuration, lacks, causes = [] }: RunNodeObservation,
+  { configuration, lacks, causes = [] }: NodeObservation,
 ): StepAttempt {
   const isActive = configuration && configuration.active === own.before?.configuration?.to;
   if (!isActive || lacks === undefined) return step;
@@ -198,7 +194,7 @@ const notAppliedConditions: readonly NodeCondition[] = [
 function isCommandNotApplied(
   { task, own, step }: ActiveStep,
   { condition }: StepVerdict,
-  now: RunNodeObservation,
+  now: NodeObservation,
 ): boolean {
   if (step.end === null) return false;
   if (notAppliedConditions.includes(condition)) return true;
@@ -207,11 +203,7 @@ function isCommandNotApplied(
 }
 
 /** Starts a short wait if only talosctl's exit or uncordon is missing (it may hang), or the command had no effect yet. */
-function getGracePeriodEffects(
-  current: ActiveStep,
-  verdict: StepVerdict,
-  now: RunNodeObservation,
-): readonly RunEffect[] {
+function getGracePeriodEffects(current: ActiveStep, verdict: StepVerdict, now: NodeObservation): readonly RunEffect[] {
   const { task, node, step } = current;
   const { condition } = verdict;
   const isAllButOver = condition === stepDefinitionByKind[task.kind].wanted || condition === 'left cordoned';
@@ -220,10 +212,10 @@ function getGracePeriodEffects(
 }
 
 /** talosctl's uncordon also removes an administrator's cordon, so the run restores that cordon whenever it disappears. */
-function getRestoreCordonEffects(current: ActiveStep, now: RunNodeObservation): readonly RunEffect[] {
+function getRestoreCordonEffects(current: ActiveStep, now: NodeObservation): readonly RunEffect[] {
   const { node, own, step } = current;
   /** Whether the step would be finished if only the administrator's cordon were back. */
-  const isLost = (then: RunNodeObservation): boolean =>
+  const isLost = (then: NodeObservation): boolean =>
     own.before?.cordoned === true &&
     then.cordoned === false &&
     !assessStep(current, then).isFinal &&
@@ -233,18 +225,14 @@ function getRestoreCordonEffects(current: ActiveStep, now: RunNodeObservation): 
 }
 
 /** If talosctl disappeared before requesting the reboot, the node stays as it is, so the verdict is final. */
-function getCurrentVerdict(current: ActiveStep, now: RunNodeObservation): StepVerdict {
+function getCurrentVerdict(current: ActiveStep, now: NodeObservation): StepVerdict {
   const verdict = withWorkloadVerdict(current, assessStep(current, now), now);
   const isLeft = current.step.isLostInDrain === true && isCommandNotApplied(current, verdict, now);
   return isLeft ? { ...verdict, isFinal: true } : verdict;
 }
 
 /** An otherwise healthy node is not done until its workloads are ready again and stay ready. */
-function withWorkloadVerdict(
-  { task, own, step }: ActiveStep,
-  verdict: StepVerdict,
-  now: RunNodeObservation,
-): StepVerdict {
+function withWorkloadVerdict({ task, own, step }: ActiveStep, verdict: StepVerdict, now: NodeObservation): StepVerdict {
   if (!own.before?.workloads || hasRebooted(own.before, now) !== true) return verdict;
   const isRepaired = step.action === 'rollback' && verdict.condition === 'rolled back';
   const isHealthy = verdict.condition === stepDefinitionByKind[task.kind].wanted || isRepaired;
@@ -257,7 +245,7 @@ function withWorkloadVerdict(
   return { condition: 'not well', reasons, isFinal: state === 'broken' };
 }
 
-function assessStep(current: ActiveStep, now: RunNodeObservation): StepVerdict {
+function assessStep(current: ActiveStep, now: NodeObservation): StepVerdict {
   const { task, own } = current;
   return own.before === null
     ? createPendingVerdict('on its way', [])

@@ -1,6 +1,7 @@
 import type { PlanInput } from '../preflight/plan.ts';
 import {
   type AcceptedStorageBlocker,
+  type BlockerScope,
   damageToBlocker,
   findOutdatedStatuses,
   getStorageReadProblem,
@@ -10,7 +11,6 @@ import {
   makeUnreadableBlocker,
   type StatusTimesAfterReturn,
   type StorageBlocker,
-  type StorageBlockerScope,
 } from '../storage/blockers.ts';
 import { emptyStorageState } from '../storage/systems/system.ts';
 import type { DataDamage, StorageReading, StorageState } from '../storage/types.ts';
@@ -66,11 +66,7 @@ function addMissingStorageSystems({ plan }: RunState, readings: readonly Storage
 const filterUnaccepted = (run: RunState, obstacles: readonly StorageBlocker[]): readonly StorageBlocker[] =>
   obstacles.filter((one) => !isBlockerAccepted(listAcceptedBlockers(run), one));
 
-function findBlockersInScope(
-  run: RunState,
-  result: StorageReadResult,
-  scope: StorageBlockerScope,
-): readonly StorageBlocker[] {
+function findBlockersInScope(run: RunState, result: StorageReadResult, scope: BlockerScope): readonly StorageBlocker[] {
   return filterUnaccepted(
     run,
     'problem' in result
@@ -90,7 +86,7 @@ const isDegradedOnPurpose = ({ plan, at, nodes }: RunState): boolean =>
  * Lists the reasons why the current node must not go down yet. The repair of a failed node does not wait for degraded
  * data or an unreachable API, because that node may be the cause.
  */
-export function findNodeStorageBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
+export function findNodeBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
   const isRepair = run.storage?.isRepair === true;
   if ('problem' in result && isRepair) return [];
   return findBlockersInScope(run, result, {
@@ -134,7 +130,7 @@ export function findLastCopyBlockers(run: RunState, result: StorageReadResult): 
 const listDamages = (result: StorageReadResult): readonly DataDamage[] =>
   getStorageStates(result).flatMap(({ damages }) => damages);
 
-const emptyBlockerScope: StorageBlockerScope = { hazards: () => false, damages: false, absentNodes: false };
+const emptyBlockerScope: BlockerScope = { hazards: () => false, damages: false, absentNodes: false };
 
 /** Returns the damage that the drain does not explain. A drain degrades data and stops data without another copy. */
 function getDamageBeyondDrain(damage: DataDamage, node: string, onlyCopies: readonly string[]): readonly DataDamage[] {
@@ -199,7 +195,7 @@ export function evaluateStorageWait(
   result: StorageReadResult,
   before: StatusTimesAfterReturn,
 ): { readonly awaited: readonly StorageBlocker[]; readonly marks: StatusTimesAfterReturn } {
-  const awaited = findNodeStorageBlockers(run, result);
+  const awaited = findNodeBlockers(run, result);
   if ('problem' in result || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
   const { obstacles, marks } = findOutdatedStatuses(result.readings, before);
   return {

@@ -86,7 +86,7 @@ export function withNodeState(state: RunState, patch: Partial<RunNodeState>): Ru
  * Starts the next phase before a node's confirmation: preparation, soak and gate, storage wait, and then the check.
  * @param isWaitOver - true if the storage wait has just ended; after a pause or a restart, the wait is repeated
  */
-export function proceedToNextPhase(state: RunState, isWaitOver = false): RunTransition {
+export function goToNextPhase(state: RunState, isWaitOver = false): RunTransition {
   const turn = getCurrentStep(state);
   if (!turn) return endRun(state, 'complete', []);
   const ticket = state.ticket + 1;
@@ -105,7 +105,7 @@ export function proceedToNextPhase(state: RunState, isWaitOver = false): RunTran
 }
 
 /** Waits for the user, in the phase `failed` if the node has failed and `paused` otherwise. */
-export function haltRunForUser(state: RunState, reasons: readonly string[], disturbances = reasons): RunTransition {
+export function haltForUser(state: RunState, reasons: readonly string[], disturbances = reasons): RunTransition {
   const hasFailed = getCurrentStep(state)?.own.state === 'failed';
   return withoutEffects({ ...state, phase: hasFailed ? 'failed' : 'paused', asked: null, reasons, disturbances });
 }
@@ -149,17 +149,13 @@ export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): R
   };
   if (!getCurrentStep(next)) {
     const isCheckDue = next.plan.baseline !== undefined && next.nodes.some(({ starts }) => starts > 0);
-    return isCheckDue ? proceedToNextPhase({ ...next, at: state.at, finalProblems: [] }) : endRun(next, 'complete', []);
+    return isCheckDue ? goToNextPhase({ ...next, at: state.at, finalProblems: [] }) : endRun(next, 'complete', []);
   }
   const skipped = describeSkippedStep(next);
   if (state.pauseWanted || skipped.length > 0) {
-    return haltRunForUser(
-      next,
-      [...(state.pauseWanted ?? []), ...skipped],
-      [...getStepDisturbances(state), ...skipped],
-    );
+    return haltForUser(next, [...(state.pauseWanted ?? []), ...skipped], [...getStepDisturbances(state), ...skipped]);
   }
-  return state.phase === 'paused' ? withoutEffects(next) : proceedToNextPhase(next);
+  return state.phase === 'paused' ? withoutEffects(next) : goToNextPhase(next);
 }
 
 /** A step may depend on an earlier step of its node. If that was skipped, the user decides how to continue. */

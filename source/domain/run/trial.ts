@@ -1,7 +1,7 @@
 import { getTrialSeconds } from '../apply/change.ts';
 import { isSuccessfulExit } from './health.ts';
 import { getCurrentStep, getKubeUpgrade } from './transitions.ts';
-import type { ConfigReplacement, NodeCondition, RunAction, RunNodeObservation, RunState } from './types.ts';
+import type { ConfigReplacement, NodeCondition, NodeObservation, RunAction, RunState } from './types.ts';
 
 /** In these node conditions the trial is over, so the configuration no longer reverts automatically. */
 const trialEndedConditions: readonly NodeCondition[] = [
@@ -53,7 +53,7 @@ export function describeTrialCountdown(state: RunState, remainingMs: number): st
  */
 export function isTrialEndedExternally(
   { from, to }: ConfigReplacement,
-  now: RunNodeObservation['configuration'],
+  now: NodeObservation['configuration'],
 ): boolean | null {
   if (!now || now.active === null) return null;
   return now.active !== to || (now.disk ?? from) !== from;
@@ -66,7 +66,7 @@ export function isTrialEndedExternally(
 export function findConfigChangeBlocker(
   action: RunAction,
   { from, to }: ConfigReplacement,
-  now: RunNodeObservation['configuration'],
+  now: NodeObservation['configuration'],
 ): string | null {
   if (!now || now.active === null) return 'its configuration cannot be read';
   const { active, disk } = now;

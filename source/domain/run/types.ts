@@ -136,7 +136,7 @@ export interface WorkloadReport {
   readonly problems: readonly string[];
 }
 
-export interface NodeStateBeforeStep {
+export interface StateBeforeStep {
   readonly version: string;
   readonly bootId: string | null;
   readonly bootMarker: string | null;
@@ -168,10 +168,10 @@ export interface ConfigReplacement {
 
 /** This is what the user is asked to confirm: what would happen to the node, and its current state. */
 export interface PendingConfirmation {
-  readonly before: NodeStateBeforeStep;
+  readonly before: StateBeforeStep;
   /** Exactly this command runs, and nothing else. */
   readonly command: PlannedCommand;
-  /** If true, the command targets a different address of the node than planned (see `resolveCommandTarget`). */
+  /** If true, the command targets a different address of the node than planned (see `resolveTarget`). */
   readonly isAimed?: boolean | undefined;
   /** Each sentence describes one effect on the node. The list is empty for an upgrade. */
   readonly does: readonly string[];
@@ -190,7 +190,7 @@ export interface RunSnapshot {
 }
 
 /** This is the state of the node at one moment. A field is null if the node did not report it. */
-export interface RunNodeObservation {
+export interface NodeObservation {
   readonly answers: boolean;
   /** This is the endpoint that failed to reach the node. It is omitted if the node responds or was read directly. */
   readonly through?: string | undefined;
@@ -336,9 +336,9 @@ export interface RunNodeState {
   /** This is copied from the node's last verdict. */
   readonly needsReboot?: true | undefined;
   /** This is the node's state before the current attempt. Its cordon and etcd member date from before the first attempt. */
-  readonly before: NodeStateBeforeStep | null;
+  readonly before: StateBeforeStep | null;
   /** This is the latest observation since the node's last step started or ended, if there is one. */
-  readonly seen: RunNodeObservation | null;
+  readonly seen: NodeObservation | null;
   /** This says what the last finished upgrade left on the disk. */
   readonly installed: InstallStatus;
   /** This is true if the node was done while its talosctl was still hanging, so the process was left running. */
@@ -434,7 +434,7 @@ export type RunEvent =
     } & NodeEffectResponse)
   /** talosctl reported that the node completed everything requested. talosctl itself may still be waiting. */
   | ({ readonly type: 'sequence done' } & NodeEffectResponse)
-  | ({ readonly type: 'observed'; readonly observation: RunNodeObservation } & NodeEffectResponse)
+  | ({ readonly type: 'observed'; readonly observation: NodeObservation } & NodeEffectResponse)
   /** There is no point in waiting any longer. */
   | ({ readonly type: 'time is up' } & NodeEffectResponse)
   /** The trial configuration was not kept in time. */

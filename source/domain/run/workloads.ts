@@ -3,7 +3,7 @@ import { getLastValue } from '../loaded.ts';
 import type { NodeRecord, TalosService } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import type { ApiServerState } from '../upgrade-k8s/serving.ts';
-import type { RunNodeObservation, WorkloadBaseline, WorkloadKind, WorkloadReport } from './types.ts';
+import type { NodeObservation, WorkloadBaseline, WorkloadKind, WorkloadReport } from './types.ts';
 
 /** A workload is a pod or service tied to one node, so it has to start there again after a reboot. */
 export interface Workload {
@@ -220,7 +220,7 @@ interface WorkloadAssessmentInput {
   readonly noted: WorkloadBaseline;
   readonly reading: WorkloadReading;
   readonly isReconfigured: boolean;
-  readonly node: Pick<RunNodeObservation, 'stage' | 'kubernetesReady'>;
+  readonly node: Pick<NodeObservation, 'stage' | 'kubernetesReady'>;
   readonly at: number;
   /** All workloads must stay ready for this long. */
   readonly steadyMs: number;

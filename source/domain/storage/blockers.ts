@@ -45,11 +45,11 @@ export function summarizeProblems(problems: readonly string[]): string {
   return limitLines(problems, maxListedProblems).join('; ');
 }
 
-export const summarizeStorageBlockers = (blockers: readonly StorageBlocker[]): string =>
+export const summarizeBlockers = (blockers: readonly StorageBlocker[]): string =>
   summarizeProblems(blockers.map(({ message }) => message));
 
 /** This selects which blockers count. A system that cannot be read always counts. */
-export interface StorageBlockerScope {
+export interface BlockerScope {
   readonly hazards: (hazard: NodeHazard) => boolean;
   readonly damages: boolean;
   readonly absentNodes: boolean;
@@ -57,7 +57,7 @@ export interface StorageBlockerScope {
 
 export function listStorageBlockers(
   readings: readonly StorageReading[],
-  scope: StorageBlockerScope,
+  scope: BlockerScope,
 ): readonly StorageBlocker[] {
   return readings.flatMap((reading) => {
     const { id, title } = reading;

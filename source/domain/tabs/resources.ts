@@ -80,7 +80,7 @@ export const isSecretFieldName = (key: string): boolean => secretKeyPattern.test
 const urlSecretPattern =
   /:\/\/[^/\s@]{1,500}@|[?&][^?=&\s]{0,60}(?:token|secret|passw|key|auth|credential|sig)[^?=&\s]{0,60}=/i;
 /** Matches a secret in a kernel or program argument, e.g. `--token=…` or `password: …`. */
-const argumentSecretPattern = /(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w.-]{0,60}[=:]\s{0,60}[^\s]/i;
+const argSecretPattern = /(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w.-]{0,60}[=:]\s{0,60}[^\s]/i;
 /** Matches a secret that follows its flag as a separate word or list item, e.g. `--token …`. */
 const flagSecretPattern =
   /(?:^|[\s"',])--?[\w-]{0,60}(?:token|secret|passw|passphrase|api-?key|auth-?key)[\w-]{0,60}["']?[\s,]{1,20}["']?[^\s"',\]-]/i;
@@ -89,15 +89,9 @@ const accessTokenPattern = /\b(?:eyJ|gh[opsu]_|github_pat_|glpat-|tskey-|xox[abp
 /** Matches any PEM block except a certificate, whether plain or base64-encoded. */
 const pemSecretPattern = /-----BEGIN (?!CERTIFICATE)|LS0tLS1CRUdJTiB(?!DRVJUSUZJQ0FURS)/;
 
-const secretTextPatterns = [
-  urlSecretPattern,
-  argumentSecretPattern,
-  flagSecretPattern,
-  accessTokenPattern,
-  pemSecretPattern,
-];
+const secretPatterns = [urlSecretPattern, argSecretPattern, flagSecretPattern, accessTokenPattern, pemSecretPattern];
 
-export const containsSecret = (text: string): boolean => secretTextPatterns.some((pattern) => pattern.test(text));
+export const containsSecret = (text: string): boolean => secretPatterns.some((pattern) => pattern.test(text));
 
 /** Checks for a flag such as `--token`, which means that the next argument is a secret. */
 export const isSecretFlag = (word: unknown): boolean =>

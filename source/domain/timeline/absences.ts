@@ -2,7 +2,7 @@ import { minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import type { TimelineContext } from './drafts.ts';
 import { type KnownBoot, listKnownBoots } from './known-boots.ts';
-import { filterNotesByKind, type MachineNotes, type MachineSnapshot } from './notes.ts';
+import { filterByKind, type MachineNotes, type MachineSnapshot } from './notes.ts';
 import { type MergedPeriod, mergePeriods } from './periods.ts';
 
 /** Describes one occasion on which a machine was down. It has a boot, an observed period, or both. */
@@ -54,7 +54,7 @@ export function findAbsences(
 ): readonly MachineAbsence[] {
   const boots = listKnownBoots(notes);
   const own = changes.filter(({ node }) => node === machine.address);
-  const away = filterNotesByKind(notes, 'spell').filter(({ what }) => what === 'silent' || what === 'leaving');
+  const away = filterByKind(notes, 'spell').filter(({ what }) => what === 'silent' || what === 'leaving');
   const times = boots.map(({ at }) => at);
   // Periods on opposite sides of a boot are separate absences, however close they are.
   const byBoot = Map.groupBy(away, ({ at, what }) =>

@@ -4,7 +4,7 @@ import { describeCompletedOperation } from './absence-entries.ts';
 import { isDisruptiveChange } from './absences.ts';
 import { createInstantEntry, type EntryDraft, type TimelineContext, toEntryNodes } from './drafts.ts';
 import {
-  filterNotesByKind,
+  filterByKind,
   getMachineKey,
   getNoteKey,
   type MachineNotes,
@@ -38,7 +38,7 @@ const formatByYouSuffix = (changes: readonly PastChange[], at: number, notBefore
 export const duplicateKillWindowMs = 3000;
 
 function draftMemoryKillEntries({ machine, notes }: MachineNotes): readonly EntryDraft[] {
-  const all = filterNotesByKind(notes, 'kill');
+  const all = filterByKind(notes, 'kill');
   const names = new Map(
     all.flatMap(({ podUid, pod }) => (podUid !== null && pod !== null ? [[podUid, pod] as const] : [])),
   );
@@ -78,7 +78,7 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
   const { machine, notes } = own;
   const nodes = toEntryNodes(machine);
   const configures = changes.filter(({ kind, node }) => kind === 'configure' && node === machine.address);
-  const kubelets = findChangedPairs(filterNotesByKind(notes, 'kubelet'), ({ version }) => version).map(
+  const kubelets = findChangedPairs(filterByKind(notes, 'kubelet'), ({ version }) => version).map(
     ([before, note]): EntryDraft => {
       const unseen = findEarliestPossibleStart(spans, note.at);
       const by = formatByYouSuffix(configures, note.at, unseen.notBefore);
@@ -86,7 +86,7 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
       return { ...draftChangeEntry('upgrade', note.at, text), ...unseen, key: getNoteKey(note), nodes };
     },
   );
-  const configured = filterNotesByKind(notes, 'configured')
+  const configured = filterByKind(notes, 'configured')
     .filter(({ at }) => !changes.some((one) => isCauseOfConfigUpdate(one, machine.address, at)))
     .map(
       (note): EntryDraft => ({
@@ -100,11 +100,11 @@ export function draftMachineEntries(own: MachineNotes, { changes, spans }: Timel
   return [...draftMemoryKillEntries(own), ...kubelets, ...configured];
 }
 
-export function draftEtcdMemberEntries(
+export function draftMemberEntries(
   notes: readonly TimelineNote[],
   { changes, spans }: TimelineContext,
 ): readonly EntryDraft[] {
-  return findChangedPairs(filterNotesByKind(notes, 'members'), ({ members }) => members).flatMap(
+  return findChangedPairs(filterByKind(notes, 'members'), ({ members }) => members).flatMap(
     ([before, { at, members }]) => {
       const unseen = findEarliestPossibleStart(spans, at);
       const removals = changes.filter(({ kind }) => kind === 'remove member' || kind === 'reset' || kind === 'restore');
@@ -131,7 +131,7 @@ export function draftEtcdMemberEntries(
 }
 
 export const findLeaderChanges = (notes: readonly TimelineNote[]): readonly NoteOfKind<'leader'>[] =>
-  findChangedPairs(filterNotesByKind(notes, 'leader'), ({ machine }) => machine.address).map(([, note]) => note);
+  findChangedPairs(filterByKind(notes, 'leader'), ({ machine }) => machine.address).map(([, note]) => note);
 
 type CommandDescription = readonly [EntryDraft['kind'], string] | null;
 

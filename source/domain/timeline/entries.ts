@@ -3,19 +3,14 @@ import type { PastChange } from '../history.ts';
 import type { NodeRecord } from '../node.ts';
 import { draftAbsenceEntry, mergeBootLoopEntries } from './absence-entries.ts';
 import { findAbsences, isPlannedAbsence } from './absences.ts';
-import {
-  draftCommandEntries,
-  draftEtcdMemberEntries,
-  draftMachineEntries,
-  findLeaderChanges,
-} from './change-entries.ts';
+import { draftCommandEntries, draftMachineEntries, draftMemberEntries, findLeaderChanges } from './change-entries.ts';
 import { createInstantEntry, type EntryDraft, mergeDraftSeries, type TimelineContext, toEntryNodes } from './drafts.ts';
 import type { KnownBoot } from './known-boots.ts';
 import {
-  filterNotesByKind,
+  filterByKind,
   getMachineKey,
   getNoteKey,
-  groupNotesByMachine,
+  groupByMachine,
   type MachineNotes,
   type MachineSnapshot,
   maxTimelineAgeMs,
@@ -100,10 +95,10 @@ function draftPeriodEntries(
   { machine, notes }: { machine: MachineSnapshot | null; notes: MachineNotes['notes'] },
   context: TimelineContext,
 ) {
-  const periods = filterNotesByKind(notes, 'spell').filter(
+  const periods = filterByKind(notes, 'spell').filter(
     (period) => period.what === what && !isServiceStarting(period) && (machine !== null || period.machine === null),
   );
-  const boots = filterNotesByKind(notes, 'boot').map(({ at }) => at);
+  const boots = filterByKind(notes, 'boot').map(({ at }) => at);
   return [...Map.groupBy(periods, ({ subject }) => subject).values()]
     .flatMap((same) => mergePeriods(same, recoveryGraceMs, context.spans, boots))
     .filter(
@@ -205,13 +200,13 @@ const draftLeaderEntries = (notes: readonly TimelineNote[], { spans }: TimelineC
 const createTimelineContext = ({ notes, changes, now }: TimelineInput): TimelineContext => ({
   now,
   changes,
-  spans: mergeWatchedSpans(filterNotesByKind(notes, 'watch')),
+  spans: mergeWatchedSpans(filterByKind(notes, 'watch')),
 });
 
 /** Maps each address to the boots that followed an unexpected stop or a Talos failure, oldest first. */
 export function findUnexpectedBoots(input: TimelineInput): ReadonlyMap<string, readonly KnownBoot[]> {
   const context = createTimelineContext(input);
-  const { of } = groupNotesByMachine(input.notes, input.nodes);
+  const { of } = groupByMachine(input.notes, input.nodes);
   const findBoots = (node: NodeRecord): readonly KnownBoot[] =>
     findAbsences({ machine: toMachineSnapshot(node), notes: of(node) }, context).flatMap((one) =>
       one.boot?.cause === 'failed' || (one.boot?.cause === 'unexpected' && !isPlannedAbsence(one)) ? [one.boot] : [],
@@ -223,7 +218,7 @@ export function findUnexpectedBoots(input: TimelineInput): ReadonlyMap<string, r
 export function buildTimelineEntries(input: TimelineInput): readonly TimelineEntry[] {
   const { notes, nodes, changes, now } = input;
   const context = createTimelineContext(input);
-  const machines = groupNotesByMachine(notes, nodes).all;
+  const machines = groupByMachine(notes, nodes).all;
   const absences = machines.flatMap((machine) => findAbsences(machine, context));
   const draftForMachines = (what: ProblemPeriodKind) =>
     machines.flatMap((machine) => draftPeriodEntries(what, machine, context));
@@ -272,7 +267,7 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
     ...draftForCluster('problem'),
     ...lone,
     ...machines.flatMap((machine) => draftMachineEntries(machine, context)),
-    ...draftEtcdMemberEntries(notes, context),
+    ...draftMemberEntries(notes, context),
     ...draftUnwatchedEntries(context),
   ]).filter((entry) => now - getEntryEnd(entry, now) < maxTimelineAgeMs);
 }

@@ -1,4 +1,4 @@
-import { filterNotesByKind, type TimelineNote } from './notes.ts';
+import { filterByKind, type TimelineNote } from './notes.ts';
 import type { PastBoot } from './types.ts';
 
 export interface KnownBoot extends Omit<PastBoot, 'startedAt' | 'memoryKills'> {
@@ -15,7 +15,7 @@ const logTimeToleranceMs = 3000;
 const maxBootMarkerDelayMs = 120_000;
 
 function listLoggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
-  const all = filterNotesByKind(notes, 'log')
+  const all = filterByKind(notes, 'log')
     .flatMap(({ boots }) => boots)
     .flatMap(({ startedAt, ...boot }) =>
       startedAt === null ? [] : [{ ...boot, at: startedAt, version: null, isLogged: true }],
@@ -35,9 +35,9 @@ function listLoggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
 /** Takes the notes of one machine and returns its boots, oldest first. */
 export function listKnownBoots(notes: readonly TimelineNote[]): readonly KnownBoot[] {
   const boots = listLoggedBoots(notes);
-  const logs = filterNotesByKind(notes, 'log');
-  const resets = filterNotesByKind(notes, 'reset');
-  for (const { at, marker, version } of filterNotesByKind(notes, 'boot')) {
+  const logs = filterByKind(notes, 'log');
+  const resets = filterByKind(notes, 'reset');
+  for (const { at, marker, version } of filterByKind(notes, 'boot')) {
     const free = boots.filter((boot) => boot.version === null);
     const [near] = free
       .filter((boot) => Math.abs(boot.at - at) < maxBootMarkerDelayMs)

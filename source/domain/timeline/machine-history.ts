@@ -2,7 +2,7 @@ import { formatLastEvent, hasServiceFailed } from '../health.ts';
 import { getLastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { duplicateKillWindowMs } from './change-entries.ts';
-import { filterNotesByKind, maxTimelineAgeMs, type NoteOfKind, type TimelineNote } from './notes.ts';
+import { filterByKind, maxTimelineAgeMs, type NoteOfKind, type TimelineNote } from './notes.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
 /** Describes a machine whose own records are being read for the timeline. */
@@ -47,7 +47,7 @@ export function findNewMemoryKills(
   context: MachineHistoryContext,
   kills: readonly MemoryKill[],
 ): readonly NoteOfKind<'kill'>[] {
-  const noted = filterNotesByKind(context.notes, 'kill');
+  const noted = filterByKind(context.notes, 'kill');
   const machine = context.boot.machine;
   return kills
     .slice(-maxRecordsPerLog)
@@ -77,7 +77,7 @@ export function findNewConfigChange(context: MachineHistoryContext, changedAt: n
   const { boot, notes, now } = context;
   const at = toLocalClock(context, changedAt);
   const isOld = at - boot.at < startupDurationMs || now - at > maxTimelineAgeMs;
-  const isNoted = filterNotesByKind(notes, 'configured').some((one) => Math.abs(one.at - at) < 60_000);
+  const isNoted = filterByKind(notes, 'configured').some((one) => Math.abs(one.at - at) < 60_000);
   return isOld || isNoted ? [] : [{ kind: 'configured', machine: boot.machine, at }];
 }
 
@@ -99,7 +99,7 @@ export function findPastServiceFailures(
   id: string,
   events: readonly PastServiceEvent[],
 ): readonly TimelineNote[] {
-  const noted = filterNotesByKind(notes, 'spell').filter(({ what, subject }) => what === 'service' && subject === id);
+  const noted = filterByKind(notes, 'spell').filter(({ what, subject }) => what === 'service' && subject === id);
   const periods: NoteOfKind<'spell'>[] = [];
   let failed: { readonly at: number; readonly reason: string } | null = null;
   for (const event of events.toReversed()) {

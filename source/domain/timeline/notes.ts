@@ -88,7 +88,7 @@ export type TimelineNote =
 
 export type NoteOfKind<K extends TimelineNote['kind']> = Extract<TimelineNote, { readonly kind: K }>;
 
-export const filterNotesByKind = <K extends TimelineNote['kind']>(notes: readonly TimelineNote[], kind: K) =>
+export const filterByKind = <K extends TimelineNote['kind']>(notes: readonly TimelineNote[], kind: K) =>
   notes.filter((note): note is NoteOfKind<K> => note.kind === kind).sort((a, b) => a.at - b.at);
 
 /**
@@ -121,7 +121,7 @@ export interface MachineNotes {
  * Groups notes by `getMachineKey`. A machine that did not respond may have been noted without its ID, and is then
  * assumed to be the last machine with that address.
  */
-export function groupNotesByMachine(
+export function groupByMachine(
   notes: readonly TimelineNote[],
   nodes: readonly NodeRecord[],
 ): { readonly all: readonly MachineNotes[]; readonly of: (node: NodeRecord) => readonly TimelineNote[] } {

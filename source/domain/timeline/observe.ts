@@ -7,13 +7,7 @@ import { getLastValue } from '../loaded.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../node.ts';
 import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
-import {
-  filterNotesByKind,
-  groupNotesByMachine,
-  type NoteOfKind,
-  type TimelineNote,
-  toMachineSnapshot,
-} from './notes.ts';
+import { filterByKind, groupByMachine, type NoteOfKind, type TimelineNote, toMachineSnapshot } from './notes.ts';
 
 export interface TimelineObservation {
   readonly at: number;
@@ -205,7 +199,7 @@ export function getCurrentBootNote(
   if (node.facts.identity.status === 'loading') return null;
   // A machine without a hardware clock may have the same marker in every boot.
   const isUnique = parseBootTime(marker) !== null;
-  const noted = filterNotesByKind(own, 'boot').findLast((one) =>
+  const noted = filterByKind(own, 'boot').findLast((one) =>
     isUnique ? one.marker === marker : Math.abs(one.at - at) < bootTimeToleranceMs,
   );
   // The version of a recent boot is updated, because around a reboot it may have been read before the marker changed.
@@ -217,11 +211,11 @@ function buildNodeNotes(node: NodeRecord, own: readonly TimelineNote[], at: numb
   const boot = getCurrentBootNote(node, own, at);
   if (boot === null) return [];
   const version = getKubernetesVersion(node);
-  const last = filterNotesByKind(own, 'kubelet').at(-1);
+  const last = filterByKind(own, 'kubelet').at(-1);
   const machine = toMachineSnapshot(node);
   const kubelet: readonly TimelineNote[] =
     version === null ? [] : [last?.version === version ? last : { kind: 'kubelet', machine, at, version }];
-  return [boot, ...kubelet, ...filterNotesByKind(own, 'log').filter(({ marker }) => marker === boot.marker)];
+  return [boot, ...kubelet, ...filterByKind(own, 'log').filter(({ marker }) => marker === boot.marker)];
 }
 
 function buildEtcdNotes(
@@ -232,13 +226,13 @@ function buildEtcdNotes(
   const address = findLeaderAddress(nodes, etcd);
   const leader = nodes.find((node) => node.address === address);
   if (leader) {
-    const [last, machine] = [filterNotesByKind(notes, 'leader').at(-1), toMachineSnapshot(leader)];
+    const [last, machine] = [filterByKind(notes, 'leader').at(-1), toMachineSnapshot(leader)];
     const isSame =
       last && (last.machine.address === address || (machine.id !== null && last.machine.id === machine.id));
     facts.push(isSame ? last : { kind: 'leader', machine, at });
   }
   if (members) {
-    const last = filterNotesByKind(notes, 'members').at(-1);
+    const last = filterByKind(notes, 'members').at(-1);
     const started = members
       .filter(({ hostname }) => hostname !== '')
       .map(({ id, hostname }) => ({ id, name: hostname }));
@@ -258,7 +252,7 @@ export function buildBaselineNotes(
   notes: readonly TimelineNote[],
 ): readonly TimelineNote[] {
   if (observation.problem !== null) return [];
-  const { of } = groupNotesByMachine(notes, observation.nodes);
+  const { of } = groupByMachine(notes, observation.nodes);
   return [
     ...observation.nodes.flatMap((node) => buildNodeNotes(node, of(node), observation.at)),
     // Notes dated in the future (after the clock was set back) are ignored. They would always count as the latest and

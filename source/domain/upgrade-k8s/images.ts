@@ -1,5 +1,5 @@
 import type { ManifestsCommandResult } from '../apply/change.ts';
-import type { DocumentValueChange } from '../apply/differences.ts';
+import type { ValueChange } from '../apply/differences.ts';
 import { formatNameList } from '../count-text.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import type { ConfigDifference, ConfigDocuments } from '../drift/difference.ts';
@@ -75,10 +75,7 @@ const imageLocationByPart: Readonly<Record<KubernetesPart | 'kube-proxy', ImageL
   },
 };
 
-function resolveImageLocation(
-  documents: ConfigDocuments,
-  { kind, path }: ImageLocation,
-): Omit<DocumentValueChange, 'value'> {
+function resolveImageLocation(documents: ConfigDocuments, { kind, path }: ImageLocation): Omit<ValueChange, 'value'> {
   return documents.some((one) => one.kind === kind)
     ? { kind, name: null, path: ['image'] }
     : { kind: 'v1alpha1', name: null, path };
@@ -151,8 +148,8 @@ export function planImageChanges(
   role: NodeRole | null,
   { to, part }: KubernetesUpgrade,
   running: string | null = null,
-): readonly DocumentValueChange[] | UpgradeBlocker {
-  const changes: DocumentValueChange[] = [];
+): readonly ValueChange[] | UpgradeBlocker {
+  const changes: ValueChange[] = [];
   for (const one of kubernetesParts) {
     const isHere = one === 'kubelet' || role === 'controlplane';
     if (!isHere || (part !== undefined && part !== one)) continue;
@@ -204,7 +201,7 @@ export function buildManifestsCommand(documents: ConfigDocuments, to: string): M
 }
 
 /** Returns the parts whose image the differences change, in upgrade order. */
-export function findChangedKubernetesParts(differences: readonly ConfigDifference[]): readonly KubernetesPart[] {
+export function findChangedParts(differences: readonly ConfigDifference[]): readonly KubernetesPart[] {
   const changed = differences.flatMap(listChangedFields);
   return kubernetesParts.filter((part) => {
     const { kind, path } = imageLocationByPart[part];
@@ -225,7 +222,7 @@ export function canChangeKubernetesVersion(difference: ConfigDifference): boolea
 export const isKubernetesDowngrade = (differences: readonly ConfigDifference[]): boolean =>
   differences.some((difference) => {
     const [now, then] = [extractVersion(difference.node), extractVersion(difference.folder)];
-    const isImage = findChangedKubernetesParts([difference]).length > 0 && isFullVersion(now) && isFullVersion(then);
+    const isImage = findChangedParts([difference]).length > 0 && isFullVersion(now) && isFullVersion(then);
     return isImage && compareVersions(now, then) > 0;
   });
 

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../drift/difference.ts';
+import type { ConfigDocument } from '../drift/difference.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { Failure } from '../failure.ts';
 import { parseImage } from '../image-reference.ts';
@@ -19,7 +19,7 @@ import {
 /** Holds a control plane's active configuration, which `talosctl upgrade-k8s` would apply to it again. */
 export interface ManifestsControlPlane {
   readonly name: string;
-  readonly documents: readonly ConfigurationDocument[];
+  readonly documents: readonly ConfigDocument[];
   /** This is `unknown` before Talos 1.10, which does not report it. */
   readonly pending: PendingConfigKind | 'unknown' | null;
   /** This is the image of the running kube-proxy, or null if none runs or it is unknown. */
@@ -82,7 +82,7 @@ export function listOutdatedImages(
   });
 }
 
-const isKubeProxyEnabled = (documents: readonly ConfigurationDocument[]): boolean =>
+const isKubeProxyEnabled = (documents: readonly ConfigDocument[]): boolean =>
   getDocumentValue(documents, 'v1alpha1', 'cluster', 'proxy', 'disabled') !== true &&
   getDocumentValue(documents, 'KubeProxyConfig', 'enabled') !== false;
 

@@ -110,7 +110,7 @@ const listMinorsBetween = (from: string, to: string): readonly string[] =>
   );
 
 /** Lists the resources that disappear with all their objects, e.g. "scheduling.k8s.io/v1alpha2/workloads". */
-export const listRemovedApiResources = (from: string, to: string): readonly string[] =>
+export const listRemovedApis = (from: string, to: string): readonly string[] =>
   listMinorsBetween(from, to).flatMap((minor) => removedFeaturesByMinor[minor]?.lost ?? []);
 
 /** Finds what the configuration still uses but Kubernetes removes between the running minor `from` and `to`. */
@@ -139,5 +139,5 @@ export function listRemovedFeatureUses(
 }
 
 /** An example is "kube-apiserver 1.33 does not know this flag: cluster.apiServer.extraArgs.cloud-config". */
-export const describeRemovedFeatureUse = ({ component, what, place, minor }: RemovedFeatureUse): string =>
+export const describeRemovedUse = ({ component, what, place, minor }: RemovedFeatureUse): string =>
   `${component ?? 'Kubernetes'} ${minor} does not know ${what}: ${formatConfigLocation(place)}`;

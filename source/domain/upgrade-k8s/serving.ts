@@ -70,7 +70,7 @@ export function assessApiServerReliability(
 }
 
 /** Returns undefined for a static pod that the user defined. */
-export const findKubernetesPartForPod = (pod: Pick<StaticPod, 'id'>): KubernetesPart | undefined =>
+export const findPartForPod = (pod: Pick<StaticPod, 'id'>): KubernetesPart | undefined =>
   kubernetesParts.find((part) => part !== 'kubelet' && isPodOfPart(pod, part));
 
 export const getStaticPodName = ({ id }: Pick<StaticPod, 'id'>): string => id.split('/').at(-1) ?? id;
@@ -138,7 +138,7 @@ export const uncheckedApiServerText = (names: readonly string[], reason: string)
 const maxLogLineLength = 300;
 
 /** @param line - the last log line; in a container's log it starts with the time, the stream and a flag */
-export function describeProcessExit(name: string, code: number | null, line: string | null): string {
+export function describeExit(name: string, code: number | null, line: string | null): string {
   const ended = code === null ? `${name} failed` : `${name} exited with code ${code}`;
   const text = line?.replace(/^\S+ std(?:out|err) [FP] /, '').trim();
   if (!text) return ended;

@@ -6,7 +6,7 @@ import { compareMinors, getMinorVersion, isFullVersion } from '../minor-versions
 import type { NodeRole } from '../node.ts';
 import { getConfiguredImage, listImageLocations, withoutTagVariant } from './images.ts';
 import { type KubernetesPart, kubernetesParts } from './pods.ts';
-import { describeRemovedFeatureUse, listRemovedFeatureUses } from './removals.ts';
+import { describeRemovedUse, listRemovedFeatureUses } from './removals.ts';
 
 /** Returns null if the tag of the image is not a version. */
 function parseImageVersion(image: string | null): string | null {
@@ -102,7 +102,7 @@ function findMinorChangeBlocker(
   );
   return removed.length === 0
     ? null
-    : { problem: removed.map(describeRemovedFeatureUse).join('; '), remedy: 'remove that from the configuration' };
+    : { problem: removed.map(describeRemovedUse).join('; '), remedy: 'remove that from the configuration' };
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import type { NodeRole } from '../../domain/node.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../../talosctl/private-file.ts';
@@ -10,7 +10,7 @@ import type { SourceFile } from './source-folder.ts';
 /** Generating keys takes a few seconds, and much longer on a busy machine. */
 const generateTimeoutMs = 180_000;
 
-export type BaseConfigsByRole = Readonly<Record<NodeRole, readonly ConfigurationDocument[]>>;
+export type BaseConfigsByRole = Readonly<Record<NodeRole, readonly ConfigDocument[]>>;
 
 /**
  * Generates the base configurations that patches are merged into. The cluster is made up, as only the form matters.
@@ -37,7 +37,7 @@ export async function generateBaseConfigs(
     throw new AppError('other', `talosctl cannot generate a configuration: ${failure}`);
   }
 
-  async function baseFor(role: NodeRole, file: string): Promise<readonly ConfigurationDocument[]> {
+  async function baseFor(role: NodeRole, file: string): Promise<readonly ConfigDocument[]> {
     const version = ['--with-secrets', file, '--talos-version', contract];
     const plain = ['--with-docs=false', '--with-examples=false', '--output-types', role, '--output', '-'];
     const read = parseConfigDocuments(

@@ -1,5 +1,5 @@
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
-import { getConfigurationFacts, getDocumentValue } from '../../domain/drift/configuration-facts.ts';
+import { getConfigFacts, getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import { isPlainObject } from '../../domain/plain-object.ts';
 import { findRoleInPath } from '../loose-files/assign.ts';
 import { listPatchesForNode, type PatchFile } from '../patches.ts';
@@ -18,7 +18,7 @@ function isControlPlaneOnly({ documents }: PatchFile): boolean {
 
 function isRolePossible(node: RunningNode, patches: readonly PatchFile[]): boolean {
   const own = listPatchesForNode(patches, node);
-  const stated = own.map(({ documents }) => getConfigurationFacts(documents).role).findLast(Boolean);
+  const stated = own.map(({ documents }) => getConfigFacts(documents).role).findLast(Boolean);
   if (stated) return stated === node.role;
   if (own.some(isControlPlaneOnly)) return node.role === 'controlplane';
   // A patch with a host name is for that host, but its path may still indicate the role.

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises';
 import type { MachineToConvert } from '../../domain/convert/plan.ts';
 import { listLeafValues } from '../../domain/convert/uncertainties.ts';
 import { formatAssignments, isGuessedAssignment, type NodesByPatch } from '../../domain/drift/assignment.ts';
-import { getConfigurationFacts, getDocumentValue } from '../../domain/drift/configuration-facts.ts';
-import type { FolderConfiguration, FolderFileError } from '../../domain/drift/drift-state.ts';
+import { getConfigFacts, getDocumentValue } from '../../domain/drift/configuration-facts.ts';
+import type { FolderConfig, FolderFileError } from '../../domain/drift/drift-state.ts';
 import { matchConfigsToNodes, type NodeToMatch } from '../../domain/drift/match-nodes.ts';
 import { compareVersions } from '../../domain/versions.ts';
 import { findRewriteBlocker } from '../../talosctl/parse/converted-text.ts';
@@ -78,7 +78,7 @@ const createUnreadSource = (file: string): SourceFile => ({
 const getNodeName = ({ hostname, address }: NodeToMatch): string => hostname ?? address;
 
 /** Assumes one machine for each configuration. This is used when the cluster is not read. */
-const inferNodes = (entries: readonly FolderConfiguration[], version: string): readonly ConvertedNode[] =>
+const inferNodes = (entries: readonly FolderConfig[], version: string): readonly ConvertedNode[] =>
   entries.map(({ file, hostname, role, addresses }) => ({
     address: addresses[0] ?? file,
     hostname: hostname ?? file.replace(/^.*[\\/]|\.ya?ml$/gi, ''),
@@ -93,7 +93,7 @@ const inferNodes = (entries: readonly FolderConfiguration[], version: string): r
  */
 function isPatchFor(patch: FileReadResult, node: ConvertedNode): boolean {
   const target =
-    guessPatchTarget(patch.file) ?? (isParsedFile(patch) ? getConfigurationFacts(patch.documents).role : null) ?? 'all';
+    guessPatchTarget(patch.file) ?? (isParsedFile(patch) ? getConfigFacts(patch.documents).role : null) ?? 'all';
   return typeof target === 'object'
     ? matchesNodeNameOrAddress(node, target.node)
     : target === 'all' || target === node.role;

@@ -11,7 +11,7 @@ import { parseConfigDocuments } from '../../talosctl/parse/configuration-documen
 import type { ValidationTools } from '../../talosctl/validate-configuration.ts';
 import { AppError } from '../../text/errors.ts';
 import { isTalosDocument } from '../complete-configs.ts';
-import type { FileTextsByPath, ParsedToolFolder, ToolFolderNode } from '../forms/form.ts';
+import type { ParsedToolFolder, TextsByPath, ToolFolderNode } from '../forms/form.ts';
 import type { PatchLayer, ToolSetting } from '../forms/layer.ts';
 import { withoutSopsMetadata } from '../sops.ts';
 import { withoutConditions } from './conditions.ts';
@@ -69,7 +69,7 @@ function getCertainSegments(file: string, { nodes }: ParsedToolFolder): readonly
 /** A layer is one of the tool's patches. It is either a file of its own or text within another file. */
 function layerToSource(
   layer: PatchLayer,
-  files: FileTextsByPath,
+  files: TextsByPath,
   form: ParsedToolFolder,
   node: ToolFolderNode,
 ): SourceFile {
@@ -149,7 +149,7 @@ const isCompleteConfig = ({ documents, uncertainties = [] }: SourceFile): boolea
 /** A tool's folder is never written to, so the user makes all changes in it by hand. */
 export async function readToolFolderSources(
   form: ParsedToolFolder,
-  files: FileTextsByPath,
+  files: TextsByPath,
   getReported: (node: ToolFolderNode) => ReportedMachineInfo,
   tools: ValidationTools,
 ): Promise<SourceFolder> {

@@ -4,7 +4,7 @@ import type { PatchDestination } from '../cluster-values.ts';
 import type { PatchLayer, ToolSetting } from './layer.ts';
 
 /** The paths are relative to the folder and use forward slashes. */
-export type FileTextsByPath = ReadonlyMap<string, string>;
+export type TextsByPath = ReadonlyMap<string, string>;
 
 /** Maps each setting (disk, host name, …) to where the tool's own fields define it for a machine. */
 export type ToolFieldLocations = Readonly<Partial<Record<ToolSetting, FolderLocation | undefined>>>;
@@ -70,5 +70,5 @@ export interface FolderFormatDefinition {
   /** Each pattern must match some name at the top level of a folder in this format. */
   readonly marks: readonly RegExp[];
   /** Returns null if the folder turns out to be in another format. */
-  read(files: FileTextsByPath): ParsedToolFolder | null;
+  read(files: TextsByPath): ParsedToolFolder | null;
 }

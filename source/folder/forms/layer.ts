@@ -1,14 +1,10 @@
-import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
-import type { ConfigDifference, ConfigurationDocument } from '../../domain/drift/difference.ts';
+import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
+import type { ConfigDifference, ConfigDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import { getDesiredVersions, type RunningVersions } from '../../domain/drift/node-drift.ts';
 import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
 import { parseImage } from '../../domain/image-reference.ts';
-import {
-  createLazyLineFinder,
-  type LineFinder,
-  parseConfigDocuments,
-} from '../../talosctl/parse/configuration-documents.ts';
+import { type LineFinder, lazyLineFinder, parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { hasSopsMetadata, withoutSopsMetadata } from '../sops.ts';
 import type { FilledTemplate } from './fill-template.ts';
 
@@ -16,7 +12,7 @@ import type { FilledTemplate } from './fill-template.ts';
 export interface PatchLayer {
   /** The path is relative to the folder. */
   readonly file: string;
-  readonly documents: readonly ConfigurationDocument[];
+  readonly documents: readonly ConfigDocument[];
   /** These are the names of fields with unknown values: the conditional ones, or all fields if the patch is unreadable. */
   readonly sets: ReadonlySet<string>;
   readonly isEncrypted: boolean;
@@ -68,7 +64,7 @@ export function parseLayer(file: string, filled: FilledTemplate | null, original
     const line = read.line === null ? null : toFileLine(read.line);
     return { ...unread, mistake: { file, line, reason: read.reason } };
   }
-  const find = createLazyLineFinder(text);
+  const find = lazyLineFinder(text);
   const undecided = left.split('\n').findIndex((line) => line.trim() !== '');
   return {
     ...emptyLayer,
@@ -93,7 +89,7 @@ type LayerContent = Pick<PatchLayer, 'documents' | 'sets'>;
 
 /** A version is undefined if the patch does not set it, and null if only the folder's tool knows it. */
 function getPatchVersions({ documents, sets }: LayerContent): Partial<RunningVersions> {
-  const { installImage, kubeletImage } = getConfigurationFacts(documents);
+  const { installImage, kubeletImage } = getConfigFacts(documents);
   const { talos, schematic, kubernetes } = getDesiredVersions(documents);
   const isHidden = (image: string | null, holder: string): boolean =>
     image === null ? sets.has('image') && sets.has(holder) : isValuePlaceholder(image);

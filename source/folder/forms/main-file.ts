@@ -2,7 +2,7 @@ import type { FolderFileError, FolderLocation } from '../../domain/drift/drift-s
 import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
 import { createLineFinder, parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { fillTemplate, fillVariables, parseVariables } from './fill-template.ts';
-import type { FileTextsByPath } from './form.ts';
+import type { TextsByPath } from './form.ts';
 import { asPlainTemplate, type PatchLayer, parseLayer } from './layer.ts';
 
 type YamlPath = readonly (string | number)[];
@@ -27,7 +27,7 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
 /** @param variables - variable files, which may be missing; the first to define a name wins. Null if the tool has none. */
-export function readMainFile(files: FileTextsByPath, file: string, variables: readonly string[] | null): ToolMainFile {
+export function readMainFile(files: TextsByPath, file: string, variables: readonly string[] | null): ToolMainFile {
   const original = files.get(file) ?? '';
   const known = (variables ?? [])
     .toReversed()

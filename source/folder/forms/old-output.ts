@@ -1,5 +1,5 @@
 import type { FolderNote } from '../../domain/drift/drift-state.ts';
-import type { FileTextsByPath, ToolFolderNode } from './form.ts';
+import type { TextsByPath, ToolFolderNode } from './form.ts';
 
 /**
  * Returns a note for each generated file of a machine that has since been removed or renamed.
@@ -7,7 +7,7 @@ import type { FileTextsByPath, ToolFolderNode } from './form.ts';
  * @param source - the tool's main file
  */
 export function findStaleOutputFiles(
-  files: FileTextsByPath,
+  files: TextsByPath,
   output: string,
   source: string,
   nodes: readonly ToolFolderNode[],

@@ -1,22 +1,17 @@
 import path from 'node:path';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
-import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
+import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type {
-  FolderConfiguration,
+  FolderConfig,
   FolderLocation,
   FolderNote,
   FolderReading,
   PartialReadReason,
 } from '../../domain/drift/drift-state.ts';
 import { listDeletions, withPlaceholderFields } from '../../domain/drift/merge-patches.ts';
-import type { FolderSourceLocator } from '../cluster-values.ts';
-import {
-  createEmptyEntry,
-  findLineInPatch,
-  formatAllowProgramRemedy,
-  toPartialReadReason,
-} from '../complete-configs.ts';
+import type { SourceLocator } from '../cluster-values.ts';
+import { createEmptyEntry, findLineInPatch, formatTrustRemedy, toPartialReadReason } from '../complete-configs.ts';
 import { matchesNodeNameOrAddress, type RunningCluster, type RunningNode } from '../running-cluster.ts';
 import type { ParsedToolFolder, ToolFolderNode } from './form.ts';
 import { findToolSetting } from './layer.ts';
@@ -49,13 +44,13 @@ const getShortHostname = ({ name }: ToolFolderNode): string =>
   /^[\d.]+$|:/.test(name) ? name : (name.split('.', 1)[0] ?? '');
 
 /** Keeps only the values that certainly apply, because an unreadable patch may override earlier ones. */
-const getCertainLayers = ({ layers }: ToolFolderNode): FolderConfiguration['layers'] =>
+const getCertainLayers = ({ layers }: ToolFolderNode): FolderConfig['layers'] =>
   layers.map(({ documents }, index) =>
     withPlaceholderFields(documents, new Set(layers.slice(index + 1).flatMap(({ sets }) => [...sets]))),
   );
 
 /** Returns the fields that patches may set conditionally. The result is empty if any patch is entirely unreadable. */
-const getPossiblySetFields = ({ layers }: ToolFolderNode): Pick<FolderConfiguration, 'alsoSet'> =>
+const getPossiblySetFields = ({ layers }: ToolFolderNode): Pick<FolderConfig, 'alsoSet'> =>
   layers.some(({ isUnread }) => isUnread) ? {} : { alsoSet: new Set(layers.flatMap(({ sets }) => [...sets])) };
 
 /** Matches a folder entry to a running machine by name, or by address if the machine has been renamed. */
@@ -77,7 +72,7 @@ function findRunningNode(
 }
 
 const findNodeOutput = (node: ToolFolderNode, outputs: readonly RenderOutput[]): RenderOutput | undefined =>
-  outputs.find(({ name, documents }) => name === node.id || getConfigurationFacts(documents).hostname === node.name) ??
+  outputs.find(({ name, documents }) => name === node.id || getConfigFacts(documents).hostname === node.name) ??
   outputs.find(({ name }) => name.endsWith(`-${node.name}`));
 
 function listRenamedNodeNotes(node: ToolFolderNode, { hostname, address }: RunningNode): readonly FolderNote[] {
@@ -94,7 +89,7 @@ function listRenamedNodeNotes(node: ToolFolderNode, { hostname, address }: Runni
 }
 
 interface ToolFolderEntries {
-  readonly entries: readonly FolderConfiguration[];
+  readonly entries: readonly FolderConfig[];
   readonly notes: readonly FolderNote[];
   /** Maps each running machine's address to its entry in the folder. */
   readonly machines: ReadonlyMap<string, ToolFolderNode>;
@@ -128,7 +123,7 @@ function buildFolderEntries(
     };
     const entry = output
       ? {
-          ...getConfigurationFacts(output.documents),
+          ...getConfigFacts(output.documents),
           documents: output.documents,
           ...origin,
           deletes: listDeletions(node.layers.flatMap(({ documents }) => documents)),
@@ -150,7 +145,7 @@ function buildFolderEntries(
   const known = new Set(form.nodes.map((node) => (node.isNameHidden ? undefined : findNodeOutput(node, outputs))));
   const others = outputs
     .filter((output) => !known.has(output))
-    .map(({ name, documents }) => ({ ...getConfigurationFacts(documents), file: name, documents }));
+    .map(({ name, documents }) => ({ ...getConfigFacts(documents), file: name, documents }));
   return {
     entries: [...results.flatMap(({ entries }) => entries), ...others],
     notes: results.flatMap(({ notes }) => notes),
@@ -194,7 +189,7 @@ async function findRenderBlocker(job: RenderJob, options: ToolFolderOptions): Pr
   }
   if (!(await options.isTrusted(folder, command))) {
     return {
-      missing: { reason: `${name} is not allowed yet`, next: formatAllowProgramRemedy(name) },
+      missing: { reason: `${name} is not allowed yet`, next: formatTrustRemedy(name) },
       notes: [],
       asks: command,
     };
@@ -237,14 +232,14 @@ const uniqueByJson = <T>(items: readonly T[]): readonly T[] => [
 
 interface ToolFolderResult {
   readonly reading: FolderReading;
-  readonly written: FolderSourceLocator;
+  readonly written: SourceLocator;
 }
 
 const createSourceLocator = (
   folder: string,
   form: ParsedToolFolder,
   machines: ReadonlyMap<string, ToolFolderNode>,
-): FolderSourceLocator => ({
+): SourceLocator => ({
   place(address, _file, difference) {
     const node = machines.get(address);
     const place = node && createDifferenceLocator(node)(difference);

@@ -5,7 +5,7 @@ import { readTextFile } from '../../config/read-file.ts';
 import { normalizeLineEndings } from '../../talosctl/parse/editable-configuration.ts';
 import { includedDotfiles, listFiles } from '../list-files.ts';
 import { readChangeStamp } from '../read-files.ts';
-import type { FileTextsByPath, FolderFormatDefinition, ParsedToolFolder } from './form.ts';
+import type { FolderFormatDefinition, ParsedToolFolder, TextsByPath } from './form.ts';
 import { talhelperFormat } from './talhelper.ts';
 import { talmFormat } from './talm.ts';
 import { talstomizeFormat } from './talstomize.ts';
@@ -25,14 +25,14 @@ const hasFormatMarkers = (names: readonly string[]): boolean =>
   folderFormats.some(({ marks }) => marks.every((pattern) => names.some((name) => pattern.test(name))));
 
 /** Parses the folder with the first format that fits. Returns null if none does. */
-export const parseToolFolder = (files: FileTextsByPath): ParsedToolFolder | null =>
+export const parseToolFolder = (files: TextsByPath): ParsedToolFolder | null =>
   folderFormats.reduce<ParsedToolFolder | null>((result, { read }) => result ?? read(files), null);
 
 /** Matches the YAML files and the other files that the tools read. */
 const toolFilePattern = /\.(?:ya?ml|j2|tpl|just|bak|orig)$|\.ya?ml[~.]|^(?:justfile|Makefile)$/i;
 
 export interface ToolFolderFiles {
-  readonly files: FileTextsByPath;
+  readonly files: TextsByPath;
   /** This hash changes whenever any file in the folder changes. */
   readonly state: string;
 }

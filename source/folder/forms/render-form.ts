@@ -1,7 +1,7 @@
 import path from 'node:path';
 import pLimit from 'p-limit';
 import { readTextFile } from '../../config/read-file.ts';
-import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import type { LocalProgram, ProgramRunner } from '../../talosctl/child-process.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
@@ -19,11 +19,11 @@ import {
 } from '../renderer.ts';
 import { isMissingKeyError, missingKeyFailure } from '../sops.ts';
 import {
-  type FileTextsByPath,
   filePlaceholder,
   nodePlaceholder,
   outputPlaceholder,
   type ParsedToolFolder,
+  type TextsByPath,
   type ToolFolderNode,
 } from './form.ts';
 import type { PatchLayer } from './layer.ts';
@@ -33,7 +33,7 @@ interface FailedRender {
   readonly answer: CallResult;
   /** This is the tool's error message, on one line. */
   readonly words: string;
-  readonly files: FileTextsByPath;
+  readonly files: TextsByPath;
   readonly layers: readonly PatchLayer[];
 }
 
@@ -92,11 +92,7 @@ const failureRules: readonly ((failed: FailedRender) => FolderFileError | undefi
 const newSecretsPattern = /^.*new secrets will be generated.*$/im;
 
 /** Explains why the tool's output cannot be used and which file is at fault. Returns null if it is usable. */
-function explainRenderFailure(
-  answer: CallResult,
-  form: ParsedToolFolder,
-  files: FileTextsByPath,
-): FolderFileError | null {
+function explainRenderFailure(answer: CallResult, form: ParsedToolFolder, files: TextsByPath): FolderFileError | null {
   const newSecretsLine = newSecretsPattern.exec(answer.stdout)?.[0];
   const failure = getPipelineError(answer) ?? newSecretsLine;
   if (failure === undefined) return null;
@@ -119,7 +115,7 @@ const maxParallelRenders = 2;
 export interface RenderOutput {
   /** This is the file name without its extension, or the machine's name. */
   readonly name: string;
-  readonly documents: readonly ConfigurationDocument[];
+  readonly documents: readonly ConfigDocument[];
 }
 
 export interface RenderResult {

@@ -5,10 +5,10 @@ import { parseImage, parseInstallerName, vanillaSchematicId } from '../../domain
 import { compareVersions } from '../../domain/versions.ts';
 import { fillTemplate } from './fill-template.ts';
 import {
-  type FileTextsByPath,
   type FolderFormatDefinition,
   outputPlaceholder,
   type ParsedToolFolder,
+  type TextsByPath,
   type ToolFieldLocations,
   type ToolFolderNode,
 } from './form.ts';
@@ -26,7 +26,7 @@ const defaultOutputFolder = 'clusterconfig/';
 const firstUnsupportedTalos = 'v1.14.0';
 
 /** A patch is either inline text or "@" followed by a file path. */
-function readPatch(files: FileTextsByPath, main: ToolMainFile, ...path: readonly (string | number)[]): PatchLayer {
+function readPatch(files: TextsByPath, main: ToolMainFile, ...path: readonly (string | number)[]): PatchLayer {
   const written = main.at(...path);
   if (typeof written !== 'string' || !written.startsWith('@')) return main.patch(...path);
   const file = written.slice(1).replace(/^\.\//, '');
@@ -49,7 +49,7 @@ function readDeprecatedPatches(main: ToolMainFile, ...path: readonly (string | n
 }
 
 const readPatches = (
-  files: FileTextsByPath,
+  files: TextsByPath,
   main: ToolMainFile,
   ...path: readonly (string | number)[]
 ): readonly PatchLayer[] => [
@@ -93,7 +93,7 @@ function readNodeEntry(main: ToolMainFile, index: number): NodeEntry {
   };
 }
 
-function listNodeLayers(files: FileTextsByPath, entry: NodeEntry): readonly PatchLayer[] {
+function listNodeLayers(files: TextsByPath, entry: NodeEntry): readonly PatchLayer[] {
   const { main, path, group } = entry;
   const talos = withVersionPrefix(main.text('talosVersion'));
   const isOld = talos !== null && compareVersions(talos, firstUnsupportedTalos) < 0;
@@ -139,7 +139,7 @@ function getNodeName({ main, path }: NodeEntry): string {
   return main.text(...path, 'hostname') ?? short ?? main.text(...path, 'ipAddress') ?? `node ${path[1] + 1}`;
 }
 
-function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): ToolFolderNode {
+function readNode(files: TextsByPath, main: ToolMainFile, index: number): ToolFolderNode {
   const entry = readNodeEntry(main, index);
   const { path, isControlPlane } = entry;
   const name = getNodeName(entry);
@@ -163,7 +163,7 @@ function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): To
 }
 
 function collectFolderNotes(
-  files: FileTextsByPath,
+  files: TextsByPath,
   main: ToolMainFile,
   nodes: readonly ToolFolderNode[],
 ): readonly FolderNote[] {

@@ -1,4 +1,4 @@
-import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
+import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import { type FolderFormatDefinition, filePlaceholder, type ParsedToolFolder, type ToolFolderNode } from './form.ts';
 import { asPlainTemplate, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
 import { readMainFile, type ToolMainFile } from './main-file.ts';
@@ -12,7 +12,7 @@ function parseNodeFile(file: string, text: string, main: ToolMainFile): ToolFold
   if (addresses === undefined) return null;
   // The machine's file is applied after the templates, so its values win.
   const layer = parseLayer(file, asPlainTemplate(text), text);
-  const { hostname, role } = getConfigurationFacts(layer.documents);
+  const { hostname, role } = getConfigFacts(layer.documents);
   const id = file.replace(/^.*\//, '').replace(yamlExtensionPattern, '');
   const kubernetes = withVersionPrefix(main.text('templateOptions', 'kubernetesVersion'));
   return {

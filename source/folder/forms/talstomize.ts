@@ -1,9 +1,9 @@
 import { parseImage, parseInstallerName } from '../../domain/image-reference.ts';
 import {
-  type FileTextsByPath,
   type FolderFormatDefinition,
   outputPlaceholder,
   type ParsedToolFolder,
+  type TextsByPath,
   type ToolFolderNode,
 } from './form.ts';
 import { asPlainTemplate, type PatchLayer, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
@@ -14,7 +14,7 @@ import { computeSchematicId } from './schematic-id.ts';
 const mainFilePattern = /^talstomize\.yaml$/;
 
 /** A patch is a file path, a URL or inline YAML. */
-function readPatch(files: FileTextsByPath, main: ToolMainFile, ...path: readonly (string | number)[]): PatchLayer {
+function readPatch(files: TextsByPath, main: ToolMainFile, ...path: readonly (string | number)[]): PatchLayer {
   const written = main.at(...path);
   if (typeof written !== 'string') return main.patch(...path);
   const file = written.replace(/^\.\//, '');
@@ -27,12 +27,12 @@ function readPatch(files: FileTextsByPath, main: ToolMainFile, ...path: readonly
 }
 
 const readPatches = (
-  files: FileTextsByPath,
+  files: TextsByPath,
   main: ToolMainFile,
   ...path: readonly (string | number)[]
 ): readonly PatchLayer[] => main.list(...path).map((_, index) => readPatch(files, main, ...path, index));
 
-function readNode(files: FileTextsByPath, main: ToolMainFile, name: string): ToolFolderNode {
+function readNode(files: TextsByPath, main: ToolMainFile, name: string): ToolFolderNode {
   const path = ['nodes', name] as const;
   const isWorker = main.text(...path, 'kind') === 'worker';
   // The installer of the node replaces the shared one.

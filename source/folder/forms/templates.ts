@@ -1,14 +1,14 @@
 import { isIP } from 'node:net';
-import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
+import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
 import { parseRoleName, type TemplateValue } from './conditions.ts';
 import { fillTemplate, parseVariables, type TemplateVariables } from './fill-template.ts';
 import {
-  type FileTextsByPath,
   type FolderFormatDefinition,
   type GeneratorCommand,
   nodePlaceholder,
   type ParsedToolFolder,
+  type TextsByPath,
   type ToolFolderNode,
 } from './form.ts';
 import { type PatchLayer, parseLayer, resolveDesiredVersions } from './layer.ts';
@@ -69,7 +69,7 @@ function withRoleVariables(text: string, variables: TemplateVariables, role: Rol
 
 /** Holds the folder's files and the templates that do not belong to a single machine. */
 interface TemplateSet {
-  readonly files: FileTextsByPath;
+  readonly files: TextsByPath;
   readonly variables: TemplateVariables;
   readonly forAll: readonly string[];
   readonly forRoles: readonly string[];
@@ -84,8 +84,7 @@ function readTemplateLayer({ files, variables }: TemplateSet, file: string, role
 
 /** Takes the role from the first that names one: the machine's template, its folder, its file name, a shared template. */
 function findDeclaredRole(all: TemplateSet, file: string): Role | null {
-  const readRole = (name: string): Role | null =>
-    getConfigurationFacts(readTemplateLayer(all, name, null).documents).role;
+  const readRole = (name: string): Role | null => getConfigFacts(readTemplateLayer(all, name, null).documents).role;
   const folders = file.split('/').slice(0, -1).map(parseRoleName);
   return [readRole(file), ...folders, getRoleFromFileName(file), ...all.forAll.map(readRole)].find(Boolean) ?? null;
 }
@@ -102,7 +101,7 @@ function readNode(all: TemplateSet, file: string, stated = findDeclaredRole(all,
     ...unclear.map((name) => parseLayer(name, null, files.get(name) ?? '')),
   ];
   const id = getFileStem(file);
-  const { hostname, addresses } = getConfigurationFacts(readTemplateLayer(all, file, stated).documents);
+  const { hostname, addresses } = getConfigFacts(readTemplateLayer(all, file, stated).documents);
   return {
     name: hostname === null || isValuePlaceholder(hostname) ? id : hostname,
     id,
@@ -126,7 +125,7 @@ function listRoleTemplateEntries(all: TemplateSet): readonly ToolFolderNode[] {
   });
 }
 
-function findGeneratorCommand(files: FileTextsByPath, nodes: readonly ToolFolderNode[]): GeneratorCommand {
+function findGeneratorCommand(files: TextsByPath, nodes: readonly ToolFolderNode[]): GeneratorCommand {
   const command = [...files]
     .filter(([file]) => recipeFilePattern.test(file))
     .map(([file, text]) => (/makefile$/i.test(file) ? findMakeCommand : findJustCommand)(text))
@@ -143,7 +142,7 @@ function findGeneratorCommand(files: FileTextsByPath, nodes: readonly ToolFolder
   return { command: [], refusal };
 }
 
-function readTemplateFolder(files: FileTextsByPath): ParsedToolFolder | null {
+function readTemplateFolder(files: TextsByPath): ParsedToolFolder | null {
   const textOf = (file: string): string => files.get(file) ?? '';
   const top = [...files.keys()].filter(
     (file) => !file.includes('/') && jinjaFilePattern.test(file) && isTalosConfigText(textOf(file)),

@@ -4,10 +4,10 @@ import { parseConfigDocuments } from '../../talosctl/parse/configuration-documen
 import type { TemplateValue } from './conditions.ts';
 import { fillTemplate, type TemplateVariables } from './fill-template.ts';
 import {
-  type FileTextsByPath,
   type FolderFormatDefinition,
   outputPlaceholder,
   type ParsedToolFolder,
+  type TextsByPath,
   type ToolFolderNode,
 } from './form.ts';
 import { asPlainTemplate, type PatchLayer, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
@@ -51,7 +51,7 @@ function getNodeVariables(main: ToolMainFile, index: number): TemplateVariables 
   ]);
 }
 
-function readFolderLayers(files: FileTextsByPath, folder: string, names: TemplateVariables): readonly PatchLayer[] {
+function readFolderLayers(files: TextsByPath, folder: string, names: TemplateVariables): readonly PatchLayer[] {
   return [...files]
     .filter(([file]) => file.startsWith(folder) && patchFilePattern.test(file.slice(folder.length)))
     .toSorted(([one], [other]) => comparePaths(one, other))
@@ -61,7 +61,7 @@ function readFolderLayers(files: FileTextsByPath, folder: string, names: Templat
 }
 
 /** The value is either an ID or "@" followed by the path of a schematic file. */
-function resolveSchematicId(files: FileTextsByPath, written: string | null, names: TemplateVariables): string | null {
+function resolveSchematicId(files: TextsByPath, written: string | null, names: TemplateVariables): string | null {
   if (written === null) return vanillaSchematicId;
   if (!written.startsWith('@')) return written;
   const file = written.slice(1).replace(/^\.\//, '');
@@ -72,7 +72,7 @@ function resolveSchematicId(files: FileTextsByPath, written: string | null, name
   return 'documents' in read ? computeSchematicId(read.documents[0]?.value) : null;
 }
 
-function readNode(files: FileTextsByPath, main: ToolMainFile, index: number): ToolFolderNode | null {
+function readNode(files: TextsByPath, main: ToolMainFile, index: number): ToolFolderNode | null {
   const path = ['nodes', index] as const;
   const name = main.text(...path, 'host');
   const role = main.text(...path, 'role');
@@ -119,7 +119,7 @@ const listEditorBackupNotes = (nodes: readonly ToolFolderNode[]): readonly Folde
     }));
 
 /** Without the secrets file, topf would generate new secrets and might store them in clear text. */
-function findMissingSecretsNote(files: FileTextsByPath, main: ToolMainFile): FolderNote | null {
+function findMissingSecretsNote(files: TextsByPath, main: ToolMainFile): FolderNote | null {
   const file = (main.text('secretsPath') ?? 'secrets.yaml').replace(/^\.\//, '');
   const isElsewhere = /^(?:\/|\.\.)/.test(file) || main.text('secretsProvider') !== null;
   if (isElsewhere || files.has(file)) return null;

@@ -1,5 +1,5 @@
 import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
-import type { FolderConfiguration, FolderFileError } from '../../domain/drift/drift-state.ts';
+import type { FolderConfig, FolderFileError } from '../../domain/drift/drift-state.ts';
 import { matchConfigsToNodes } from '../../domain/drift/match-nodes.ts';
 import { type FolderEntries, withAdjacentPatches } from '../complete-configs.ts';
 import { toFileWithProblem } from '../patch-folder.ts';
@@ -23,7 +23,7 @@ export async function applyAdjacentPatches(
   const nodes = options.nodes.map((node) => ({ ...node, addresses: node.addresses ?? [] }));
   const matches = matchConfigsToNodes(whole.entries, nodes).entries;
   const hasOwn = known.some((one) => typeof one.nodes !== 'string');
-  const nodeByEntry = new Map<FolderConfiguration, (typeof nodes)[number] | undefined>();
+  const nodeByEntry = new Map<FolderConfig, (typeof nodes)[number] | undefined>();
   for (const entry of whole.entries) {
     const own = nodes.filter(({ address }) => matches[address] === entry);
     const isShared = hasOwn && own.length > 1 && entry.hostname === null;

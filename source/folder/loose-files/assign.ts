@@ -1,8 +1,8 @@
 import path from 'node:path';
 import type { AssignmentSource, NodesByPatch, PatchAssignment, PatchNodes } from '../../domain/drift/assignment.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
-import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
+import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import { getShortHostname } from '../../domain/drift/match-nodes.ts';
 import { withPatchLayers } from '../../domain/drift/merge-patches.ts';
 import type { NodeRole } from '../../domain/node.ts';
@@ -20,7 +20,7 @@ export interface AssignmentEvidence {
   readonly calls: readonly ScriptPatchCommand[];
   readonly nodes: readonly RunningNode[];
   /** Maps each node's address to its running configuration. */
-  readonly running: ReadonlyMap<string, readonly ConfigurationDocument[]>;
+  readonly running: ReadonlyMap<string, readonly ConfigDocument[]>;
 }
 
 const createMatch = (nodes: PatchNodes, kind: Exclude<AssignmentSource['kind'], 'recipe'>): PatchMatch => ({
@@ -47,7 +47,7 @@ const filterByAddress = (nodes: readonly RunningNode[], wanted: readonly string[
 
 /** Matches a patch to one node if it sets that node's host name or address, or is named after it. */
 function matchSingleNode({ file, documents }: LoosePatch, nodes: readonly RunningNode[]): PatchMatch | null {
-  const { hostname, addresses } = getConfigurationFacts(documents);
+  const { hostname, addresses } = getConfigFacts(documents);
   const name = hostname !== null && /^[\w.-]+$/.test(hostname) ? getShortHostname(hostname) : null;
   if (name !== null && nodes.some((node) => matchesNodeNameOrAddress(node, name)))
     return createMatch([name], 'hostname');
@@ -130,7 +130,7 @@ function matchByLayout(file: string): PatchMatch | null {
 
 /** A name such as cp1.yaml or hosts/attic.yaml indicates a single machine. */
 const isForOneMachine = ({ file, documents }: LoosePatch): boolean =>
-  getConfigurationFacts(documents).addresses.length > 0 ||
+  getConfigFacts(documents).addresses.length > 0 ||
   splitPatchPath(file).some(
     (step, at, all) =>
       /(?:^|[-_])(?:control[-_]?plane|cp|master|worker|node|w)[-_]?\d+$/.test(step) ||
@@ -144,7 +144,7 @@ export const findRoleInPath = (file: string): NodeRole | null =>
     .findLast((group) => group === 'controlplane' || group === 'worker') ?? null;
 
 function matchByRole(patch: LoosePatch): PatchMatch | null {
-  const { role } = getConfigurationFacts(patch.documents);
+  const { role } = getConfigFacts(patch.documents);
   if (role) return createMatch(role, 'type');
   const named = splitPatchPath(patch.file).flatMap((step) => parseGroupName(step) ?? []);
   const group = named.find((one) => one !== 'all') ?? named[0];

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { isGuessedAssignment, type NodesByPatch, type PatchAssignment } from '../../domain/drift/assignment.ts';
-import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
-import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
+import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import { isPlainObject } from '../../domain/plain-object.ts';
 import { type PatchFolder, parseClusterValues } from '../cluster-values.ts';
@@ -24,7 +24,7 @@ import { findScriptPatchCommands } from './recipes.ts';
 const talosClusterFieldPattern =
   /^(?:id|secret|token|ca|clusterName|controlPlane|network|apiServer|controllerManager|scheduler|proxy|discovery|etcd|coreDNS|\$patch)$|Manifest|CAs?$|Scheduling|Secret$|^(?:serviceAccount|externalCloudProvider|adminKubeconfig)$/;
 
-function isPatchDocument(document: ConfigurationDocument): boolean {
+function isPatchDocument(document: ConfigDocument): boolean {
   const { apiVersion, kind, machine, cluster } = document.value;
   if (apiVersion !== undefined || kind !== undefined) return apiVersion === 'v1alpha1';
   const isCluster = isPlainObject(cluster) && Object.keys(cluster).some((name) => talosClusterFieldPattern.test(name));
@@ -61,7 +61,7 @@ export function widenGuessedAssignment(
   patches: readonly Pick<PatchFile, 'file' | 'documents'>[],
 ): PatchAssignment {
   if (!isGuessedAssignment(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
-  const { role } = getConfigurationFacts(patches.find(({ file }) => file === one.file)?.documents ?? []);
+  const { role } = getConfigFacts(patches.find(({ file }) => file === one.file)?.documents ?? []);
   return { ...one, nodes: role ?? 'all', by: { kind: 'nothing' } };
 }
 

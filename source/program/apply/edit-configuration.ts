@@ -1,12 +1,12 @@
 import path from 'node:path';
-import { getHostEnvironment } from '../../config/paths.ts';
+import { getHostEnv } from '../../config/paths.ts';
 import type { ActiveAndDiskConfigs } from '../../domain/drift/node-drift.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { findPendingConfig } from '../../state/apply/current-config.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker } from '../../state/drift/compare-nodes.ts';
 import type { ProgramRunner } from '../../talosctl/child-process.ts';
-import type { ConfigurationParseError } from '../../talosctl/parse/configuration-documents.ts';
+import type { ConfigParseError } from '../../talosctl/parse/configuration-documents.ts';
 import { toEditableConfiguration } from '../../talosctl/parse/editable-configuration.ts';
 import type { PlaceholderSecrets } from '../../talosctl/parse/secret-placeholders.ts';
 import { restoreSecrets } from '../../talosctl/parse/with-secrets.ts';
@@ -26,7 +26,7 @@ interface EditBaseline {
   readonly platform: string | null;
 }
 
-type ConfigurationErrors = readonly ConfigurationParseError[];
+type ConfigurationErrors = readonly ConfigParseError[];
 
 const createEndedEditResult = (sentence: string): EditResult => ({ kind: 'ended', sentence });
 
@@ -132,7 +132,7 @@ export function createConfigurationEditor({ engine, setup, run, now }: EditorOpt
     const start = await readNode(address);
     if ('problem' in start) return createEndedEditResult(`cannot edit the configuration of ${name}: ${start.problem}`);
     const file = getEditFilePath(setup.stateFolder, store.getState(), name);
-    const { homeDirectory } = getHostEnvironment();
+    const { homeDirectory } = getHostEnv();
     const checkText = (text: string): Promise<ConfigurationErrors> => check(text, start);
     return runEditSession({ file, name, start: start.text, open, now, check: checkText, homeDirectory });
   }

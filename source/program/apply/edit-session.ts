@@ -3,7 +3,7 @@ import { rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { makePrivateFolder, replaceFileAtomically } from '../../config/private-file.ts';
 import { readTextFile } from '../../config/read-file.ts';
-import type { ConfigurationParseError } from '../../talosctl/parse/configuration-documents.ts';
+import type { ConfigParseError } from '../../talosctl/parse/configuration-documents.ts';
 import { normalizeLineEndings } from '../../talosctl/parse/editable-configuration.ts';
 import { formatDisplayPath, formatFileTimestamp } from '../../text/file-text.ts';
 import type { EditorLauncher, EditResult } from '../../ui/core/data-sources.ts';
@@ -32,7 +32,7 @@ const originLinePattern = /^#: Begun (\S+) with configuration ([0-9a-f]{16})$/m;
 
 interface EditHeader {
   readonly name: string;
-  readonly mistakes: readonly ConfigurationParseError[];
+  readonly mistakes: readonly ConfigParseError[];
   readonly notes: readonly string[];
 }
 
@@ -93,7 +93,7 @@ export async function deleteEditFile(file: string): Promise<void> {
   for (const one of [file, `${file}~`]) await rm(one, { force: true });
 }
 
-type ConfigurationErrors = readonly ConfigurationParseError[];
+type ConfigurationErrors = readonly ConfigParseError[];
 
 interface EditSession {
   readonly file: string;

@@ -1,4 +1,4 @@
-import { getHostEnvironment } from '../../config/paths.ts';
+import { getHostEnv } from '../../config/paths.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { buildConfigNewArgs, talosconfigPlaceholder } from '../../domain/talosconfig.ts';
@@ -39,7 +39,7 @@ export function openCertificateSource(
   return {
     getState: renewal.getState,
     subscribe: renewal.subscribe,
-    file: formatDisplayPath(talosconfig.path, getHostEnvironment().homeDirectory),
+    file: formatDisplayPath(talosconfig.path, getHostEnv().homeDirectory),
     blocker: () => findRenewalBlocker(setup),
     recoveryCommand() {
       const folder = practiceConfiguration ?? settings.configDirectory;

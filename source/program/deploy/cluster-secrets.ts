@@ -1,4 +1,4 @@
-import { getHostEnvironment } from '../../config/paths.ts';
+import { getHostEnv } from '../../config/paths.ts';
 import { readTextFile } from '../../config/read-file.ts';
 import { getContextCa } from '../../config/talosconfig.ts';
 import { findSecrets, findSecretsUpwards } from '../../folder/find-secrets.ts';
@@ -19,9 +19,7 @@ export async function findClusterSecrets({
   practiceConfiguration,
 }: ClusterSetup): Promise<ClusterSecretsInfo | null> {
   const folder = practiceConfiguration ?? settings.configDirectory;
-  const secrets = await (folder === null
-    ? findSecretsUpwards(getHostEnvironment().workingDirectory)
-    : findSecrets(folder));
+  const secrets = await (folder === null ? findSecretsUpwards(getHostEnv().workingDirectory) : findSecrets(folder));
   if (secrets === null) return null;
   const { talosconfig } = settings;
   const file = talosconfig && !isTalosconfigOnJumpHost(settings) ? await readTextFile(talosconfig.path) : null;

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { getHostEnvironment } from '../../config/paths.ts';
+import { getHostEnv } from '../../config/paths.ts';
 import { listMachineImages, planDeployFiles, readNodePatches } from '../../folder/deploy-files.ts';
 import { type DiscoveredCluster, findCluster } from '../../folder/find-cluster.ts';
 import { findDefaultFolder } from '../../folder/find-folder.ts';
@@ -85,7 +85,7 @@ export async function withFolderErrors<T>(folder: string, work: () => Promise<T>
 async function resolveDeployFolder({ settings, practiceConfiguration }: ClusterSetup): Promise<string> {
   const named = practiceConfiguration ?? settings.configDirectory;
   if (named !== null) return named;
-  const { workingDirectory } = getHostEnvironment();
+  const { workingDirectory } = getHostEnv();
   const defaultFolder = await findDefaultFolder(workingDirectory);
   const isFolder = defaultFolder !== workingDirectory || existsSync(path.join(defaultFolder, 'secrets.yaml'));
   return isFolder ? defaultFolder : path.join(workingDirectory, 'talos');

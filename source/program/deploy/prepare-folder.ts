@@ -3,12 +3,7 @@ import path from 'node:path';
 import { mergeTalosconfig } from '../../config/edit-talosconfig.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { type DeployChoices, listChosenControlPlanes } from '../../domain/deploy/choices.ts';
-import {
-  type BareMachine,
-  describeDiskContents,
-  formatDiskSummary,
-  getDiskIdentifier,
-} from '../../domain/deploy/machine.ts';
+import { type BareMachine, describeDiskContents, getDiskId, summarizeDisk } from '../../domain/deploy/machine.ts';
 import type { DeployFile } from '../../domain/deploy/patches.ts';
 import { readNodePatches, writePlannedFiles } from '../../folder/deploy-files.ts';
 import type { DiscoveredCluster } from '../../folder/find-cluster.ts';
@@ -16,21 +11,21 @@ import type { CompleteConfigFolder } from '../../folder/prepared-folder.ts';
 import { generateSecrets, renderTalosconfig } from '../../folder/render-machine.ts';
 import { encryptIfSopsConfigured } from '../../folder/sops.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
-import { readKubeconfigTarget, writeKubeconfigTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
+import { readTargetFile, writeTargetFile } from '../../state/kubeconfig/kubeconfig-target.ts';
 import type { ValidationTools } from '../../talosctl/validate-configuration.ts';
 import { formatFileTimestamp } from '../../text/file-text.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 
 /** Adds the cluster's context to the talosconfig, and backs up the file if a context is replaced. */
 async function addTalosconfigContext({ talosconfig, name, machines }: DeployRecord, generated: string): Promise<void> {
-  const target = await readKubeconfigTarget(talosconfig);
+  const target = await readTargetFile(talosconfig);
   const text = mergeTalosconfig(target.text, generated, {
     name,
     endpoints: machines.filter(({ role }) => role === 'controlplane').map(({ address }) => address),
     nodes: machines.map(({ address }) => address),
   });
   const writers = { createFile: createFileAtomically, replaceFile: replaceFileAtomically };
-  await writeKubeconfigTarget(target, text, { writers, backupSuffix: `.bak-${formatFileTimestamp(Date.now())}` });
+  await writeTargetFile(target, text, { writers, backupSuffix: `.bak-${formatFileTimestamp(Date.now())}` });
 }
 
 /** Control planes come first, because workers need one in order to join. */
@@ -44,9 +39,9 @@ function buildMachineRecords(
     const disk = disks.find((one) => one.id === id);
     const data = disk ? describeDiskContents(disk) : null;
     const diskLabel = disk
-      ? `${formatDiskSummary(disk)}${data === null ? '' : ` (${data})`}`
+      ? `${summarizeDisk(disk)}${data === null ? '' : ` (${data})`}`
       : (id ?? 'the disk that its configuration chooses');
-    const diskMark = disk ? getDiskIdentifier(disk, disks).value : null;
+    const diskMark = disk ? getDiskId(disk, disks).value : null;
     return { address, hostname, role, disk: diskLabel, diskMark, configuredAt: null, isLeftOut: false };
   });
 }

@@ -12,7 +12,7 @@ import {
 import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import { canChangeKubernetesVersion } from '../../domain/upgrade-k8s/images.ts';
-import type { FolderSourceLocator } from '../../folder/cluster-values.ts';
+import type { SourceLocator } from '../../folder/cluster-values.ts';
 import type { ConfigFolder } from '../../folder/open-folder.ts';
 import { buildPatchForFolder, buildPatchForNode } from '../../folder/patches.ts';
 import type { VersionUpdate } from '../../folder/version-edits.ts';
@@ -36,10 +36,7 @@ interface OutdatedLine extends VersionUpdate {
 
 const getLocationKey = ({ file, line }: FolderLocation): string => `${file}:${line}`;
 
-function findOutdatedLines(
-  machines: readonly ComparedMachine[],
-  locator: FolderSourceLocator,
-): readonly OutdatedLine[] {
+function findOutdatedLines(machines: readonly ComparedMachine[], locator: SourceLocator): readonly OutdatedLine[] {
   const lines = new Map<string, OutdatedLine>();
   for (const { address, comparison } of machines) {
     for (const difference of comparison.drift.differences) {
@@ -60,7 +57,7 @@ function isSharedWithOthers(
   line: OutdatedLine,
   folder: string,
   machines: readonly ComparedMachine[],
-  locator: FolderSourceLocator,
+  locator: SourceLocator,
 ): boolean {
   return machines.some(({ address, comparison: { file } }) => {
     if (line.machines.has(address)) return false;
@@ -78,7 +75,7 @@ function isSharedWithOthers(
  */
 export async function planVersionEdits(
   { folder, nodes }: DriftState,
-  locator: FolderSourceLocator | null,
+  locator: SourceLocator | null,
 ): Promise<PendingVersionEdits | string> {
   if (folder.kind !== 'read' || locator === null) return 'the folder does not show where its versions are';
   const machines = Object.entries(nodes).flatMap(([address, comparison]) =>

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { createPatchAssignmentStore } from '../../config/patch-answers.ts';
-import { getHostEnvironment } from '../../config/paths.ts';
+import { getHostEnv } from '../../config/paths.ts';
 import { isCommandTrusted, trustCommand } from '../../config/trust.ts';
 import type { NodesByPatch } from '../../domain/drift/assignment.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
@@ -24,7 +24,7 @@ export function buildFolderOptions(
   { settings, practiceConfiguration, program }: ClusterSetup,
   isInteractive: boolean,
 ): FolderOptions {
-  const places = getHostEnvironment();
+  const places = getHostEnv();
   return {
     named: practiceConfiguration ?? settings.configDirectory,
     isPractice: practiceConfiguration !== null,

@@ -1,6 +1,6 @@
 import { findSimilarName } from '../../config/names.ts';
 import { isUnquotedKernelArg } from '../../domain/extensions/edit-schematic.ts';
-import { normalizeExtensionName, type SchematicEdit } from '../../domain/schematic-change.ts';
+import { normalizeExtension, type SchematicEdit } from '../../domain/schematic-change.ts';
 import { createExtensionsDraftStore, emptyExtensionsDraft } from '../../state/extensions/draft.ts';
 import {
   fetchOfficialExtensions,
@@ -45,10 +45,10 @@ export function resolveSchematicEditInput(
   const full = typed.name.includes('/') ? typed.name : `siderolabs/${typed.name}`;
   if (known === null)
     return isExtensionName(full) ? { ...typed, name: full } : `${quoted} is not the name of an extension`;
-  const short = normalizeExtensionName(full);
-  const name = known.find((one) => one === full) ?? known.find((one) => normalizeExtensionName(one) === short);
+  const short = normalizeExtension(full);
+  const name = known.find((one) => one === full) ?? known.find((one) => normalizeExtension(one) === short);
   if (name !== undefined) return { ...typed, name };
-  const names = known.map(normalizeExtensionName);
+  const names = known.map(normalizeExtension);
   const suggestion = findSimilarName(short, names) ?? names.find((one) => one.includes(short));
   return `unknown extension ${quoted}${suggestion ? `; did you mean ${suggestion}?` : ''}`;
 }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { listKubeconfigPaths } from '../../config/kubectl-context.ts';
-import { expandPath, getHostEnvironment, type HostEnvironment } from '../../config/paths.ts';
+import { expandPath, getHostEnv, type HostEnv } from '../../config/paths.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { createKubeconfigExporter, type KubeconfigExporter } from '../../state/kubeconfig/kubeconfig.ts';
@@ -17,7 +17,7 @@ export function openKubeconfigExporter({ store, survey, beforeStop }: Engine): K
     // This is imported lazily, because TLS is not needed earlier.
     openOffer: async (text) => (await import('../../kubernetes/kubeconfig-merge.ts')).parseClusterKubeconfig(text),
     writers: { createFile: createFileAtomically, replaceFile: replaceFileAtomically },
-    listed: listKubeconfigPaths(getHostEnvironment()),
+    listed: listKubeconfigPaths(getHostEnv()),
     describeFileError,
     now: Date.now,
   });
@@ -26,14 +26,14 @@ export function openKubeconfigExporter({ store, survey, beforeStop }: Engine): K
 }
 
 /** Like kubectl, picks the first listed kubeconfig that exists, or the last if none does (`GetDefaultFilename`). */
-export function findUserKubeconfig(places: HostEnvironment): string {
+export function findUserKubeconfig(places: HostEnv): string {
   const all = listKubeconfigPaths(places);
   return all.find((file) => existsSync(file)) ?? all.at(-1) ?? '';
 }
 
 export function openKubeconfigSource(engine: Engine, { faults, stateFolder }: ClusterSetup): KubeconfigSource {
   const files = openKubeconfigExporter(engine);
-  const places = getHostEnvironment();
+  const places = getHostEnv();
   const { workingDirectory, homeDirectory } = places;
   const toRequest = ({ typed, ...options }: KubeconfigFormValues) => ({
     ...options,

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { loadPracticeKeyBindings } from '../../config/load.ts';
-import { expandPath, type HostEnvironment } from '../../config/paths.ts';
+import { expandPath, type HostEnv } from '../../config/paths.ts';
 import { resolveSettings } from '../../config/resolve.ts';
 import type { Settings } from '../../config/settings.ts';
 import { simulateImageFactory } from '../../simulator/factory.ts';
@@ -17,7 +17,7 @@ import { seedPracticeTimeline } from './practice-night.ts';
 /** Practice machines reboot within half a minute, so the wait after a reboot is shorter too. */
 const practiceSteadySeconds = 5;
 
-function expandSnapshotPath(demo: DemoChoice, { workingDirectory, homeDirectory }: HostEnvironment): DemoChoice {
+function expandSnapshotPath(demo: DemoChoice, { workingDirectory, homeDirectory }: HostEnv): DemoChoice {
   if (typeof demo === 'string') return demo;
   return { snapshot: expandPath(demo.snapshot, workingDirectory, homeDirectory) };
 }
@@ -25,7 +25,7 @@ function expandSnapshotPath(demo: DemoChoice, { workingDirectory, homeDirectory 
 /** @throws AppError for flags that do not suit this cluster */
 async function resolvePracticeSettings(
   options: ProgramOptions,
-  locations: HostEnvironment,
+  locations: HostEnv,
   world: PracticeClusterSet,
   context: string,
 ): Promise<Settings> {
@@ -57,7 +57,7 @@ const createPracticeTransport: typeof createLocalTransport = (settings, program)
 export async function createPracticeSetup(
   options: ProgramOptions,
   demo: DemoChoice,
-  locations: HostEnvironment,
+  locations: HostEnv,
 ): Promise<ClusterSetup> {
   if (demo === 'bare' && options.flags.folder) {
     const hint = 'Omit --folder: the files of a practice deployment are deleted on exit.';

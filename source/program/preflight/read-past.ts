@@ -1,7 +1,7 @@
 import type { PastChange } from '../../domain/history.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import { listKnownBoots } from '../../domain/timeline/known-boots.ts';
-import { groupNotesByMachine } from '../../domain/timeline/notes.ts';
+import { groupByMachine } from '../../domain/timeline/notes.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { getTimelineFolder, type NoteFile, readNoteFiles } from '../../state/timeline/note-files.ts';
@@ -17,7 +17,7 @@ export function createNodeHistoryReader(
     const state = cluster.getState();
     const nodes = selectNodes(state.nodes);
     files = readNoteFiles(getTimelineFolder(stateFolder, state), '', Date.now(), files);
-    const { of } = groupNotesByMachine(
+    const { of } = groupByMachine(
       files.flatMap(({ notes }) => notes),
       nodes,
     );

@@ -3,20 +3,14 @@ import { parseTalosconfigDocument } from '../../config/edit-talosconfig.ts';
 import { findTalosconfig, getDefaultTalosconfigPath } from '../../config/find-talosconfig.ts';
 import { loadConfig } from '../../config/load.ts';
 import { type RenewedTalosconfig, renewCredentials } from '../../config/lost-talosconfig.ts';
-import {
-  expandPath,
-  expandProgramPath,
-  getEnvVariable,
-  getHostEnvironment,
-  type HostEnvironment,
-} from '../../config/paths.ts';
+import { expandPath, expandProgramPath, getEnvVariable, getHostEnv, type HostEnv } from '../../config/paths.ts';
 import { createFileAtomically, replaceFileAtomically } from '../../config/private-file.ts';
 import type { Config } from '../../config/schema.ts';
 import type { SettingsFlags } from '../../config/settings.ts';
 import type { SecretsFile } from '../../domain/talosconfig.ts';
 import { findSecrets, findSecretsUpwards, readSecretsFile } from '../../folder/find-secrets.ts';
 import { readTalosAuthority } from '../../folder/talos-authority.ts';
-import { readKubeconfigTarget, writeKubeconfigTarget } from '../../state/kubeconfig/kubeconfig-target.ts';
+import { readTargetFile, writeTargetFile } from '../../state/kubeconfig/kubeconfig-target.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { AppError } from '../../text/errors.ts';
 import { formatFileTimestamp } from '../../text/file-text.ts';
@@ -33,7 +27,7 @@ export interface RecreatedTalosconfig extends Omit<RenewedTalosconfig, 'text'> {
 
 /** An explicitly named path is returned even if the file no longer exists. */
 async function findTalosconfigPath(
-  locations: HostEnvironment,
+  locations: HostEnv,
   { talosconfig: flag }: SettingsFlags,
   config: Config,
 ): Promise<string> {
@@ -44,7 +38,7 @@ async function findTalosconfigPath(
 }
 
 async function findSecretsFile(
-  locations: HostEnvironment,
+  locations: HostEnv,
   flags: SettingsFlags,
   config: Config,
   from: string | null,
@@ -84,7 +78,7 @@ export async function recreateTalosconfig(
   flags: SettingsFlags,
   { from, roles }: TalosconfigRequest,
 ): Promise<RecreatedTalosconfig> {
-  const locations = getHostEnvironment();
+  const locations = getHostEnv();
   const { config } = await loadConfig(locations, flags.config);
   if (flags.readOnly ?? config.readOnly)
     throw createReadOnlyError(flags.readOnly ? '--read-only is set' : 'config.json sets readOnly');
@@ -93,7 +87,7 @@ export async function recreateTalosconfig(
     flags.talosctl ? expandProgramPath(flags.talosctl, workingDirectory, homeDirectory) : config.talosctl.path,
   );
   if (missing) throw new AppError('talosctl-missing', missing.message, missing.hint);
-  const target = await readKubeconfigTarget(await findTalosconfigPath(locations, flags, config));
+  const target = await readTargetFile(await findTalosconfigPath(locations, flags, config));
   parseTalosconfigDocument(target.text ?? '', target.path);
   const secrets = await findSecretsFile(locations, flags, config, from);
   const authority = await readTalosAuthority(secrets, {
@@ -111,7 +105,7 @@ export async function recreateTalosconfig(
     throw createReadOnlyError(`config.json sets readOnly for the context ${sanitizeLine(created.context)}`);
   }
   const writers = { createFile: createFileAtomically, replaceFile: replaceFileAtomically };
-  const backup = await writeKubeconfigTarget(target, text, {
+  const backup = await writeTargetFile(target, text, {
     writers,
     backupSuffix: `.bak-${formatFileTimestamp(Date.now())}`,
   });

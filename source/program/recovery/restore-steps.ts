@@ -1,7 +1,7 @@
 import { getFreshEtcdStatus } from '../../domain/etcd.ts';
 import type { MessageLine } from '../../domain/lines.ts';
 import { joinNodeNames, nodeName } from '../../domain/node.ts';
-import { hasDedicatedEtcdVolume } from '../../domain/recovery/control-plane-state.ts';
+import { hasOwnEtcdVolume } from '../../domain/recovery/control-plane-state.ts';
 import {
   type RestoreObservation,
   type RestoreOutcome,
@@ -127,7 +127,7 @@ async function wipeControlPlane(context: RestoreStepContext, step: WipeStep): St
   );
   work.guide.doing(`working on the wipe of ${nodeName(plane)}`);
   const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
-  const isApart = hasDedicatedEtcdVolume(observation, plane) === true;
+  const isApart = hasOwnEtcdVolume(observation, plane) === true;
   const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader } as const;
   if (await confirmAndApplyChange({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
   await explainFailedWipe(context, step, await reader.look());

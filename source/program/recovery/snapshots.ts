@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { expandPath, getHostEnvironment } from '../../config/paths.ts';
+import { expandPath, getHostEnv } from '../../config/paths.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import type { SnapshotToRestore } from '../../domain/etcd.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -135,7 +135,7 @@ export function openSnapshotService(
     async take(address, typed, options = { keep: null, recipients: [] }) {
       const trimmed = typed.trim();
       if (trimmed === '') return { problem: 'type a path', isRefused: true };
-      const { workingDirectory, homeDirectory } = getHostEnvironment();
+      const { workingDirectory, homeDirectory } = getHostEnv();
       const target = resolveBackupTarget(expandPath(trimmed, workingDirectory, homeDirectory), trimmed, options);
       if ('problem' in target) return target;
       const { signal } = aborter;
@@ -210,7 +210,7 @@ export interface SnapshotInput {
 }
 
 const toAbsolutePath = (typed: string): string => {
-  const { workingDirectory, homeDirectory } = getHostEnvironment();
+  const { workingDirectory, homeDirectory } = getHostEnv();
   return path.resolve(expandPath(typed, workingDirectory, homeDirectory));
 };
 

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { expandPath, getHostEnvironment } from '../../config/paths.ts';
+import { expandPath, getHostEnv } from '../../config/paths.ts';
 import { nodeName } from '../../domain/node.ts';
 import { withUniqueNames } from '../../domain/support/distinct-names.ts';
 import {
@@ -22,7 +22,7 @@ export function openSupportBundleCollector({ client, feed, survey, beforeStop }:
 }
 
 export function openSupportSource(engine: Engine, { settings, stateFolder }: ClusterSetup): SupportBundleSource {
-  const { workingDirectory, homeDirectory } = getHostEnvironment();
+  const { workingDirectory, homeDirectory } = getHostEnv();
   const files = openSupportBundleCollector(engine);
 
   function canEncrypt(): boolean | null {

@@ -6,11 +6,7 @@ import { getKubernetesVersion } from '../../domain/node-facts.ts';
 import { makeFinding } from '../../domain/preflight/finding.ts';
 import type { Finding, KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
-import {
-  describeRemovedFeatureUse,
-  listRemovedApiResources,
-  listRemovedFeatureUses,
-} from '../../domain/upgrade-k8s/removals.ts';
+import { describeRemovedUse, listRemovedApis, listRemovedFeatureUses } from '../../domain/upgrade-k8s/removals.ts';
 import { uncheckedApiServerText } from '../../domain/upgrade-k8s/serving.ts';
 import { findApiServersToRepair, findKubernetesStepBlockers } from '../../domain/upgrade-k8s/step-blockers.ts';
 import { fetchAdminKubeconfig } from '../../state/preflight/survey.ts';
@@ -40,12 +36,7 @@ async function checkRemovedApisInUse(
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
     const { readRemovedApiUsage } = await import('../../kubernetes/removed-apis.ts');
     const limits = withDialer(transport, { signal, timeoutMs: metricsTimeoutMs });
-    const { requested, lost } = await readRemovedApiUsage(
-      kubeconfig.value,
-      minors,
-      listRemovedApiResources(...minors),
-      limits,
-    );
+    const { requested, lost } = await readRemovedApiUsage(kubeconfig.value, minors, listRemovedApis(...minors), limits);
     const reason = `Kubernetes ${minors[1]} removes APIs that clients still use: ${formatNameList(requested)}`;
     return [
       ...(requested.length === 0
@@ -89,7 +80,7 @@ function findRemovedSettings(
     [documents, ...layers].flatMap((one) =>
       listRemovedFeatureUses(one, ...minors).map((use) => {
         const location = locate?.({ ...use.place, folder: undefined, node: undefined, isSecret: false });
-        return { where: location ? `${location.file}:${location.line}` : file, text: describeRemovedFeatureUse(use) };
+        return { where: location ? `${location.file}:${location.line}` : file, text: describeRemovedUse(use) };
       }),
     ),
   );

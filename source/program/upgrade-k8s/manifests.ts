@@ -20,7 +20,7 @@ import {
 import type { ManifestsOutcome, ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-prompter.ts';
 import { findPendingConfig, readCurrentConfigs } from '../../state/apply/current-config.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { resolveCommandTarget } from '../../state/find-machine.ts';
+import { resolveTarget } from '../../state/find-machine.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { selectNodes, selectTalosVersions } from '../../state/selectors.ts';
 import { readDeployedImages } from '../../state/upgrade-k8s/deployed-images.ts';
@@ -117,12 +117,7 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
   const isReady = command !== null && !('instead' in command);
   if (!isReady || !planned || !reporter) return { input: manifests, command, target: planned };
   const expected = { name: nodeName(reporter), identity: getNodeIdentity(reporter) };
-  const aim = await resolveCommandTarget(
-    { cluster: store, feed, client },
-    planned,
-    expected,
-    new AbortController().signal,
-  );
+  const aim = await resolveTarget({ cluster: store, feed, client }, planned, expected, new AbortController().signal);
   return 'problem' in aim
     ? { input: manifests, command: { instead: [outdatedManifestsText(manifests), aim.problem] }, target: planned }
     : { input: { ...manifests, shown: createFormatter(aim.command) }, command, target: aim.command };

@@ -6,20 +6,13 @@ import type { ClusterSetup } from '../cluster-setup.ts';
 import { formatPlannedCommand } from '../command-lines.ts';
 import { createFolderOpener, type FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
-import type { UpgradeArguments } from '../program-options.ts';
+import type { UpgradeArgs } from '../program-options.ts';
 import { getReleaseCatalogue } from '../releases/releases.ts';
 import { openRun } from '../run/run.ts';
 import { buildUpgradeChoices, readCommandLineChoices } from './choices.ts';
 import { resolveUpgradeTarget } from './target.ts';
 
-const defaultUpgradeArguments: UpgradeArguments = {
-  to: null,
-  image: null,
-  nodes: [],
-  leaveOut: [],
-  canary: null,
-  order: null,
-};
+const defaultUpgradeArgs: UpgradeArgs = { to: null, image: null, nodes: [], leaveOut: [], canary: null, order: null };
 
 /** Holds the sources for the upgrade wizard and for the other tasks that share its runner. */
 export interface UpgradeServices {
@@ -38,15 +31,15 @@ export interface UpgradeServices {
 export function openUpgradeServices(
   engine: Engine,
   setup: ClusterSetup,
-  typed: UpgradeArguments | null,
+  typed: UpgradeArgs | null,
   folder: FolderOpener = createFolderOpener(setup, false),
 ): UpgradeServices {
   const { store, survey, surveyStore } = engine;
   const { settings, transport, stateFolder, program } = setup;
   const { upgrade: configured } = settings;
   const { table: releases, list: releaseList } = getReleaseCatalogue(setup);
-  const { target, note } = resolveUpgradeTarget(typed ?? defaultUpgradeArguments, configured, releases);
-  const everyNode = { ...(typed ?? defaultUpgradeArguments), nodes: [], leaveOut: [], canary: null };
+  const { target, note } = resolveUpgradeTarget(typed ?? defaultUpgradeArgs, configured, releases);
+  const everyNode = { ...(typed ?? defaultUpgradeArgs), nodes: [], leaveOut: [], canary: null };
   const { run, power, isInProgress } = openRun({
     engine,
     settings,

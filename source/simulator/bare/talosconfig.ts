@@ -32,10 +32,7 @@ export async function stringifyTalosconfig({ context, contexts }: Talosconfig): 
 }
 
 /** Returns the named context, or the current one if no name is given. */
-export function findTalosconfigContext(
-  { context, contexts }: Talosconfig,
-  requested: string | null,
-): TalosconfigContext | null {
+export function findContext({ context, contexts }: Talosconfig, requested: string | null): TalosconfigContext | null {
   const name = requested ?? context;
   const fields = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
   if (fields === undefined) return null;

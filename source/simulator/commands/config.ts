@@ -1,9 +1,4 @@
-import {
-  findTalosconfigContext,
-  parseTalosconfig,
-  stringifyTalosconfig,
-  type Talosconfig,
-} from '../bare/talosconfig.ts';
+import { findContext, parseTalosconfig, stringifyTalosconfig, type Talosconfig } from '../bare/talosconfig.ts';
 import {
   connectToSingleNode,
   createRpcError,
@@ -84,7 +79,7 @@ function printFileContexts(current: Talosconfig, _: readonly string[], { stdout 
   const rows = Object.keys(current.contexts)
     .toSorted()
     .map((name) => {
-      const { endpoints = [], nodes = [] } = findTalosconfigContext(current, name) ?? {};
+      const { endpoints = [], nodes = [] } = findContext(current, name) ?? {};
       const first = nodes.slice(0, 3).join(',');
       return [name === current.context ? '*' : '', name, endpoints.join(','), nodes.length > 3 ? `${first}...` : first];
     });

@@ -12,13 +12,7 @@ import { isFaultActive } from '../faults.ts';
 import type { SimulatedLogLine } from '../kernel-lines.ts';
 import { getSimulatedKernelLog, type ServiceLog } from '../logs.ts';
 import { seededRandom } from '../seeded-random.ts';
-import {
-  brokenStreamMessage,
-  followStream,
-  memoizePerNode,
-  signalReceivedMessage,
-  subscribeToNodes,
-} from '../stream.ts';
+import { brokenStreamMessage, followStream, memoizePerNode, signalMessage, subscribeToNodes } from '../stream.ts';
 import type { World } from '../world-state.ts';
 
 /** Implements the `log-cut` fault, which breaks off a log that is being followed. */
@@ -84,7 +78,7 @@ export async function simulateDmesg(call: TalosctlCall): Promise<number> {
     lost: (error, target) => errors.push(formatNodeError(call, target, error, error)),
     isCut: cut.isDue,
   });
-  if (ending === 'signal') call.stderr(signalReceivedMessage);
+  if (ending === 'signal') call.stderr(signalMessage);
   return ending === 'endpoint'
     ? failCall(call, `error getting dmesg: ${brokenStreamMessage}`)
     : exitWithNodeErrors(call, errors);

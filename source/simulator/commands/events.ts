@@ -8,13 +8,7 @@ import {
   type TalosctlCall,
 } from '../call.ts';
 import { buildEventId, listRuntimeEvents, type RuntimeEvent } from '../events.ts';
-import {
-  brokenStreamMessage,
-  followStream,
-  memoizePerNode,
-  signalReceivedMessage,
-  subscribeToNodes,
-} from '../stream.ts';
+import { brokenStreamMessage, followStream, memoizePerNode, signalMessage, subscribeToNodes } from '../stream.ts';
 import type { World } from '../world-state.ts';
 
 /**
@@ -44,7 +38,7 @@ export async function simulateEvents(call: TalosctlCall): Promise<number> {
     },
     lost: (error, target) => errors.push(formatNodeError(call, target, error, error)),
   });
-  if (ending === 'signal') call.stderr(signalReceivedMessage);
+  if (ending === 'signal') call.stderr(signalMessage);
   if (ending === 'endpoint') return failCall(call, `error streaming results: ${brokenStreamMessage}`);
   return exitWithNodeErrors(call, errors);
 }

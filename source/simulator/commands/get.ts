@@ -19,7 +19,7 @@ import type { SimulatedResource } from '../resource-specs.ts';
 import { findTypesByAlias, formatColumnValue, isSensitiveType } from '../resource-types.ts';
 import { findResourceType, type ResolvedResourceType } from '../resources.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
-import { brokenStreamMessage, followStream, signalReceivedMessage, subscribeToNodes } from '../stream.ts';
+import { brokenStreamMessage, followStream, signalMessage, subscribeToNodes } from '../stream.ts';
 import type { SimulatedNodeState, World } from '../world-state.ts';
 
 type WatchEventType = 'created' | 'updated' | 'destroyed';
@@ -78,7 +78,7 @@ async function watchResources(call: TalosctlCall, { of, print }: WatchOptions): 
     isCut: () => error !== null,
   });
   if (ending !== 'signal') return failCall(call, error ?? brokenStreamMessage);
-  call.stderr(signalReceivedMessage);
+  call.stderr(signalMessage);
   return 0;
 }
 

@@ -15,7 +15,7 @@ import {
   followStream,
   memoizePerNode,
   type NodeSubscription,
-  signalReceivedMessage,
+  signalMessage,
   subscribeToNodes,
 } from '../stream.ts';
 import type { World } from '../world-state.ts';
@@ -79,7 +79,7 @@ async function followLogs(
     },
     isCut: cut.isDue,
   });
-  if (ending === 'signal') call.stderr(signalReceivedMessage);
+  if (ending === 'signal') call.stderr(signalMessage);
   return ending === 'endpoint' ? failCall(call, `error getting logs: ${brokenStreamMessage}`) : exitCode;
 }
 

@@ -13,7 +13,7 @@ import { drainFromClient, recordSelfDrain, shutdownDurationsMs, uncordonFromClie
 import { isFaultActive } from '../faults.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
-import { buildRebootSequenceLines, buildSequenceTaskLines, listShutdownTasks } from '../shutdown-lines.ts';
+import { buildRebootSequenceLines, buildTaskLines, listShutdownTasks } from '../shutdown-lines.ts';
 import type { SimulatedNodeState } from '../world-state.ts';
 
 /** Simulates `reboot` of one node. talosctl 1.13 drains first with `--drain`. It waits unless `--wait=false`. */
@@ -111,7 +111,7 @@ export async function simulateShutdown(originalCall: TalosctlCall): Promise<numb
   call.record({ at, node: state.node.address, descent: 'shutdown', off: hangs ? null : off });
   if (drains) recordSelfDrain(call, state, at);
   if (line.wait === false) return 0;
-  const lines = buildSequenceTaskLines('shutdown', listShutdownTasks({ drains }));
+  const lines = buildTaskLines('shutdown', listShutdownTasks({ drains }));
   const ending = hangs ? 'hangs' : 'down';
   return (await waitForNodeDown(call, target, { at, takes: off, lines, ending, returnPollIntervalMs: null })) ? 0 : 1;
 }

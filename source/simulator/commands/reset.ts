@@ -10,7 +10,7 @@ import {
 } from '../call.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import { findResetFlagError, findResetRejection, planReset, recordReset } from '../reset-plan.ts';
-import { buildSequenceFailureLines, buildSequenceTaskLines, listResetTasks } from '../shutdown-lines.ts';
+import { buildSequenceFailureLines, buildTaskLines, listResetTasks } from '../shutdown-lines.ts';
 
 /** Simulates `reset` of one node. It waits unless `--wait=false`. */
 export async function simulateReset(originalCall: TalosctlCall): Promise<number> {
@@ -43,9 +43,6 @@ export async function simulateReset(originalCall: TalosctlCall): Promise<number>
   const reached = tasks.slice(0, failure ? tasks.findIndex(([, task]) => task === failure.task) + 1 : undefined);
   const ending = failure ? buildSequenceFailureLines('reset', tasks, failure.task, failure.reason) : 'down';
   // Talos wipes the disks after its API has stopped, so talosctl does not print those phases.
-  const lines = buildSequenceTaskLines(
-    'reset',
-    failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')),
-  );
+  const lines = buildTaskLines('reset', failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')));
   return (await waitForNodeDown(call, target, { at, takes, lines, ending, returnPollIntervalMs })) ? 0 : 1;
 }

@@ -92,7 +92,7 @@ export async function simulateService(call: TalosctlCall): Promise<number> {
   if (!responses) return 1;
   if (id === undefined) call.stdout(formatServiceTable(responses, call.world.now));
   else {
-    const details = responses.flatMap((response) => buildServiceDetailRows(response, id, call.world.now));
+    const details = responses.flatMap((response) => buildDetailRows(response, id, call.world.now));
     if (details.length === 0) return failCall(call, `service "${id}" is not registered on any nodes`);
     call.stdout(formatGoTable(details));
   }
@@ -112,11 +112,7 @@ function formatServiceTable(responses: readonly ServicesResponse[], now: number)
   return formatGoTable([header, ...rows]);
 }
 
-function buildServiceDetailRows(
-  { target, value }: ServicesResponse,
-  id: string,
-  now: number,
-): readonly (readonly string[])[] {
+function buildDetailRows({ target, value }: ServicesResponse, id: string, now: number): readonly (readonly string[])[] {
   const match = value.find((candidate) => candidate.id === id);
   if (!match) return [];
   return [

@@ -16,7 +16,7 @@ import { findImagePullError, getFakeImageDigest } from '../images.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import { parseInstallerVersion } from '../releases.ts';
 import { isTalosctlAtLeast, parseMinorVersion } from '../scenario.ts';
-import { signalReceivedMessage } from '../stream.ts';
+import { signalMessage } from '../stream.ts';
 import type { SimulatedNodeState } from '../world-state.ts';
 import { simulateLegacyUpgrade } from './legacy-upgrade.ts';
 
@@ -55,7 +55,7 @@ async function upgradeFromClient(
   image: string,
 ): Promise<number> {
   const { address } = state.node;
-  const interrupted = () => failCall(call, signalReceivedMessage.trimEnd());
+  const interrupted = () => failCall(call, signalMessage.trimEnd());
   const isGoing = await pauseScaled(call, stepDurationsMs.pull);
   const refusal = findPullError(call, state, image);
   if (refusal !== null) {

@@ -5,7 +5,7 @@ import {
   isWorkloadRunning,
   type PlacementsByPod,
   parseNamespacedName,
-  type SimulatedDisruptionBudget,
+  type SimulatedBudget,
   type WorkloadPod,
 } from './workloads.ts';
 
@@ -57,15 +57,8 @@ export function reconcileRecovery(
   return { ...before, degradedGroups: before.degradedGroups - placementGroupCounts.healedPerTick };
 }
 
-export function listCephBudgets(
-  recovery: CephRecovery,
-  { hosts }: ClusterConditions,
-): readonly SimulatedDisruptionBudget[] {
-  const makeBudget = (
-    name: string,
-    labels: SimulatedDisruptionBudget['labels'],
-    maxUnavailable: number,
-  ): SimulatedDisruptionBudget => ({
+export function listCephBudgets(recovery: CephRecovery, { hosts }: ClusterConditions): readonly SimulatedBudget[] {
+  const makeBudget = (name: string, labels: SimulatedBudget['labels'], maxUnavailable: number): SimulatedBudget => ({
     id: `rook-ceph/rook-ceph-${name}`,
     labels,
     rule: { maxUnavailable },

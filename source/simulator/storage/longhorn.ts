@@ -7,7 +7,7 @@ import {
   isWorkloadRunning,
   type PlacementsByPod,
   parseNamespacedName,
-  type SimulatedDisruptionBudget,
+  type SimulatedBudget,
   type WorkloadPod,
 } from './workloads.ts';
 
@@ -24,7 +24,7 @@ export type ReplicasByClaim = Readonly<Record<string, readonly ReplicaState[]>>;
 export const createHealthyReplicas = ({ hosts }: ClusterConditions): ReplicasByClaim =>
   Object.fromEntries([photos, documents, archive].map((claim) => [claim, hosts.map(() => 'good' as const)]));
 
-const buildInstanceManagerPod = (node: string): WorkloadPod => ({
+const buildManagerPod = (node: string): WorkloadPod => ({
   id: `longhorn-system/instance-manager-${node}`,
   owner: 'InstanceManager',
   labels: { 'longhorn.io/component': 'instance-manager', 'longhorn.io/node': node },
@@ -34,11 +34,7 @@ const buildInstanceManagerPod = (node: string): WorkloadPod => ({
 /** No pod uses the archive volume, so it stays detached. */
 export function listLonghornPods({ hosts }: ClusterConditions): readonly WorkloadPod[] {
   const [first = '', second = first] = hosts;
-  return [
-    buildApplicationPod(photos, first),
-    buildApplicationPod(documents, second),
-    ...hosts.map(buildInstanceManagerPod),
-  ];
+  return [buildApplicationPod(photos, first), buildApplicationPod(documents, second), ...hosts.map(buildManagerPod)];
 }
 
 const isVolumeFaulted = (claim: string, conditions: ClusterConditions): boolean =>
@@ -68,7 +64,7 @@ export function reconcileReplicas(
   const lastReplicaFault = conditions.faults.find(
     ({ name, node }) => name === 'last-replica' && conditions.hosts.includes(node ?? ''),
   );
-  const serves = conditions.hosts.map((node) => isWorkloadRunning(pods, buildInstanceManagerPod(node)));
+  const serves = conditions.hosts.map((node) => isWorkloadRunning(pods, buildManagerPod(node)));
   const next = (claim: string, replicas: readonly ReplicaState[]): readonly ReplicaState[] => {
     if (claim === photos && lastReplicaFault)
       return conditions.hosts.map((node) => (node === lastReplicaFault.node ? 'good' : 'failed'));
@@ -92,7 +88,7 @@ export function listLonghornBudgets(
   all: ReplicasByClaim,
   pods: PlacementsByPod,
   conditions: ClusterConditions,
-): readonly SimulatedDisruptionBudget[] {
+): readonly SimulatedBudget[] {
   const isSafe = (replicas: readonly ReplicaState[]) =>
     conditions.hosts.some((node, index) => replicas[index] === 'good' && !conditions.cordoned.includes(node));
   const isLifted = (node: string) =>
@@ -103,7 +99,7 @@ export function listLonghornBudgets(
     );
   return conditions.hosts
     .filter((node) => !isLifted(node))
-    .map(buildInstanceManagerPod)
+    .map(buildManagerPod)
     .filter((pod) => isWorkloadRunning(pods, pod))
     .map(({ id, labels }) => ({ id, labels, rule: { minAvailable: 1 } }));
 }
@@ -122,7 +118,7 @@ function buildVolumeObjects(
   const replicas = conditions.hosts.map((host, index) => ({
     host,
     replica: isVolumeFaulted(claim, conditions) ? 'failed' : (stored[index] ?? 'failed'),
-    serves: isWorkloadRunning(pods, buildInstanceManagerPod(host)),
+    serves: isWorkloadRunning(pods, buildManagerPod(host)),
   }));
   const good = replicas.filter(({ replica, serves }) => replica === 'good' && serves).length;
   const isLost = isVolumeFaulted(claim, conditions) || (node !== null && good === 0);

@@ -6,8 +6,8 @@ import {
   getOperatorTickMs,
   hasStorage,
   listStorageWorkloads,
+  type OperatorState,
   replayStorageOperators,
-  type StorageOperatorState,
 } from './replay.ts';
 import {
   getClaimVolumeName,
@@ -50,7 +50,7 @@ export const listCustomObjects = (world: World, api: string, resource: string): 
 
 /** Wraps `list` so that it returns an empty array for a cluster without storage. */
 const createStorageLister =
-  <Item>(list: (operators: StorageOperatorState) => readonly Item[]) =>
+  <Item>(list: (operators: OperatorState) => readonly Item[]) =>
   (world: World): readonly Item[] =>
     hasStorage(world) ? list(replayStorageOperators(world, world.now)) : [];
 
@@ -112,7 +112,7 @@ export const listVolumeAttachments = createStorageLister((operators) =>
 );
 
 /** Counts each budget's healthy and desired pods in the same way as the disruption controller. */
-function evaluateBudgets(operators: StorageOperatorState) {
+function evaluateBudgets(operators: OperatorState) {
   const { replicas, recovery, primary, pods, conditions } = operators;
   return [
     ...listLonghornBudgets(replicas, pods, conditions),

@@ -4,7 +4,7 @@ import {
   isWorkloadRunning,
   type PlacementsByPod,
   parseNamespacedName,
-  type SimulatedDisruptionBudget,
+  type SimulatedBudget,
   type WorkloadPod,
   withPodRestarted,
 } from './workloads.ts';
@@ -73,7 +73,7 @@ export function reconcilePrimary(
 export function listPostgresBudgets(
   primary: PostgresPrimary,
   conditions: ClusterConditions,
-): readonly SimulatedDisruptionBudget[] {
+): readonly SimulatedBudget[] {
   return listDatabases(primary, conditions).flatMap(({ id, hosts: { length } }) => [
     { id: `${id}-primary`, labels: buildInstanceLabels(id, 'primary'), rule: { minAvailable: 1 } },
     ...(length < 3 ? [] : [{ id, labels: buildInstanceLabels(id, 'replica'), rule: { minAvailable: length - 2 } }]),

@@ -13,7 +13,7 @@ import {
   type WorkloadPod,
 } from './workloads.ts';
 
-export interface StorageOperatorState {
+export interface OperatorState {
   readonly conditions: ClusterConditions;
   readonly pods: PlacementsByPod;
   readonly replicas: ReplicasByClaim;
@@ -27,7 +27,7 @@ export function hasStorage({ scenario, history }: World): boolean {
   return isRequired && scenario.nodes.length > 0;
 }
 
-export const listStorageWorkloads = ({ conditions, primary }: StorageOperatorState): readonly WorkloadPod[] => [
+export const listStorageWorkloads = ({ conditions, primary }: OperatorState): readonly WorkloadPod[] => [
   ...listLonghornPods(conditions),
   ...listCephPods(conditions),
   ...listPostgresPods(primary, conditions),
@@ -57,10 +57,10 @@ function getConditionsAt({ scenario: { nodes }, history }: World, at: number): C
 }
 
 function reconcileOperators(
-  before: StorageOperatorState,
+  before: OperatorState,
   conditions: ClusterConditions,
   evicted: readonly string[],
-): StorageOperatorState {
+): OperatorState {
   const placed = listStorageWorkloads({ ...before, conditions }).map((pod) => {
     const isStuck = pod.claim === cephClaimId && hasStorageFault(conditions, 'volume-never-detaches');
     const isEvicted = evicted.includes(pod.id);
@@ -83,20 +83,14 @@ export const getOperatorTickMs = ({ scenario }: World): number => Math.max(1, Ma
  * Computes the operators' state by simulating them from the start of the practice cluster, so nothing but the
  * recorded actions has to be stored. Idle periods are skipped.
  */
-export function replayStorageOperators(world: World, until: number): StorageOperatorState {
+export function replayStorageOperators(world: World, until: number): OperatorState {
   const { startedAt } = world.scenario;
   const tick = getOperatorTickMs(world);
   const evictions = world.actions.filter((action) => 'evictedPod' in action);
   const eventTimes = [...world.history, ...evictions].map(({ at }) => at).toSorted((a, b) => a - b);
   const conditions = getConditionsAt(world, startedAt);
   const replicas = createHealthyReplicas(conditions);
-  let state: StorageOperatorState = {
-    conditions,
-    pods: {},
-    replicas,
-    recovery: null,
-    primary: { current: 0, target: 0 },
-  };
+  let state: OperatorState = { conditions, pods: {}, replicas, recovery: null, primary: { current: 0, target: 0 } };
   for (let at = startedAt; at <= until; ) {
     const evicted = evictions.filter((one) => one.at > at - tick && one.at <= at).map((one) => one.evictedPod);
     const next = reconcileOperators(state, getConditionsAt(world, at), evicted);

@@ -87,7 +87,7 @@ export function advancePlacement(
 }
 
 /** The budget applies `rule` to the pods that have these labels. */
-export interface SimulatedDisruptionBudget {
+export interface SimulatedBudget {
   /** The format is `NAMESPACE/NAME`. */
   readonly id: string;
   readonly labels: Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import {
   findMachineNodeObjects,
-  getMachineIdentifiers,
+  getMachineIds,
   mayStillBeRunningMessage,
   stillReadyMessage,
 } from '../../domain/actions/dead-machine.ts';
@@ -15,7 +15,7 @@ import { toCanonicalHost } from '../../domain/address.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';
-import { resolveCommandTarget } from '../find-machine.ts';
+import { resolveTarget } from '../find-machine.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../preflight/read-live.ts';
 import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
 import { selectMembers, selectNodes } from '../selectors.ts';
@@ -139,11 +139,7 @@ async function checkMemberInKubernetes(
     return { blocked: [], warnings: [mayStillBeRunningMessage(member.name, result.problem)] };
   }
   await readStorageReplicas(options, signal);
-  const own = findMachineNodeObjects(
-    getMachineIdentifiers(node ?? null, member),
-    result.nodes,
-    selectNodes(state.nodes),
-  );
+  const own = findMachineNodeObjects(getMachineIds(node ?? null, member), result.nodes, selectNodes(state.nodes));
   return withoutWarnings(own.some(({ ready }) => ready) ? [stillReadyMessage(member.name)] : []);
 }
 
@@ -201,7 +197,7 @@ async function verifyTargetMachine(
   const isSameAddress = before.address === command.node && planned.address === command.node;
   const isSameNode = isSameAddress || before.command?.node === command.node;
   const intended = isSameNode && before.machine?.identity ? before.machine : machine;
-  const aim = await resolveCommandTarget(options, command, intended, signal);
+  const aim = await resolveTarget(options, command, intended, signal);
   if ('problem' in aim) return { ...planned, machine: intended, blocked: [aim.problem] };
   return { ...planned, command: aim.command, machine: { ...machine, identity: aim.identity } };
 }

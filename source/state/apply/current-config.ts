@@ -1,9 +1,9 @@
 import { type ActiveAndDiskConfigs, inferPendingKind, type PendingConfigKind } from '../../domain/drift/node-drift.ts';
-import type { ConfigReplacement, RunNodeObservation } from '../../domain/run/types.ts';
+import type { ConfigReplacement, NodeObservation } from '../../domain/run/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
 import type { FailoverChannel } from '../channel.ts';
-import type { CurrentNodeConfig, UnreadyChangeStatus } from './from-folder.ts';
+import type { CurrentNodeConfig, UnreadyStatus } from './from-folder.ts';
 
 export interface ConfigReadOptions {
   readonly client: Pick<TalosClient, 'readConfigurations'>;
@@ -15,9 +15,9 @@ export async function readCurrentConfigs(
   { client, channel }: ConfigReadOptions,
   addresses: readonly string[],
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, CurrentNodeConfig | UnreadyChangeStatus>> {
+): Promise<ReadonlyMap<string, CurrentNodeConfig | UnreadyStatus>> {
   const reading = await channel.readFromNodes(addresses, client.readConfigurations, { signal });
-  const entries = addresses.map((address): readonly [string, CurrentNodeConfig | UnreadyChangeStatus] => {
+  const entries = addresses.map((address): readonly [string, CurrentNodeConfig | UnreadyStatus] => {
     const configs = reading.values.get(address);
     const kept = configs?.disk?.text ?? configs?.active?.text;
     if (configs && kept !== undefined) return [address, { ...configs, kept }];
@@ -32,7 +32,7 @@ export async function readCurrentConfigs(
 export function getConfigDigests(
   { active, disk }: ActiveAndDiskConfigs,
   replacement?: ConfigReplacement,
-): NonNullable<RunNodeObservation['configuration']> {
+): NonNullable<NodeObservation['configuration']> {
   const known = replacement && [replacement.from, replacement.to];
   const [used, kept] = [active, disk].map((one) => (one?.documents ? computeConfigDigest(one.documents, known) : null));
   return { active: used ?? null, disk: kept ?? null };
@@ -46,7 +46,7 @@ export function findPendingConfig(configs: ActiveAndDiskConfigs): PendingConfigK
 }
 
 /** Returns a blocker if applying now would end another trial or drop a staged configuration, or else null. */
-export function findPendingConfigBlocker(configs: ActiveAndDiskConfigs): UnreadyChangeStatus | null {
+export function findPendingConfigBlocker(configs: ActiveAndDiskConfigs): UnreadyStatus | null {
   const pending = findPendingConfig(configs);
   if (pending === null) return null;
   const [reason, remedy] =

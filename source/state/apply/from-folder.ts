@@ -6,13 +6,9 @@ import { planToMatchFolder } from '../../domain/convert/result.ts';
 import { formatNameList } from '../../domain/count-text.ts';
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
-import { getConfigurationFacts } from '../../domain/drift/configuration-facts.ts';
-import {
-  type ConfigDifference,
-  type ConfigurationDocument,
-  formatConfigLocation,
-} from '../../domain/drift/difference.ts';
-import type { FolderConfiguration, FolderReading, PartialReadReason } from '../../domain/drift/drift-state.ts';
+import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
+import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../../domain/drift/difference.ts';
+import type { FolderConfig, FolderReading, PartialReadReason } from '../../domain/drift/drift-state.ts';
 import { matchConfigsToNodes, type NodeMatchResult } from '../../domain/drift/match-nodes.ts';
 import { type ActiveAndDiskConfigs, getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import type { PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
@@ -27,28 +23,28 @@ import { findRewriteBlocker, moveFieldsToDocuments } from '../../talosctl/parse/
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { compareNodeWithFolder, toMatchedNode } from '../drift/compare-nodes.ts';
 
-export type UnreadyChangeStatus = Exclude<ConfigChangeStatus, { readonly kind: 'ready' }>;
+export type UnreadyStatus = Exclude<ConfigChangeStatus, { readonly kind: 'ready' }>;
 
 /** A node's new configuration text, with notes on the differences that are left unapplied. */
 export interface ProposedConfig {
   readonly text: string;
   readonly notes: readonly string[];
   /** The node's configuration converted to the layout of `text`, if needed, so that only values count as changes. */
-  readonly inForm?: readonly ConfigurationDocument[] | undefined;
+  readonly inForm?: readonly ConfigDocument[] | undefined;
   /** The paths of values that exist on the node but not in the folder. These values are kept. */
   readonly stays?: readonly string[] | undefined;
   /** The target of an upgrade, for differences that applying cannot resolve. */
   readonly upgrade?: UpgradeTarget | undefined;
 }
 
-export const toBlockedStatus = (reason: string, remedy: string | null = null): UnreadyChangeStatus => ({
+export const toBlockedStatus = (reason: string, remedy: string | null = null): UnreadyStatus => ({
   kind: 'blocked',
   reason,
   remedy,
 });
 
 /** A partly read folder does not determine the node's whole configuration, so nothing is applied. */
-const toPartlyReadFolderStatus = ({ reason, next }: PartialReadReason): UnreadyChangeStatus => ({
+const toPartlyReadFolderStatus = ({ reason, next }: PartialReadReason): UnreadyStatus => ({
   kind: 'blocked',
   reason: `only part of the folder could be read, so nothing is applied: ${reason}`,
   remedy: sentenceToRemedy(next),
@@ -58,7 +54,7 @@ const toPartlyReadFolderStatus = ({ reason, next }: PartialReadReason): UnreadyC
 const sentenceToRemedy = (sentence: string): string =>
   `${sentence.slice(0, 1).toLowerCase()}${sentence.slice(1).replace(/\.$/, '')}`;
 
-function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 'matched' }>): UnreadyChangeStatus {
+function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 'matched' }>): UnreadyStatus {
   switch (reading.kind) {
     case 'none':
       return toBlockedStatus(
@@ -80,7 +76,7 @@ function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 
 export type MatchedFolder =
   | Exclude<FolderReading, { readonly kind: 'read' }>
   | { readonly kind: 'unconfirmed' }
-  | ({ readonly kind: 'matched' } & NodeMatchResult<FolderConfiguration>);
+  | ({ readonly kind: 'matched' } & NodeMatchResult<FolderConfig>);
 
 /** This is slow with hundreds of nodes, so call it once for all of them. */
 export function matchFolderToNodes(reading: FolderReading, nodes: readonly NodeRecord[]): MatchedFolder {
@@ -92,9 +88,9 @@ export function matchFolderToNodes(reading: FolderReading, nodes: readonly NodeR
 
 /** Returns the folder's configuration for a node, or the reason why there is none. */
 function findFolderEntry(
-  { entries, ambiguous }: NodeMatchResult<FolderConfiguration>,
+  { entries, ambiguous }: NodeMatchResult<FolderConfig>,
   { address }: NodeRecord,
-): FolderConfiguration | UnreadyChangeStatus {
+): FolderConfig | UnreadyStatus {
   const entry = entries[address];
   if (entry?.problem !== undefined) return toBlockedStatus(entry.problem);
   if (entry) return entry;
@@ -127,7 +123,7 @@ function describeNodeOnlyValue(difference: ConfigDifference): string {
 }
 
 /** Returns the differing fields whose value in the folder is only a default that talosctl generated. */
-const findDefaultedFields = ({ hasDefaults, locate }: FolderConfiguration, differences: readonly ConfigDifference[]) =>
+const findDefaultedFields = ({ hasDefaults, locate }: FolderConfig, differences: readonly ConfigDifference[]) =>
   differences
     // Skips values that only the node has, which are already kept or deleted by a patch. List entries are not skipped.
     .filter(({ folder, path }) => folder !== undefined || path.some((step) => typeof step !== 'string'))
@@ -139,10 +135,10 @@ const findDefaultedFields = ({ hasDefaults, locate }: FolderConfiguration, diffe
 
 /** Returns the folder's documents, but with the node's values for the Kubernetes images that must not change. */
 function withNodeImages(
-  folder: readonly ConfigurationDocument[],
-  kept: readonly ConfigurationDocument[],
+  folder: readonly ConfigDocument[],
+  kept: readonly ConfigDocument[],
   { node, task }: FolderApplyInput,
-): readonly ConfigurationDocument[] {
+): readonly ConfigDocument[] {
   const paths = listPreservedImagePaths(folder, kept, getLastValue(node.facts.kubernetesVersion), task.kubernetes);
   // If an image belongs in a document that the folder lacks, that document's header is copied from the node too.
   const headers = paths
@@ -152,7 +148,7 @@ function withNodeImages(
 }
 
 /** Values that the folder does not mention are kept, unless the user asked to remove them. */
-function buildDesiredConfig(input: FolderApplyInput, entry: FolderConfiguration) {
+function buildDesiredConfig(input: FolderApplyInput, entry: FolderConfig) {
   const { node, there: configs, task, publicKeyOf } = input;
   const { documents: read, drift, missing } = compareNodeWithFolder(node, entry, configs, publicKeyOf);
   const kept = getPersistedDocuments(configs);
@@ -177,7 +173,7 @@ function buildDesiredConfig(input: FolderApplyInput, entry: FolderConfiguration)
  * that have their own document in the folder must leave the main document.
  */
 function convertToFolderLayout(
-  { documents: folder }: FolderConfiguration,
+  { documents: folder }: FolderConfig,
   node: NodeRecord,
   configs: CurrentNodeConfig,
 ): CurrentNodeConfig {
@@ -198,7 +194,7 @@ function convertToFolderLayout(
  * Edits the node's own configuration wherever it differs from the folder. This way the folder needs no secrets, and
  * comments are preserved.
  */
-export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig | UnreadyChangeStatus {
+export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig | UnreadyStatus {
   const { folder, node, task } = input;
   if (folder.kind !== 'matched') return explainUnusableFolder(folder);
   const entry = findFolderEntry(folder, node);
@@ -210,7 +206,7 @@ export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig |
   if (!drift) return toBlockedStatus('its configuration cannot be read');
   if (!drift.isThisCluster) return toBlockedStatus(`${entry.file} has the configuration of another cluster`);
   const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes);
-  const upgrade = findNeededUpgrade(drift.differences, getConfigurationFacts(documents).installImage);
+  const upgrade = findNeededUpgrade(drift.differences, getConfigFacts(documents).installImage);
   const defaults = `not applied, because only the defaults of talosctl have it: ${formatNameList(unset)}`;
   return {
     text:

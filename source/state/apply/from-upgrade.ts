@@ -1,4 +1,4 @@
-import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { parseImage } from '../../domain/image-reference.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -8,29 +8,24 @@ import { findRelease, type ReleaseTable } from '../../domain/releases.ts';
 import { getConfiguredImage, type KubernetesUpgrade, planImageChanges } from '../../domain/upgrade-k8s/images.ts';
 import { listStageCommands, planUpgradeStages } from '../../domain/upgrade-k8s/path.ts';
 import {
-  describeRemovedFeatureUse,
+  describeRemovedUse,
   lastMinorWithRemovalData,
   listRemovedFeatureUses,
   type RemovedFeatureUse,
 } from '../../domain/upgrade-k8s/removals.ts';
 import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import {
-  type CurrentNodeConfig,
-  type ProposedConfig,
-  toBlockedStatus,
-  type UnreadyChangeStatus,
-} from './from-folder.ts';
+import { type CurrentNodeConfig, type ProposedConfig, toBlockedStatus, type UnreadyStatus } from './from-folder.ts';
 
 /** The text is sanitised because a manifest can have any name. */
-const formatRemovedUse = (use: RemovedFeatureUse): string => sanitizeLine(describeRemovedFeatureUse(use));
+const formatRemovedUse = (use: RemovedFeatureUse): string => sanitizeLine(describeRemovedUse(use));
 
 /**
  * Finds settings and manifests that use features which the new Kubernetes minor has removed. Such a setting
  * stops its component from starting, and Talos cannot apply such a manifest.
  */
 function findRemovedFeatureUses(
-  documents: readonly ConfigurationDocument[],
+  documents: readonly ConfigDocument[],
   { to, part }: KubernetesUpgrade,
   role: NodeRole | null,
   running: string | null,
@@ -61,7 +56,7 @@ function checkTalosCompatibility(
   kubernetes: string | null,
   to: string,
   releases: ReleaseTable,
-): UnreadyChangeStatus | null | undefined {
+): UnreadyStatus | null | undefined {
   const [minor, range] = [getMinorVersion(to), findRelease(releases, talos)?.kubernetesRange];
   if (minor === null || !range) return undefined;
   const supportedRangeText = `Talos ${talos} works with Kubernetes ${range.oldest} to ${range.newest}`;
@@ -79,7 +74,7 @@ export function buildConfigForUpgrade(
   node: NodeRecord,
   there: CurrentNodeConfig,
   releases: ReleaseTable,
-): ProposedConfig | UnreadyChangeStatus {
+): ProposedConfig | UnreadyStatus {
   const documents = getPersistedDocuments(there);
   if (!documents) return toBlockedStatus('its configuration cannot be read');
   const [role, running] = [getNodeRole(node), getLastValue(node.facts.kubernetesVersion)];

@@ -8,8 +8,8 @@ import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getDocumentValue } from '../../domain/drift/configuration-facts.ts';
 import {
   type ConfigDifference,
+  type ConfigDocument,
   type ConfigDocuments,
-  type ConfigurationDocument,
   formatConfigLocation,
 } from '../../domain/drift/difference.ts';
 import { isValuePlaceholder, type PublicKeyGetter } from '../../domain/drift/placeholder-values.ts';
@@ -153,7 +153,7 @@ const findPlaceholderPaths = (documents: ConfigDocuments): readonly string[] =>
 
 interface ChangeInput extends ProposedConfig {
   /** The configuration that is saved on the node's disk. */
-  readonly kept: readonly ConfigurationDocument[];
+  readonly kept: readonly ConfigDocument[];
   readonly talosVersion: string | null;
   readonly publicKeyOf: PublicKeyGetter;
 }

@@ -6,7 +6,7 @@ import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.
 import { getKubernetesVersion, isControlPlane } from '../../domain/node-facts.ts';
 import type { ApplyTask } from '../../domain/power/types.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import type { ConfigReplacement, RunNodeObservation } from '../../domain/run/types.ts';
+import type { ConfigReplacement, NodeObservation } from '../../domain/run/types.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { splitIntoChunks } from '../batches.ts';
@@ -21,7 +21,7 @@ import {
   getConfigDigests,
   readCurrentConfigs,
 } from './current-config.ts';
-import type { CurrentNodeConfig, MatchedFolder, ProposedConfig, UnreadyChangeStatus } from './from-folder.ts';
+import type { CurrentNodeConfig, MatchedFolder, ProposedConfig, UnreadyStatus } from './from-folder.ts';
 import { type ConfigValidator, type PreparedChange, prepareConfigChange } from './make-change.ts';
 
 /** talosctl reads the nodes one by one, at about 20 kB each, so a call for more nodes is too slow on a poor link. */
@@ -34,7 +34,7 @@ export interface ConfigPreparerOptions extends ConfigReadOptions {
   readonly readFolder: (cluster: ClusterState, signal: AbortSignal) => Promise<FolderReading>;
   readonly checkText: ConfigValidator;
   /** Returns the user's edited configuration for a node. `kept` is the node's current text. */
-  readonly editedText: (address: string, kept: string) => Promise<ProposedConfig | UnreadyChangeStatus>;
+  readonly editedText: (address: string, kept: string) => Promise<ProposedConfig | UnreadyStatus>;
   readonly releases: ReleaseTable;
 }
 
@@ -43,11 +43,7 @@ export interface ConfigPreparer {
   /** Builds the configurations for a plan, and stores each node's status in the survey. */
   readonly make: (task: ApplyTask, addresses: readonly string[], signal: AbortSignal) => Promise<void>;
   /** Rebuilds a node's configuration just before it is applied. */
-  readonly prepare: (
-    task: ApplyTask,
-    address: string,
-    signal: AbortSignal,
-  ) => Promise<PreparedChange | UnreadyChangeStatus>;
+  readonly prepare: (task: ApplyTask, address: string, signal: AbortSignal) => Promise<PreparedChange | UnreadyStatus>;
   /** Fetches the configuration that is on trial from the node. Returns null on success, or else the reason. */
   readonly takeActive: (address: string, replacement: ConfigReplacement, signal: AbortSignal) => Promise<string | null>;
   /** Returns the text from the last `prepare` or `takeActive` for the node, or null if there is none. */
@@ -57,7 +53,7 @@ export interface ConfigPreparer {
     address: string,
     replacement: ConfigReplacement,
     signal: AbortSignal,
-  ) => Promise<RunNodeObservation['configuration']>;
+  ) => Promise<NodeObservation['configuration']>;
 }
 
 interface ConfigSource {
@@ -84,7 +80,7 @@ async function validateChange(
   prepared: PreparedChange,
   current: Parameters<ConfigValidator>[1],
   signal: AbortSignal,
-): Promise<PreparedChange | UnreadyChangeStatus> {
+): Promise<PreparedChange | UnreadyStatus> {
   const checked = await checkText(prepared.text, current, signal);
   if (checked === null) return prepared;
   const { change } = prepared.standing;
@@ -102,8 +98,8 @@ async function checkKubernetesVersions(
   task: ApplyTask,
   node: NodeRecord,
   current: CurrentNodeConfig,
-  prepared: ProposedConfig | UnreadyChangeStatus,
-): Promise<ProposedConfig | UnreadyChangeStatus> {
+  prepared: ProposedConfig | UnreadyStatus,
+): Promise<ProposedConfig | UnreadyStatus> {
   if ('kind' in prepared || task.upgrade || prepared.text === current.kept) return prepared;
   const read = parseConfigDocuments(prepared.text);
   // An invalid configuration is rejected later.
@@ -127,9 +123,9 @@ async function buildNodeChange(
   options: ConfigPreparerOptions,
   { task, folder }: ConfigSource,
   node: NodeRecord,
-  current: CurrentNodeConfig | UnreadyChangeStatus,
+  current: CurrentNodeConfig | UnreadyStatus,
   signal: AbortSignal,
-): Promise<PreparedChange | UnreadyChangeStatus> {
+): Promise<PreparedChange | UnreadyStatus> {
   const { publicKeyOf, editedText } = options;
   if ('kind' in current) return current;
   const pending = findPendingConfigBlocker(current);
@@ -164,7 +160,7 @@ async function buildChangePerNode(
   task: ApplyTask,
   addresses: readonly string[],
   signal: AbortSignal,
-  onResult: (address: string, prepared: PreparedChange | UnreadyChangeStatus) => void,
+  onResult: (address: string, prepared: PreparedChange | UnreadyStatus) => void,
 ): Promise<void> {
   const before = options.cluster.getState();
   const forbidden = findConfigReadBlocker(before);
@@ -183,7 +179,7 @@ async function buildChangePerNode(
     const reason = `its configuration cannot be read: ${explainUnresponsive(state, address)}`;
     onResult(address, { kind: 'blocked', reason, remedy: null, isUnread: true });
   }
-  const makeOne = async (address: string, current: CurrentNodeConfig | UnreadyChangeStatus): Promise<void> => {
+  const makeOne = async (address: string, current: CurrentNodeConfig | UnreadyStatus): Promise<void> => {
     const node = options.cluster.getState().nodes.byId[address];
     const prepared = node && (await buildNodeChange(options, { task, folder }, node, current, signal));
     if (prepared && !signal.aborted) onResult(address, prepared);
@@ -205,7 +201,7 @@ async function buildChangePerNode(
 export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPreparer {
   const { surveyStore } = options;
   const texts = new Map<string, string>();
-  const saveStatus = (address: string, prepared: PreparedChange | UnreadyChangeStatus): void => {
+  const saveStatus = (address: string, prepared: PreparedChange | UnreadyStatus): void => {
     const status = 'standing' in prepared ? prepared.standing : prepared;
     updateSurvey(surveyStore, (survey) => ({
       ...survey,
@@ -220,7 +216,7 @@ export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPrep
     },
     async prepare(task, address, signal) {
       texts.delete(address);
-      const results: (PreparedChange | UnreadyChangeStatus)[] = [];
+      const results: (PreparedChange | UnreadyStatus)[] = [];
       await buildChangePerNode(options, task, [address], signal, (_, prepared) => results.push(prepared));
       const [prepared] = results;
       if (!prepared) return { kind: 'blocked', reason: 'it is no longer a node of this cluster', remedy: null };

@@ -7,11 +7,7 @@ import { withPrivateFolder } from '../../talosctl/private-file.ts';
 import { AppError } from '../../text/errors.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { DataSource } from '../data-source.ts';
-import {
-  type AtomicFileWriters,
-  readKubeconfigTarget,
-  writeKubeconfigTarget,
-} from '../kubeconfig/kubeconfig-target.ts';
+import { type AtomicFileWriters, readTargetFile, writeTargetFile } from '../kubeconfig/kubeconfig-target.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
@@ -91,10 +87,10 @@ export function createCertificateRenewer(options: RenewalOptions): CertificateRe
     const node = controlPlane();
     const { roles } = cluster.getState();
     if (node === null || roles === null) throw new AppError('unavailable', 'no control plane responds');
-    const target = await readKubeconfigTarget(talosconfig);
+    const target = await readTargetFile(talosconfig);
     const text = await options.replaceIn(target.text ?? '', await generateTalosconfig(node, roles));
     const { writers, backupSuffix } = options;
-    const backup = await writeKubeconfigTarget(target, text, { writers, backupSuffix: backupSuffix() });
+    const backup = await writeTargetFile(target, text, { writers, backupSuffix: backupSuffix() });
     return { kind: 'done', backup };
   }
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import * as z from 'zod';
-import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable-files.ts';
+import { makePrivateFolderSync, tryReadJson, writeJsonAtomically } from '../../run-step/durable-files.ts';
 
 const machineRecordSchema = z.object({
   address: z.string(),
@@ -55,7 +55,7 @@ export function openDeployRecordFile(stateFolder: string, folder: string): Deplo
   const file = path.join(stateFolder, 'deployments', `${name}.json`);
   return {
     unfinished() {
-      const { data } = deployRecordSchema.safeParse(tryReadJsonFile(file));
+      const { data } = deployRecordSchema.safeParse(tryReadJson(file));
       return data && !data.isFinished ? data : null;
     },
     save(record) {

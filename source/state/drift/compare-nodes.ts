@@ -3,7 +3,7 @@ import { withNodeHostname, withNodeSecrets } from '../../domain/apply/node-value
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type {
   DriftState,
-  FolderConfiguration,
+  FolderConfig,
   FolderReading,
   FolderView,
   NodeComparison,
@@ -85,7 +85,7 @@ const provideValueRemedy =
 
 /** Returns the folder's documents, with the node's own values wherever the folder specifies none. */
 function buildDesiredDocuments(
-  { documents, layers, alsoSet, leftToNode, missing }: FolderConfiguration,
+  { documents, layers, alsoSet, leftToNode, missing }: FolderConfig,
   there: ActiveAndDiskConfigs,
 ): Pick<FolderComparison, 'documents' | 'missing'> {
   const own = getPersistedDocuments(there) ?? [];
@@ -102,7 +102,7 @@ function buildDesiredDocuments(
 
 export interface FolderComparison {
   /** The configuration that the node should have. */
-  readonly documents: FolderConfiguration['documents'];
+  readonly documents: FolderConfig['documents'];
   /** This is null if the node has no readable configuration. */
   readonly drift: NodeDrift | null;
   /** The part of the folder that could not be read, or null if all was. Nothing may be applied while it is set. */
@@ -111,7 +111,7 @@ export interface FolderComparison {
 
 export function compareNodeWithFolder(
   { facts }: NodeRecord,
-  entry: FolderConfiguration,
+  entry: FolderConfig,
   there: ActiveAndDiskConfigs,
   publicKeyOf: PublicKeyGetter,
 ): FolderComparison {
@@ -135,12 +135,12 @@ async function loadLayoutConverter({ entries }: LoadedConfigFolder): Promise<Lay
   return isNew ? (await import('../../domain/convert/result.ts')).convertToFolderForm : null;
 }
 
-const getEntryDocuments = ({ documents, layers }: FolderConfiguration) => layers?.flat() ?? documents;
+const getEntryDocuments = ({ documents, layers }: FolderConfig) => layers?.flat() ?? documents;
 
 /** Converts the node's configuration to the folder's layout, so that a setting which merely moved is no difference. */
 function convertToEntryLayout(
   node: NodeRecord,
-  entry: FolderConfiguration,
+  entry: FolderConfig,
   there: ActiveAndDiskConfigs,
   convertLayout: LayoutConverter | null,
 ): { readonly there: ActiveAndDiskConfigs; readonly oldForm: readonly string[] | null } {
@@ -168,7 +168,7 @@ export async function compareNodesWithFolder(
 ): Promise<void> {
   const convertLayout = await loadLayoutConverter(reading);
 
-  function compare(node: NodeRecord, entry: FolderConfiguration, own: ActiveAndDiskConfigs): NodeComparison {
+  function compare(node: NodeRecord, entry: FolderConfig, own: ActiveAndDiskConfigs): NodeComparison {
     const { file, locate } = entry;
     const { there, oldForm } = convertToEntryLayout(node, entry, own, convertLayout);
     const { drift, missing } = compareNodeWithFolder(node, entry, there, publicKeyOf);
@@ -192,7 +192,7 @@ export async function compareNodesWithFolder(
   /** Reads and compares the nodes of one call. The next call starts only after that. */
   async function readGroup(
     group: readonly NodeRecord[],
-    entries: Readonly<Record<string, FolderConfiguration>>,
+    entries: Readonly<Record<string, FolderConfig>>,
   ): Promise<void> {
     const addresses = group.map(({ address }) => address);
     const reading = await channel.readFromNodes(addresses, client.readConfigurations, { signal });

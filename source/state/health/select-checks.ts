@@ -1,6 +1,6 @@
 import { formatRemedyClause } from '../../domain/doctor/finding.ts';
 import { checkTalosHealth } from '../../domain/health/talos-checks.ts';
-import { createHealthCheck, createHealthFinding, type HealthCheck } from '../../domain/health/types.ts';
+import { createHealthCheck, type HealthCheck, healthFinding } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';
 import { formatProblemWithNode, selectOtherProblems } from '../findings.ts';
 import { memoizeStable, selectEtcd, selectNodes } from '../selectors.ts';
@@ -19,7 +19,7 @@ export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] 
 /** Returns a check only if there is a problem that no other check reports. */
 export function listOtherProblemChecks(state: ClusterState): readonly HealthCheck[] {
   const findings = selectOtherProblems(state).map((one) =>
-    createHealthFinding('failed', formatProblemWithNode(state, one), null, formatRemedyClause(one)),
+    healthFinding('failed', formatProblemWithNode(state, one), null, formatRemedyClause(one)),
   );
   const titles = { id: 'problems', title: 'nothing else is wrong', passed: '' };
   return findings.length === 0 ? [] : [createHealthCheck({ ...titles, findings, reading: null })];

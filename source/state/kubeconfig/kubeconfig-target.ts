@@ -56,7 +56,7 @@ function decodeFileText(bytes: Uint8Array): string {
  * Reads the existing file. Symbolic links are followed, because people often keep these files elsewhere.
  * @throws AppError `configuration` if it is not a regular file or is too large, or a file system error.
  */
-export async function readKubeconfigTarget(filePath: string): Promise<KubeconfigTarget> {
+export async function readTargetFile(filePath: string): Promise<KubeconfigTarget> {
   const realPath = await resolveRealPath(filePath);
   if (realPath === null) return { path: filePath, text: null, bytes: new Uint8Array(), owner: null };
   // O_NONBLOCK is needed because opening a pipe would otherwise wait for its other end.
@@ -112,7 +112,7 @@ export interface TargetWriteOptions {
  * Replaces the file atomically, and returns the path of the backup or null if there is none.
  * @throws AppError `configuration` if the file has changed since it was read, or a file system error.
  */
-export async function writeKubeconfigTarget(
+export async function writeTargetFile(
   target: KubeconfigTarget,
   text: string,
   { writers, backupSuffix }: TargetWriteOptions,
@@ -120,7 +120,7 @@ export async function writeKubeconfigTarget(
   const folder = path.dirname(target.path);
   makePrivateFolderSync(folder);
   return withKubectlLock(target.path, async () => {
-    const now = await readKubeconfigTarget(target.path);
+    const now = await readTargetFile(target.path);
     if (now.text !== target.text) {
       throw createFileError('the file has changed since it was checked', 'the file was not changed; check it again');
     }

@@ -17,12 +17,7 @@ import { explainNoControlPlane, selectControlPlanesToTry } from '../preflight/cl
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { ReadResult } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
-import {
-  type AtomicFileWriters,
-  type KubeconfigTarget,
-  readKubeconfigTarget,
-  writeKubeconfigTarget,
-} from './kubeconfig-target.ts';
+import { type AtomicFileWriters, type KubeconfigTarget, readTargetFile, writeTargetFile } from './kubeconfig-target.ts';
 
 export interface KubeconfigRequest extends KubeconfigWriteOptions {
   /** The path is absolute. */
@@ -130,10 +125,7 @@ async function readOtherKubeconfigs(
   listed: readonly string[],
   offer: AdminKubeconfig,
 ): Promise<readonly OtherKubeconfigFile[]> {
-  const read = async (file: string) => ({
-    file,
-    target: await withPathInErrors(file, () => readKubeconfigTarget(file)),
-  });
+  const read = async (file: string) => ({ file, target: await withPathInErrors(file, () => readTargetFile(file)) });
   const all = await Promise.all(listed.map(read));
   const own = all.findIndex(({ target }) => target.path === path);
   if (own === -1) return [];
@@ -179,7 +171,7 @@ export function createKubeconfigExporter(options: KubeconfigExporterOptions): Ku
     store.setState({ look: null });
     let result: KubeconfigPreview;
     try {
-      const target = await readKubeconfigTarget(request.path);
+      const target = await readTargetFile(request.path);
       if (own !== previewCount || !offer) return;
       const { text } = target;
       const isSummarised = text !== null && request.way === 'merge';
@@ -202,7 +194,7 @@ export function createKubeconfigExporter(options: KubeconfigExporterOptions): Ku
     try {
       const text = offer.merged(isOwn ? null : target.text, plan);
       const backupSuffix = plan.replaces ? `.bak-${formatFileTimestamp(now())}` : null;
-      const backup = await writeKubeconfigTarget(target, text, { writers, backupSuffix });
+      const backup = await writeTargetFile(target, text, { writers, backupSuffix });
       return { path: target.path, backup, plan };
     } catch (error) {
       return { problem: `not written: ${describeError(error)}` };

@@ -9,7 +9,7 @@ import { type ProbeRateLimiter, watchForStall } from './stall-watch.ts';
 import { type ContainerLister, watchContainerReplacement } from './successor-watch.ts';
 import type { LogTrack } from './track.ts';
 
-export interface LogFollowerOptions {
+export interface FollowerOptions {
   readonly tracks: readonly LogTrack[];
   readonly follow: FailoverChannel['follow'];
   readonly signal: AbortSignal;
@@ -86,11 +86,7 @@ async function handleNodeError(
   return !processSignal.aborted;
 }
 
-async function recoverStalledLogs(
-  options: LogFollowerOptions,
-  since: number,
-  attemptSignal: AbortSignal,
-): Promise<void> {
+async function recoverStalledLogs(options: FollowerOptions, since: number, attemptSignal: AbortSignal): Promise<void> {
   const { tracks, follow, onStalling } = options;
   const rest = [...tracks];
   const worker = async (): Promise<void> => {
@@ -111,7 +107,7 @@ function canStall([first]: readonly LogTrack[]): boolean {
  * Follows logs until the signal aborts, with one process at a time, restarted after growing delays. Nothing is reported
  * after the abort, but the last process may take a moment to exit (see `TalosctlRunner`).
  */
-export async function followLogs(options: LogFollowerOptions): Promise<void> {
+export async function followLogs(options: FollowerOptions): Promise<void> {
   const { tracks, follow, signal, onRenewal, isAnswering, gate } = options;
   const backoff = createBackoff();
   let renewal = new AbortController();

@@ -15,7 +15,7 @@ import { type DatedSnapshot, findOutdatedSnapshots, isDatedInFuture } from '../.
 import {
   makePrivateFolderSync,
   pathExistsSync,
-  tryReadJsonFile,
+  tryReadJson,
   writeTextAtomically,
 } from '../../run-step/durable-files.ts';
 import { explainError } from '../../text/file-text.ts';
@@ -187,7 +187,7 @@ export function saveNewestBackupNote(job: BackupNoteLocation, newest: NewestBack
 }
 
 function readNewestBackupNote(job: BackupNoteLocation): NewestBackup | null {
-  const note = tryReadJsonFile(getNotePath(job)) ?? tryReadJsonFile(getNotePath(job, job.cluster.name)) ?? {};
+  const note = tryReadJson(getNotePath(job)) ?? tryReadJson(getNotePath(job, job.cluster.name)) ?? {};
   const { path: noted, at } = note as Partial<NewestBackup>;
   return typeof noted === 'string' && typeof at === 'number' ? { path: noted, at } : null;
 }

@@ -8,7 +8,7 @@ import {
   restoreRisks,
   restoreTimeoutsMs,
 } from '../../domain/recovery/restore-state.ts';
-import { makePrivateFolderSync, tryReadJsonFile, writeJsonAtomically } from '../../run-step/durable-files.ts';
+import { makePrivateFolderSync, tryReadJson, writeJsonAtomically } from '../../run-step/durable-files.ts';
 
 const answersFileSchema = z.object({
   version: z.literal(1),
@@ -43,7 +43,7 @@ export function openRestoreAnswerStore(stateFolder: string, cluster: string, sna
   };
   return {
     read({ wipes, restore }, now) {
-      const { data } = answersFileSchema.safeParse(tryReadJsonFile(file));
+      const { data } = answersFileSchema.safeParse(tryReadJson(file));
       const changedAt = Math.max(restore?.at ?? 0, ...wipes.values());
       if (!data || changedAt < data.at || now - data.at > restoreTimeoutsMs.resume) return emptyRestoreAnswers;
       const { at, lost, accepted, choice } = data;

@@ -1,9 +1,9 @@
 import type { KubernetesReleaseList } from '../../domain/kubernetes-releases.ts';
 import { getMinorVersion } from '../../domain/minor-versions.ts';
 import {
-  extractStableVersions,
   listLatestPatches,
   listMinorsToFetch,
+  listStableVersions,
   parseWithdrawnVersions,
 } from '../../domain/releases/fetched.ts';
 
@@ -67,7 +67,7 @@ export async function fetchTalosReleases(
     fetchFactoryJson({ url, download }, 'versions?broken=true'),
   ]);
   if ('problem' in good) return good;
-  const offered = extractStableVersions(good.value);
+  const offered = listStableVersions(good.value);
   if (offered.length === 0) return { problem: 'the response is not a list of Talos versions' };
   const withdrawn = 'problem' in broken ? null : parseWithdrawnVersions(broken.value, offered);
   return { latest: listLatestPatches(offered), withdrawn };
@@ -88,7 +88,7 @@ export async function fetchKubernetesReleases(
     const response = await download(joinUrl(address, file), 3);
     return 'problem' in response
       ? response
-      : (extractStableVersions([response.text.trim()])[0] ?? unexpectedVersionFailure);
+      : (listStableVersions([response.text.trim()])[0] ?? unexpectedVersionFailure);
   }
   const newest = await fetchVersion('stable.txt');
   if (typeof newest !== 'string') return newest;

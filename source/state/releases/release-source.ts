@@ -2,19 +2,15 @@ import path from 'node:path';
 import * as z from 'zod';
 import { createStore } from 'zustand/vanilla';
 import { hourMs } from '../../domain/duration.ts';
-import {
-  extractStableVersions,
-  withFetchedKubeReleases,
-  withFetchedTalosReleases,
-} from '../../domain/releases/fetched.ts';
+import { listStableVersions, withKubeReleases, withTalosReleases } from '../../domain/releases/fetched.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable-files.ts';
+import { makePrivateFolderSync, tryReadJson, writeTextAtomically } from '../../run-step/durable-files.ts';
 import { explainError } from '../../text/file-text.ts';
 import type { DataSource } from '../data-source.ts';
 import { type Downloader, fetchKubernetesReleases, fetchTalosReleases } from './read-lists.ts';
 
 const isoDateSchema = z.iso.date();
-const versionListSchema = z.array(z.string()).max(1000).transform(extractStableVersions);
+const versionListSchema = z.array(z.string()).max(1000).transform(listStableVersions);
 /** An invalid field is dropped, so that it does not invalidate the rest of the file. */
 const optionalField = <Schema extends z.ZodType>(schema: Schema) => schema.optional().catch(undefined);
 
@@ -65,7 +61,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
 
   /** A cache from another factory is ignored: its versions differ, and the user's consent does not carry over. */
   function readCache(): ReleaseCache {
-    const { data } = releaseCacheSchema.safeParse(tryReadJsonFile(file));
+    const { data } = releaseCacheSchema.safeParse(tryReadJson(file));
     return data?.factory === factory ? data : { version: 1, factory };
   }
 
@@ -76,9 +72,9 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
     const kubernetesListing =
       kubernetes?.address === address ? toListing(kubernetes.address, kubernetes.date, kubernetes.latest) : null;
     return {
-      ...withFetchedTalosReleases(known, toListing(factory, date, latest)),
+      ...withTalosReleases(known, toListing(factory, date, latest)),
       withdrawn: [...known.withdrawn, ...withdrawn],
-      kubernetes: withFetchedKubeReleases(known.kubernetes, kubernetesListing),
+      kubernetes: withKubeReleases(known.kubernetes, kubernetesListing),
     };
   }
 

@@ -1,11 +1,7 @@
 import { evaluateStorageWait, listHealedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
-import {
-  type StatusTimesAfterReturn,
-  type StorageBlocker,
-  summarizeStorageBlockers,
-} from '../../domain/storage/blockers.ts';
+import { type StatusTimesAfterReturn, type StorageBlocker, summarizeBlockers } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
@@ -45,7 +41,7 @@ async function waitForHealthyStorage(context: EffectContext, ticket: number, sig
     if (signal.aborted) break;
     const { awaited, marks: next } = evaluateStorageWait(context.state(), storage, marks);
     if (awaited.length === 0) return { type: 'storage whole', ticket };
-    notify(summarizeStorageBlockers(awaited));
+    notify(summarizeBlockers(awaited));
     if (serializeBlockers(awaited) !== serializeBlockers(last))
       context.answer({ type: 'storage awaited', ticket, awaited });
     stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + storagePollIntervalMs : 0;
@@ -55,7 +51,7 @@ async function waitForHealthyStorage(context: EffectContext, ticket: number, sig
   return {
     type: 'gate failed',
     ticket,
-    reason: `no progress for ${stallTimeoutMinutes} min: ${summarizeStorageBlockers(last)}`,
+    reason: `no progress for ${stallTimeoutMinutes} min: ${summarizeBlockers(last)}`,
   };
 }
 

@@ -1,5 +1,5 @@
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
-import type { RunEffect, RunEvent, RunNodeObservation, RunPlanNode, RunState } from '../../domain/run/types.ts';
+import type { NodeObservation, RunEffect, RunEvent, RunPlanNode, RunState } from '../../domain/run/types.ts';
 import type { StatusReporter } from './effect-handlers.ts';
 import type { RunDependencies } from './run-tools.ts';
 import type { StepHandler } from './step-handler.ts';
@@ -70,7 +70,7 @@ export interface EffectContext {
   /** Shows a message until the run advances. */
   readonly say: (words: string) => void;
   readonly onChecks: (checks: readonly RunCheck[]) => void;
-  readonly onObservation: (observation: RunNodeObservation) => void;
+  readonly onObservation: (observation: NodeObservation) => void;
   readonly answeredAt: () => number | null;
   /** Returns the time at which the last step started, in ms. */
   readonly stepAt: () => number | null;

@@ -5,8 +5,8 @@ import type { RecheckResult } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
 import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
 import type {
+  NodeObservation,
   RunAction,
-  RunNodeObservation,
   RunOverride,
   RunPlan,
   RunPlanNode,
@@ -103,7 +103,7 @@ export interface EffectHandlers {
   /** Returns the paths that the new configuration changes, such as "machine.sysctls", or none if unknown. */
   changedPaths(node: RunPlanNode): readonly string[];
   /** Observes the node once. It is contacted directly only if no other endpoint is available. */
-  observe(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<RunNodeObservation>;
+  observe(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<NodeObservation>;
   /**
    * Cordons the node, evicts its pods and waits for its volumes, if the step requires it. It never removes the cordon.
    * Returns the reason the step must not start, or null.

@@ -1,12 +1,8 @@
 import { getStopOpportunity } from '../../domain/run/etcd.ts';
-import {
-  findBlockersAfterDrain,
-  findLastCopyBlockers,
-  findNodeStorageBlockers,
-} from '../../domain/run/storage-wait.ts';
+import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
-import { type StorageBlocker, summarizeStorageBlockers } from '../../domain/storage/blockers.ts';
+import { type StorageBlocker, summarizeBlockers } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { readRunStorage } from './await-storage.ts';
@@ -86,7 +82,7 @@ export interface OutageGuard {
 }
 
 const describeStorageChange = (blockers: readonly StorageBlocker[]): string =>
-  `the storage changed after the check: ${summarizeStorageBlockers(blockers)}`;
+  `the storage changed after the check: ${summarizeBlockers(blockers)}`;
 
 async function findStorageBlocker(
   context: EffectContext,
@@ -97,7 +93,7 @@ async function findStorageBlocker(
   const answer = await readRunStorage(context, signal);
   const last = findLastCopyBlockers(context.state(), answer);
   if (last.length > 0) return { reason: describeStorageChange(last), certainty: 'certain' };
-  const others = (isDrained ? findBlockersAfterDrain : findNodeStorageBlockers)(context.state(), answer);
+  const others = (isDrained ? findBlockersAfterDrain : findNodeBlockers)(context.state(), answer);
   if (others.length === 0) return null;
   return { reason: describeStorageChange(others), certainty: 'problem' in answer ? 'blind' : 'likely' };
 }

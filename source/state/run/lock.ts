@@ -1,12 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { linkSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import {
-  makePrivateFolderSync,
-  syncFolder,
-  tryReadJsonFile,
-  writeJsonAtomically,
-} from '../../run-step/durable-files.ts';
+import { makePrivateFolderSync, syncFolder, tryReadJson, writeJsonAtomically } from '../../run-step/durable-files.ts';
 import {
   getProcessIdentity,
   getProcessStatus,
@@ -53,7 +48,7 @@ const getHighestLockNumber = (files: LockFiles): number => Math.max(0, ...files.
 
 function findLockHolder(files: LockFiles, number: number): Extract<ClusterLock, { kind: 'taken' }> | null {
   if (number === 0) return null;
-  const content = tryReadJsonFile(files.file(number)) as { released?: unknown; since?: unknown } | null;
+  const content = tryReadJson(files.file(number)) as { released?: unknown; since?: unknown } | null;
   if (content?.released === true) return null;
   const by = parseProcessIdentity(content);
   const file = files.file(number);

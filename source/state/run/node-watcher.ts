@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
-import type { RunNodeObservation, RunState } from '../../domain/run/types.ts';
+import type { NodeObservation, RunState } from '../../domain/run/types.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 
 interface RunNodeWatcher {
@@ -19,7 +19,7 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
   let wake = (): void => undefined;
 
   /** An observation that cannot be recorded now is dropped, because the next one will repeat it. */
-  function recordObservation(observation: RunNodeObservation, { address, ticket }: EffectOfType<'watch'>): void {
+  function recordObservation(observation: NodeObservation, { address, ticket }: EffectOfType<'watch'>): void {
     context.onObservation(observation);
     const previous = getCurrentStep(state())?.own.seen ?? null;
     if (isStuck() || isDeepStrictEqual(observation, previous)) return;
@@ -27,7 +27,7 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     changedAt = now();
   }
 
-  function isTimeUp({ answers }: RunNodeObservation): boolean {
+  function isTimeUp({ answers }: NodeObservation): boolean {
     if (isStuck() || state().phase !== 'working') return false;
     const [at, { since }] = [now(), waited];
     const silentSince = Math.max(since, context.answeredAt() ?? since);

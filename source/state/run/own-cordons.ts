@@ -2,7 +2,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
-import { makePrivateFolderSync, tryReadJsonFile, writeTextAtomically } from '../../run-step/durable-files.ts';
+import { makePrivateFolderSync, tryReadJson, writeTextAtomically } from '../../run-step/durable-files.ts';
 
 /** The file lists the cordons that our own runs have left behind, for all clusters. */
 const cordonsFileSchema = z.object({ cordons: z.array(z.object({ clusterId: z.string(), address: z.string() })) });
@@ -12,7 +12,7 @@ type OwnCordon = z.infer<typeof cordonsFileSchema>['cordons'][number];
 const getCordonsFile = (stateFolder: string): string => path.join(stateFolder, 'cordons.json');
 
 function readCordonsFile(stateFolder: string): readonly OwnCordon[] {
-  const { success, data } = cordonsFileSchema.safeParse(tryReadJsonFile(getCordonsFile(stateFolder)));
+  const { success, data } = cordonsFileSchema.safeParse(tryReadJson(getCordonsFile(stateFolder)));
   return success ? data.cordons : [];
 }
 

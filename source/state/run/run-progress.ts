@@ -5,7 +5,7 @@ import type { TimedEvent } from '../../domain/run/report-history.ts';
 import { advanceRun, initRunState } from '../../domain/run/state-machine.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import { getTrialDeadline } from '../../domain/run/trial.ts';
-import type { RunNodeObservation, RunNodeState, RunPlan, RunState } from '../../domain/run/types.ts';
+import type { NodeObservation, RunNodeState, RunPlan, RunState } from '../../domain/run/types.ts';
 import { describeChangesWhileAway } from '../../domain/run/while-away.ts';
 import type { StatusReporter } from './effect-handlers.ts';
 import type { RunRecord } from './journal.ts';
@@ -72,7 +72,7 @@ export function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): Ru
 export function withObservation(
   sightings: StepMilestones | null,
   state: RunState,
-  now: RunNodeObservation,
+  now: NodeObservation,
   at: number,
 ): StepMilestones | null {
   if (sightings === null) return null;

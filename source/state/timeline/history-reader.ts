@@ -13,14 +13,14 @@ import {
   listChangedServices,
   type MachineHistoryContext,
 } from '../../domain/timeline/machine-history.ts';
-import { filterNotesByKind, groupNotesByMachine, type TimelineNote } from '../../domain/timeline/notes.ts';
+import { filterByKind, groupByMachine, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { getCurrentBootNote } from '../../domain/timeline/observe.ts';
 import type { MemoryKill } from '../../domain/timeline/types.ts';
 import type { PartName } from '../../talosctl/tabs/parts.ts';
 import { noSavedLogProblem, savedKernelLogFile } from '../logs/saved-kernel-log.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import { emptyTabsState, getPartReading } from '../tabs/tab-store.ts';
-import type { TimelineNoteStore } from './note-store.ts';
+import type { NoteStore } from './note-store.ts';
 import { canRetainBootLogs, type readBootHistory } from './read-boots.ts';
 
 export interface HistoryReaderOptions extends Omit<ReadTabsOptions, 'signal'> {
@@ -57,7 +57,7 @@ const maxLogReadAttempts = 3;
 const maxServiceHistories = 6;
 
 interface ReadRoundContext extends ReadTabsOptions {
-  readonly book: TimelineNoteStore;
+  readonly book: NoteStore;
   readonly since: number;
   /** These maps hold the reason that a read failed, by address. */
   readonly problems: Readonly<Record<'log' | 'dmesg' | 'config', Map<string, string>>>;
@@ -165,11 +165,7 @@ function describeReadProblems(problems: ReadRoundContext['problems'], nodes: rea
 }
 
 /** `since` is when a live view last watched the cluster. Earlier service failures are already recorded. */
-export function createHistoryReader(
-  book: TimelineNoteStore,
-  options: HistoryReaderOptions,
-  since: number,
-): HistoryReader {
+export function createHistoryReader(book: NoteStore, options: HistoryReaderOptions, since: number): HistoryReader {
   const { now } = options;
   /** This counts the failed reads of log files, by address and boot. */
   const tries = new Map<string, { readonly count: number; readonly at: number }>();
@@ -182,7 +178,7 @@ export function createHistoryReader(
   const tryKey = ({ node, boot }: MachineHistoryContext): string => `${node.address} ${boot.marker}`;
 
   function listReadable(nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] {
-    const { of } = groupNotesByMachine(book.all(), nodes);
+    const { of } = groupByMachine(book.all(), nodes);
     return nodes.flatMap((node) => {
       const notes = of(node);
       const boot = getCurrentBootNote(node, notes, now());
@@ -191,12 +187,12 @@ export function createHistoryReader(
   }
 
   const hasRebooted = ({ boot, notes }: MachineHistoryContext): boolean =>
-    filterNotesByKind(notes, 'boot').some(({ marker }) => marker !== boot.marker);
+    filterByKind(notes, 'boot').some(({ marker }) => marker !== boot.marker);
 
   const dueLogs = (nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] =>
     listReadable(nodes).filter((one) => {
       const { count = 0, at = 0 } = tries.get(tryKey(one)) ?? {};
-      const isRead = filterNotesByKind(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
+      const isRead = filterByKind(one.notes, 'log').some(({ marker }) => marker === one.boot.marker);
       const shouldRead = !isContainerNode(one.node) && (nodes.length <= maxSmallClusterNodes || hasRebooted(one));
       return (
         shouldRead &&
@@ -210,7 +206,7 @@ export function createHistoryReader(
   async function readLog(one: MachineHistoryContext, isMissing: boolean, signal: AbortSignal): Promise<void> {
     const { address } = one.node;
     if (signal.aborted) return;
-    const before = filterNotesByKind(one.notes, 'log').at(-1)?.at;
+    const before = filterByKind(one.notes, 'log').at(-1)?.at;
     const request = { talosVersion: one.boot.version, signal, ...(before && { since: before }) };
     const result = isMissing ? noSavedLogProblem : await options.readBoots(address, request);
     if (signal.aborted) return;

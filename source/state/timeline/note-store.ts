@@ -6,7 +6,7 @@ import { explainError } from '../../text/file-text.ts';
 import { type NoteFile, readNoteFiles, writeNotes } from './note-files.ts';
 
 /** Holds the notes of one cluster, from this process and from others. */
-export interface TimelineNoteStore {
+export interface NoteStore {
   all(): readonly TimelineNote[];
   /** Returns true if any of the notes was new. */
   add(notes: readonly TimelineNote[]): boolean;
@@ -22,7 +22,7 @@ const noteRenewalAgeMs = dayMs;
 /** These notes describe a state, so they are retained even when older than the timeline. */
 const stateNoteKinds: readonly TimelineNote['kind'][] = ['boot', 'log', 'kubelet', 'leader', 'members'];
 
-export function openNoteStore(folder: string, now: () => number): TimelineNoteStore {
+export function openNoteStore(folder: string, now: () => number): NoteStore {
   const name = `${new Date(now()).toISOString().slice(0, 10)}-${randomUUID().slice(0, 8)}`;
   const own = new Map<string, TimelineNote>();
   let files: readonly NoteFile[] = [];

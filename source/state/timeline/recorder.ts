@@ -4,10 +4,10 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import { minuteMs } from '../../domain/duration.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { hasBootMarkerChanged } from '../../domain/node.ts';
+import { hasNewBootMarker } from '../../domain/node.ts';
 import { buildTimelineEntries, findUnexpectedBoots, type TimelineInput } from '../../domain/timeline/entries.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
-import { filterNotesByKind, withoutPartialWatchNotes } from '../../domain/timeline/notes.ts';
+import { filterByKind, withoutPartialWatchNotes } from '../../domain/timeline/notes.ts';
 import {
   buildBaselineNotes,
   type ProblemTrackingState,
@@ -74,7 +74,7 @@ function findNodesWorthReading(state: ClusterState, before: ClusterState): reado
     const [then, memory] = [old, node].map((one) => one && getLastValue(one.facts.memory));
     const hasFreed = then && memory && then.usedBytes - memory.usedBytes > memory.totalBytes / 10;
     return (
-      hasFreed || hasBootMarkerChanged(old, node) || current.get(address)?.healthKey !== earlier.get(address)?.healthKey
+      hasFreed || hasNewBootMarker(old, node) || current.get(address)?.healthKey !== earlier.get(address)?.healthKey
     );
   });
 }
@@ -83,7 +83,7 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
   const { cluster, now, only } = options;
   const book = openNoteStore(options.folder, now);
   const known = () => withoutPartialWatchNotes(book.all(), only);
-  const ends = filterNotesByKind(known(), 'watch').map(({ until }) => Math.min(until, now()));
+  const ends = filterByKind(known(), 'watch').map(({ until }) => Math.min(until, now()));
   const lastObservedAt = ends.length === 0 ? null : Math.max(...ends);
   const history = createHistoryReader(book, options, lastObservedAt ?? 0);
   /** The reads take turns, so that the doctor and the live view never read the same file twice. */

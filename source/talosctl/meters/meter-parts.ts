@@ -1,6 +1,6 @@
 import type { CpuSample } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { createWholeTextParser } from '../parsers.ts';
+import { createTextParser } from '../parsers.ts';
 import { createProxiedReader } from '../reading.ts';
 import { createPolledPart } from '../tabs/part.ts';
 
@@ -19,12 +19,12 @@ export function parseProcStatCpu(text: string): CpuSample {
 
 /** Both entries read a file on the node, which needs the os:admin role. */
 export const meterParts = {
-  kernelCpu: createPolledPart(createProxiedReader(['read', '/proc/stat'], createWholeTextParser(parseProcStatCpu))),
+  kernelCpu: createPolledPart(createProxiedReader(['read', '/proc/stat'], createTextParser(parseProcStatCpu))),
   /** The argument is the path of a file with a single line. */
   sensorFile: createPolledPart(([path = '']) =>
     createProxiedReader(
       ['read', path],
-      createWholeTextParser((text) => sanitizeLine(text.trim())),
+      createTextParser((text) => sanitizeLine(text.trim())),
     ),
   ),
 } as const;

@@ -1,5 +1,5 @@
 import * as YAML from 'yaml';
-import type { DocumentValueChange } from '../../domain/apply/differences.ts';
+import type { ValueChange } from '../../domain/apply/differences.ts';
 
 /** Parse errors must not quote the text, because a configuration is full of secrets. */
 const silentYamlOptions = { logLevel: 'silent', prettyErrors: false } as const;
@@ -36,10 +36,7 @@ function expandAliases(document: YAML.Document): void {
   });
 }
 
-const isTargetDocument = (
-  document: YAML.Document,
-  { kind, name }: Pick<DocumentValueChange, 'kind' | 'name'>,
-): boolean => {
+const isTargetDocument = (document: YAML.Document, { kind, name }: Pick<ValueChange, 'kind' | 'name'>): boolean => {
   if (!YAML.isMap(document.contents)) return false;
   const [own = 'v1alpha1', documentName = null] = ['kind', 'name'].map((key) => document.get(key) ?? undefined);
   return own === kind && (kind === 'v1alpha1' || documentName === name);
@@ -54,7 +51,7 @@ function removeField(document: YAML.Document, path: readonly string[], kept: num
   if (YAML.isMap(section) && section.items.length === 0) removeField(document, parentPath, kept);
 }
 
-function applyValueChange(document: YAML.Document, { path, value, kept = path.length }: DocumentValueChange): void {
+function applyValueChange(document: YAML.Document, { path, value, kept = path.length }: ValueChange): void {
   if (value === undefined) {
     removeField(document, path, kept);
     return;
@@ -72,7 +69,7 @@ function applyValueChange(document: YAML.Document, { path, value, kept = path.le
  * Changes values in the text of a node's machine configuration. Comments are preserved, and documents without a change
  * stay as they are.
  */
-export function applyConfigurationChanges(text: string, changes: readonly DocumentValueChange[]): string {
+export function applyConfigurationChanges(text: string, changes: readonly ValueChange[]): string {
   const documents = [...YAML.parseAllDocuments(text, verbatimYamlOptions)].filter(({ contents }) => contents !== null);
   const parts = documents.flatMap((document): readonly string[] => {
     const own = changes.filter((one) => isTargetDocument(document, one));

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import type { ConfigDocument } from '../../domain/drift/difference.ts';
 
 function sortKeysReplacer(_: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
@@ -25,10 +25,7 @@ function withoutEmptyCollections(value: unknown): unknown {
  * guessing a value from it. Older talos-tui versions also hashed empty lists and maps, and that older digest is
  * returned if it is among a journal's `known` digests.
  */
-export function computeConfigDigest(
-  documents: readonly ConfigurationDocument[],
-  known: readonly string[] = [],
-): string {
+export function computeConfigDigest(documents: readonly ConfigDocument[], known: readonly string[] = []): string {
   // Empty collections are dropped only from v1alpha1, because in other documents an empty list may have a meaning.
   const current = hashValues(
     documents.map(({ kind, value }) => (kind === 'v1alpha1' ? withoutEmptyCollections(value) : value)),

@@ -1,5 +1,5 @@
 import * as YAML from 'yaml';
-import type { ConfigurationDocument } from '../../domain/drift/difference.ts';
+import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import { isPlainObject } from '../../domain/plain-object.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 
@@ -7,13 +7,13 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 const maxConfigLength = 2_000_000;
 
 /** The reason never quotes the text, because a configuration contains secrets. */
-export interface ConfigurationParseError {
+export interface ConfigParseError {
   readonly reason: string;
   /** Lines count from 1. This is null if the error concerns the whole text. */
   readonly line: number | null;
 }
 
-export type ParseDocumentsResult = { readonly documents: readonly ConfigurationDocument[] } | ConfigurationParseError;
+export type ParseDocumentsResult = { readonly documents: readonly ConfigDocument[] } | ConfigParseError;
 
 /** Writes the documents as YAML 1.1, which is how Talos reads them. */
 export const stringifyDocuments = (values: readonly unknown[]): string =>
@@ -67,7 +67,7 @@ export function parseConfigDocuments(text: string): ParseDocumentsResult {
   if (text.length > maxConfigLength)
     return { reason: `longer than ${maxConfigLength / 1_000_000} million characters`, line: null };
   const counter = new YAML.LineCounter();
-  const documents: ConfigurationDocument[] = [];
+  const documents: ConfigDocument[] = [];
   for (const one of YAML.parseAllDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter })) {
     const [error] = one.errors;
     if (error) return { reason: describeYamlError(error), line: counter.linePos(error.pos[0]).line };
@@ -130,7 +130,7 @@ function findDeepestMatch(contents: YAML.ParsedNode | null, path: readonly Docum
  * and the result is null if there is no such document.
  */
 export type LineFinder = (
-  at: Pick<ConfigurationDocument, 'kind' | 'name'>,
+  at: Pick<ConfigDocument, 'kind' | 'name'>,
   path: readonly DocumentPathSegment[],
 ) => number | null;
 
@@ -150,7 +150,7 @@ export function createLineFinder(text: string): LineFinder {
 }
 
 /** Parses the text on the first lookup, and again if the parsed result has been garbage collected. */
-export function createLazyLineFinder(text: string): LineFinder {
+export function lazyLineFinder(text: string): LineFinder {
   let known: WeakRef<LineFinder> | null = null;
   return (...field) => {
     const find = known?.deref() ?? createLineFinder(text);

@@ -3,13 +3,7 @@ import { type FieldPath, parseFieldPath } from '../../domain/convert/old-form.ts
 import type { FileConversionPlan } from '../../domain/convert/plan.ts';
 import { convertibleSubsystems } from '../../domain/convert/rules.ts';
 import type { NewDocument } from '../../domain/convert/subsystem.ts';
-import {
-  findYamlPair,
-  formatDocumentFields,
-  formatNewDocument,
-  verbatimYamlOptions,
-  type YamlStyle,
-} from './new-documents.ts';
+import { findYamlPair, formatFields, formatNewDocument, verbatimYamlOptions, type YamlStyle } from './new-documents.ts';
 import { applyTextEdits, findYamlComments, type TextEdit } from './secret-placeholders.ts';
 import { cloneWithoutAliases, formatAliasInline, isMergeKey } from './without-aliases.ts';
 
@@ -222,7 +216,7 @@ function buildConversionEdits(text: string, { moves }: FileConversionPlan): Conv
   const edits = [...removals, ...inlineOrphanedAliases(main, removals)];
   const old = cloneWithoutAliases(main.contents, main);
   const newDocuments = mergeDocuments(moves.flatMap((move) => move.documents));
-  const written = newDocuments.map((one) => formatDocumentFields(one, old, style)).join('');
+  const written = newDocuments.map((one) => formatFields(one, old, style)).join('');
   const lost = collectOrphanedComments(text, main, moves, removals, written);
   const added: string[] = [];
   for (const one of newDocuments) {
@@ -240,7 +234,7 @@ function buildConversionEdits(text: string, { moves }: FileConversionPlan): Conv
       edits.push({
         start: at,
         end: at,
-        text: gap + comments + formatDocumentFields(one, old, style),
+        text: gap + comments + formatFields(one, old, style),
       });
     } else added.push(comments + formatNewDocument(one, old, style));
   }

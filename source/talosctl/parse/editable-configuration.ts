@@ -1,7 +1,7 @@
 import * as YAML from 'yaml';
 import { isPlainObject } from '../../domain/plain-object.ts';
 import { hiddenSecretText, withoutSecrets } from '../../domain/tabs/secrets.ts';
-import { type ConfigurationParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
+import { type ConfigParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
 import {
   applyTextEdits,
   findSecretsInComments,
@@ -121,7 +121,7 @@ function hideDocumentSecrets(
  * Prepares a node's configuration for editing. Everything that is hidden on screen becomes a placeholder, even in
  * comments. `restoreSecrets` puts the values back.
  */
-export function toEditableConfiguration(whole: string): EditableConfiguration | ConfigurationParseError {
+export function toEditableConfiguration(whole: string): EditableConfiguration | ConfigParseError {
   const text = normalizeLineEndings(whole);
   const read = parseConfigDocuments(text);
   if ('reason' in read) return read;

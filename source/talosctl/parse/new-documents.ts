@@ -80,7 +80,7 @@ const stringifyMap = (map: YAML.YAMLMap, style: YamlStyle): string => {
   return document.toString({ ...style, lineWidth: 0 });
 };
 
-export const formatDocumentFields = ({ content }: NewDocument, old: unknown, style: YamlStyle): string =>
+export const formatFields = ({ content }: NewDocument, old: unknown, style: YamlStyle): string =>
   stringifyMap(buildYamlMap(content, old), style);
 
 /** Formats a new document without the leading `---` line. */

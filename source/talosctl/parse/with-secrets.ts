@@ -1,5 +1,5 @@
 import * as YAML from 'yaml';
-import { type ConfigurationParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
+import { type ConfigParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
 import { normalizeLineEndings } from './editable-configuration.ts';
 import {
   applyTextEdits,
@@ -78,13 +78,13 @@ function findPlaceholderError(value: string, secrets: PlaceholderSecrets): strin
  * Puts the secrets from `toEditableConfiguration` back in place of their placeholders, even in comments. Everything
  * else is preserved, except line endings and a byte order mark. Errors never quote a secret.
  */
-export function restoreSecrets(edited: string, secrets: PlaceholderSecrets): EditedText | ConfigurationParseError {
+export function restoreSecrets(edited: string, secrets: PlaceholderSecrets): EditedText | ConfigParseError {
   const text = normalizeLineEndings(edited);
   const read = parseConfigDocuments(text);
   if ('reason' in read) return read;
   const counter = new YAML.LineCounter();
   const edits: TextEdit[] = [];
-  let error: ConfigurationParseError | null = null;
+  let error: ConfigParseError | null = null;
   for (const document of YAML.parseAllDocuments(text, { ...configYamlOptions, lineCounter: counter })) {
     YAML.visit(document, {
       Scalar(_, scalar, path) {

@@ -91,7 +91,7 @@ export const parseLogLines: OutputParser<readonly string[]> = (stdout, requested
 };
 
 /** Parses when each configuration last changed, by the node's clock. Each date is on the line below its node. */
-export const parseConfigurationDates: OutputParser<number | null> = (stdout, requested) => {
+export const parseConfigDates: OutputParser<number | null> = (stdout, requested) => {
   const entries = [...stdout.matchAll(/^(\S+)\n"?([^"\n]+)"?$/gm)].map(([, node, at]) => ({
     node,
     value: parseTimestamp(at),
@@ -139,7 +139,7 @@ export const doctorParts = {
   configurationAt: createPolledPart({
     command: configDateCommand,
     fanOut: 'sequential',
-    parse: parseConfigurationDates,
+    parse: parseConfigDates,
   }),
   etcdLog: createPolledPart(readLog(200, 'etcd')),
   kubeletLog: createPolledPart(readLog(50, 'kubelet')),

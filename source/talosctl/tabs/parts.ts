@@ -31,7 +31,7 @@ import { readDiagnostics } from '../parse/resources.ts';
 import * as security from '../parse/security.ts';
 import { parseServiceEventLines } from '../parse/services.ts';
 import {
-  createWholeTextParser,
+  createTextParser,
   type OutputParser,
   parseConnections,
   parseContainerRows,
@@ -56,10 +56,7 @@ import { createPolledPart, type PerItemPart, type StreamPart, type TabPart } fro
 const configurationParts = {
   /** The ID is needed because a second resource holds the config for the next boot. This needs os:admin. */
   machineConfiguration: createPolledPart(
-    createProxiedReader(
-      ['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'],
-      createWholeTextParser(parseConfigurationText),
-    ),
+    createProxiedReader(['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'], createTextParser(parseConfigurationText)),
   ),
 } as const;
 
@@ -165,7 +162,7 @@ export const networkParts = {
   connections: createPolledPart((args) => createProxiedReader(['netstat', '--all', ...args], parseConnections)),
   /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
   deviceCounters: createPolledPart(
-    createProxiedReader(['read', '/proc/net/dev'], createWholeTextParser(parseDeviceCounters)),
+    createProxiedReader(['read', '/proc/net/dev'], createTextParser(parseDeviceCounters)),
   ),
 } as const;
 
@@ -196,7 +193,7 @@ export const overviewParts = {
   ),
   /** Reading a file needs os:admin. */
   loadAverage: createPolledPart(
-    createProxiedReader(['read', '/proc/loadavg'], createWholeTextParser(hardware.parseLoadAverage)),
+    createProxiedReader(['read', '/proc/loadavg'], createTextParser(hardware.parseLoadAverage)),
   ),
 } as const;
 
@@ -217,7 +214,7 @@ const processParentsPart: PerItemPart<ProcessParents> = {
     const missing = pids.filter((pid) => byPid[pid] === undefined);
     return { value: { byPid: Object.fromEntries(retained), all: pids.length }, missing };
   },
-  reader: ([pid = '']) => createProxiedReader(['read', `/proc/${pid}/stat`], createWholeTextParser(parseParentPid)),
+  reader: ([pid = '']) => createProxiedReader(['read', `/proc/${pid}/stat`], createTextParser(parseParentPid)),
   put: ({ byPid, all }, pid, parent) => ({
     byPid: { ...byPid, [pid]: typeof parent === 'number' ? parent : null },
     all,
@@ -248,7 +245,7 @@ export const resourceParts = {
   resource: createPolledPart((args) => ({
     command: ['get', ...args, '-o', 'yaml'],
     fanOut: 'sequential',
-    parse: createWholeTextParser(parseResourceText),
+    parse: createTextParser(parseResourceText),
   })),
   /** The argument is a resource type. */
   resourceWatch: resourceWatchPart,
@@ -259,7 +256,7 @@ const securityParts = {
   kernelProtection: createPolledPart(createResourceReader('cmdline', security.readKernelProtection), { since: '1.11' }),
   /** Reading a file needs os:admin. */
   kernelProtectionFile: createPolledPart(
-    createProxiedReader(['read', '/proc/cmdline'], createWholeTextParser(security.parseKernelProtection)),
+    createProxiedReader(['read', '/proc/cmdline'], createTextParser(security.parseKernelProtection)),
     {
       before: '1.11',
     },

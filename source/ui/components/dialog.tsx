@@ -2,7 +2,7 @@ import { Box, Text } from 'ink';
 import type { ReactElement } from 'react';
 import { getDialogTextHeight } from '../format/layout.ts';
 import { TitleRule } from './lines.tsx';
-import { createRowWheelSteps, findRowTarget, getScrollWheelSteps, useMouseArea } from './mouse-areas.tsx';
+import { findRowTarget, rowWheelSteps, scrollWheelSteps, useMouseArea } from './mouse-areas.tsx';
 
 export interface DialogProps {
   readonly title: string;
@@ -23,7 +23,7 @@ export function Dialog({ title, columns, rows, lines, top, cursor }: DialogProps
   const area = useMouseArea({
     pane: null,
     targetAt: (line) => (cursor === undefined ? null : findRowTarget(visible, line - 1)),
-    wheelSteps: cursor === undefined ? getScrollWheelSteps : createRowWheelSteps(visible),
+    wheelSteps: cursor === undefined ? scrollWheelSteps : rowWheelSteps(visible),
   });
   const rangeText = lines.length > capacity ? `${top + 1}–${end} of ${lines.length}` : '';
   return (

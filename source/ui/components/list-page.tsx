@@ -5,13 +5,7 @@ import type { ListPageContent } from '../format/layout.ts';
 import { getRowsAroundCursor, layoutListPage } from '../format/layout.ts';
 import { blankLine, type Line } from '../text/lines.ts';
 import { LineList, LineText, TitleRule } from './lines.tsx';
-import {
-  createRowWheelSteps,
-  findRowTarget,
-  findTextTarget,
-  getScrollWheelSteps,
-  useMouseArea,
-} from './mouse-areas.tsx';
+import { findRowTarget, findTextTarget, rowWheelSteps, scrollWheelSteps, useMouseArea } from './mouse-areas.tsx';
 
 const rowPrefixes = { cursor: ' ▸ ', other: '   ' } as const;
 
@@ -60,7 +54,7 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
       const text = above[line];
       return text ? findTextTarget(text, column) : findRowTarget(visible, line - above.length);
     },
-    wheelSteps: isText ? getScrollWheelSteps : createRowWheelSteps(visible),
+    wheelSteps: isText ? scrollWheelSteps : rowWheelSteps(visible),
   });
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">

@@ -63,7 +63,7 @@ export function findTextTarget(line: Line, column: number): ClickTarget | null {
 const linesPerWheelNotch = 3;
 
 /** This step size applies to text and to lists that do not fit on the screen. */
-export const getScrollWheelSteps = (direction: 1 | -1): number => direction * linesPerWheelNotch;
+export const scrollWheelSteps = (direction: 1 | -1): number => direction * linesPerWheelNotch;
 
 interface VisibleRows {
   /** This holds the height in lines of every row, including those that are not visible. */
@@ -83,10 +83,10 @@ export function findRowTarget({ heights, top, end, cursor }: VisibleRows, line: 
 }
 
 /** The wheel moves one row at a time if all rows are visible. */
-export const createRowWheelSteps =
+export const rowWheelSteps =
   ({ heights, top, end }: VisibleRows) =>
   (direction: 1 | -1): number =>
-    end - top < heights.length ? getScrollWheelSteps(direction) : direction;
+    end - top < heights.length ? scrollWheelSteps(direction) : direction;
 
 interface ClickableRowsProps {
   readonly pane: Pane | null;
@@ -99,7 +99,7 @@ export function ClickableRows({ pane, visible, children }: ClickableRowsProps): 
   const area = useMouseArea({
     pane,
     targetAt: (line) => findRowTarget(visible, line),
-    wheelSteps: createRowWheelSteps(visible),
+    wheelSteps: rowWheelSteps(visible),
   });
   return (
     <Box ref={area} flexDirection="column" flexGrow={1} overflow="hidden">

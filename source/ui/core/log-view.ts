@@ -1,17 +1,17 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import { type LogLevel, noLevel } from '../../domain/logs/level.ts';
-import type { LogLinePosition, LogSequence } from '../../domain/logs/order.ts';
+import type { LinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { ListedContainer } from '../../domain/logs/successor.ts';
 import type { LogTimeMode } from '../../domain/logs/times.ts';
-import { createTextFieldState, type TextFieldState } from '../input/text-field.ts';
+import { createTextField, type TextFieldState } from '../input/text-field.ts';
 import type { FieldState } from './page-states.ts';
 
 /** The position of a log that is not following. New lines do not move it. */
 export interface PausedLogPosition {
   /** The first visible line. */
-  readonly top: LogLinePosition;
-  readonly cursor: LogLinePosition;
+  readonly top: LinePosition;
+  readonly cursor: LinePosition;
   readonly seen: LineCountsAtPause;
 }
 
@@ -51,9 +51,9 @@ export interface LogView {
   readonly times: LogTimeMode;
   /** Whether the original lines are shown instead of their parsed parts. */
   readonly raw: boolean;
-  readonly marks: readonly LogLinePosition[];
+  readonly marks: readonly LinePosition[];
   /** The selection extends from here to the cursor. */
-  readonly selectionStart: LogLinePosition | null;
+  readonly selectionStart: LinePosition | null;
   /** This increases as a search or filter makes progress, so that its results are drawn. */
   readonly scanRevision: number;
 }
@@ -82,7 +82,7 @@ export function resetForNewLogs(view: LogView): LogView {
   return { ...view, pause: null, seeking: null, marks: [], selectionStart: null, field };
 }
 
-export function isSameLinePosition(a: LogLinePosition | null, b: LogLinePosition | null): boolean {
+export function isSameLinePosition(a: LinePosition | null, b: LinePosition | null): boolean {
   return a === b || (a !== null && b !== null && a.ring === b.ring && a.line === b.line);
 }
 
@@ -99,12 +99,7 @@ export interface LogPickerState {
   readonly containers: Readonly<Record<string, ContainerListState>>;
 }
 
-export const initialLogPicker: LogPickerState = {
-  query: createTextFieldState(''),
-  cursor: 0,
-  chosen: [],
-  containers: {},
-};
+export const initialLogPicker: LogPickerState = { query: createTextField(''), cursor: 0, chosen: [], containers: {} };
 
 export interface LogPickerEntry {
   readonly name: string;
@@ -117,7 +112,7 @@ export interface LogPickerEntry {
 }
 
 /** Returns the number of screen rows that a line takes, which is at least one. */
-export type LineHeightGetter = (position: LogLinePosition) => number;
+export type LineHeightGetter = (position: LinePosition) => number;
 
 export interface LogWindowSize {
   readonly rows: number;
@@ -140,9 +135,9 @@ export interface TextRange {
 }
 
 export interface VisibleLogPage {
-  readonly places: readonly LogLinePosition[];
+  readonly places: readonly LinePosition[];
   /** This is null while following. */
-  readonly cursor: LogLinePosition | null;
+  readonly cursor: LinePosition | null;
   /** The number of new lines that the user has not seen since pausing. */
   readonly unseen: number;
 }
@@ -158,15 +153,15 @@ export interface LogReader {
   allLines(view: LogView): Promise<LogSequence>;
   page(view: LogView, size: LogWindowSize): VisibleLogPage;
   /** Returns the cursor's line, or the nearest visible one if it is filtered out. Returns null while following the log. */
-  cursor(view: LogView): LogLinePosition | null;
+  cursor(view: LogView): LinePosition | null;
   /** Returns the position after moving this many lines down (or up), or null past the end, where following resumes. */
   moved(view: LogView, size: LogWindowSize, steps: number): PausedLogPosition | null;
   /** Returns the paused position with the cursor on the last line. */
   atEnd(view: LogView, size: LogWindowSize): PausedLogPosition | null;
   /** Returns the paused position with the cursor on this line, or on the nearest visible one. */
-  pausedAt(view: LogView, size: LogWindowSize, position: LogLinePosition): PausedLogPosition | null;
+  pausedAt(view: LogView, size: LogWindowSize, position: LinePosition): PausedLogPosition | null;
   /** Returns the next match. If `from` is null, the search begins at the start or the end. */
-  nextHit(view: LogView, from: LogLinePosition | null, direction: 1 | -1): LogLinePosition | null;
+  nextHit(view: LogView, from: LinePosition | null, direction: 1 | -1): LinePosition | null;
   /** Returns the search's progress, or null if there is no search. */
   hits(view: LogView): ScanProgress | null;
   /** Returns the filter's progress, or null if there is no filter. */
@@ -176,6 +171,6 @@ export interface LogReader {
   /** Returns the positions of the search's matches in the text. */
   hitsIn(view: LogView, text: string): readonly TextRange[];
   /** Returns the first visible line written at or after this time (ms since the epoch), or null. */
-  lineAt(view: LogView, time: number): LogLinePosition | null;
+  lineAt(view: LogView, time: number): LinePosition | null;
   stop(): void;
 }

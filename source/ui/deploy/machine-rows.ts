@@ -13,9 +13,9 @@ import {
   describeDiskContents,
   findContactAddress,
   findReadFailureText,
-  formatDiskSummary,
   listInstallDisks,
   type MachinePatchFile,
+  summarizeDisk,
 } from '../../domain/deploy/machine.ts';
 import type { ChoiceProblem } from '../../domain/deploy/problems.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
@@ -39,12 +39,12 @@ export interface ChoicesContext {
 }
 
 type MachineRowFields = Omit<DeployChoiceRow, 'key' | 'problem'>;
-type MachineChoicesUpdater = (changed: Partial<MachineChoices>) => DeployChoices;
+type ChoicesUpdater = (changed: Partial<MachineChoices>) => DeployChoices;
 
 const describeDataLoss = (data: string | null): string =>
   data === null ? 'The disk is empty.' : `Everything on this disk is erased: ${data}.`;
 
-function diskRow(choice: MachineChoices, machine: BareMachine, change: MachineChoicesUpdater): MachineRowFields {
+function diskRow(choice: MachineChoices, machine: BareMachine, change: ChoicesUpdater): MachineRowFields {
   const disks = listInstallDisks(machine);
   const disk = disks.find(({ id }) => id === choice.disk);
   const data = disk ? describeDiskContents(disk) : null;
@@ -52,7 +52,7 @@ function diskRow(choice: MachineChoices, machine: BareMachine, change: MachineCh
   const ids = disks.map(({ id }) => id);
   return {
     label: 'disk for Talos',
-    value: disk ? formatDiskSummary(disk, data) : unread ? 'unknown' : 'none',
+    value: disk ? summarizeDisk(disk, data) : unread ? 'unknown' : 'none',
     isRisky: data !== null,
     help: disk
       ? describeDataLoss(data)
@@ -105,11 +105,7 @@ function describeImage(machine: BareMachine, extensions: readonly string[]): Ima
   };
 }
 
-function extensionsRow(
-  { extensions }: MachineChoices,
-  machine: BareMachine,
-  change: MachineChoicesUpdater,
-): MachineRowFields {
+function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, change: ChoicesUpdater): MachineRowFields {
   const { help, risk } = describeImage(machine, extensions);
   const { isSigned } = machine.image;
   const none = findReadFailureText(machine, 'extensions') ? 'unknown' : 'none';
@@ -139,7 +135,7 @@ export function machineChoiceRows(choice: MachineChoices, input: ChoicesContext)
   const { address, hostname, role, network } = choice;
   const machine = machines.find((one) => one.address === address);
   if (!machine) return [];
-  const change: MachineChoicesUpdater = (changed) => ({
+  const change: ChoicesUpdater = (changed) => ({
     ...choices,
     machines: choices.machines.map((one) => (one === choice ? { ...one, ...changed } : one)),
   });

@@ -7,9 +7,9 @@ import {
   describeReadFailure,
   findContactAddress,
   findInstallDiskBlocker,
-  formatDiskSummary,
   hasTalosPartitions,
   listInstallDisks,
+  summarizeDisk,
 } from '../../domain/deploy/machine.ts';
 import { deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { isLinkUp, isVirtualLink } from '../../domain/tabs/network.ts';
@@ -72,7 +72,7 @@ function hardwareDetailLines(machine: BareMachine, fingerprint: string | null, c
     ...disks.flatMap((disk) =>
       line(
         'disk',
-        joinWithCommas(formatDiskSummary(disk), describeDiskContents(disk) ?? 'empty', findInstallDiskBlocker(disk)),
+        joinWithCommas(summarizeDisk(disk), describeDiskContents(disk) ?? 'empty', findInstallDiskBlocker(disk)),
       ),
     ),
     ...links

@@ -4,7 +4,7 @@ import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
 import { blankLine, type Line, span, toLine } from '../text/lines.ts';
 import { getKeyGroups, type KeyGroup, keyGroupByFocus, keyGroups } from './key-groups.ts';
-import { listBindingsByUsage } from './key-order.ts';
+import { sortByUsage } from './key-order.ts';
 
 const keyColumnWidth = 16;
 
@@ -60,7 +60,7 @@ export function allKeysHelpLines(screen: Screen, columns: number): readonly Line
   const focus = getFocus({ ...view, dialog: 'none' });
   const groupLines = (group: KeyGroup): readonly Line[] => {
     if (group === 'practice' && !screen.faults) return [];
-    const ordered = group === 'nodes' ? listBindingsByUsage(screen.bindings, 'table') : screen.bindings;
+    const ordered = group === 'nodes' ? sortByUsage(screen.bindings, 'table') : screen.bindings;
     const own = ordered.filter(
       (binding) =>
         getKeyGroups(binding).includes(group) &&

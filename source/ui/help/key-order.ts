@@ -19,7 +19,7 @@ const tableKeyOrder: readonly string[] = Object.values(tableKeysBySection).flat(
 const movementBindingIds: readonly string[] = ['down', 'up', 'page-down', 'page-up', 'top', 'bottom'];
 
 /** Everybody tries the arrow keys, so the first page of the help omits these. */
-export const isCursorMoveBinding = (binding: KeyBinding): boolean =>
+export const isCursorBinding = (binding: KeyBinding): boolean =>
   movementBindingIds.includes(getBindingId(binding)) && binding.footer === null;
 
 /** People guess these keys or rarely need them, so they are only shown if there is space. */
@@ -53,10 +53,7 @@ function getUsageRank(currentFocus: KeyboardFocus, binding: KeyBinding): number 
 }
 
 /** Returns the bindings that work in this focus, most used first. */
-export const listBindingsByUsage = (
-  bindings: readonly KeyBinding[],
-  currentFocus: KeyboardFocus,
-): readonly KeyBinding[] =>
+export const sortByUsage = (bindings: readonly KeyBinding[], currentFocus: KeyboardFocus): readonly KeyBinding[] =>
   bindings
     .filter(({ focus }) => focus.includes(currentFocus))
     .sort((one, other) => getUsageRank(currentFocus, one) - getUsageRank(currentFocus, other));

@@ -6,13 +6,7 @@ import { healthGlyphs } from '../format/cells.ts';
 import { blankLine, type Line, lineToText, span, toLine } from '../text/lines.ts';
 import { shortenDescription } from '../text/shorten-description.ts';
 import { keyGroupByFocus } from './key-groups.ts';
-import {
-  getHelpSection,
-  type HelpSection,
-  isCursorMoveBinding,
-  isMinorBinding,
-  listBindingsByUsage,
-} from './key-order.ts';
+import { getHelpSection, type HelpSection, isCursorBinding, isMinorBinding, sortByUsage } from './key-order.ts';
 
 /** An entry is a binding, a section heading, or null for the gap between two sections. */
 type HelpEntry = KeyBinding | string | null;
@@ -93,9 +87,8 @@ function helpColumnLines(screen: Screen, cells: readonly HelpEntry[], columns: n
 /** Lists the keys of the page underneath the help, most used first, in at most `rows` rows. */
 export function pageKeysHelpLines(screen: Screen, columns: number, rows: number): readonly Line[] {
   const focus = getFocus({ ...screen.view.getState(), dialog: 'none' });
-  const keys = listBindingsByUsage(screen.bindings, focus).filter(
-    (binding) =>
-      binding.keys.length > 0 && !isCursorMoveBinding(binding) && (!binding.practice || screen.faults !== null),
+  const keys = sortByUsage(screen.bindings, focus).filter(
+    (binding) => binding.keys.length > 0 && !isCursorBinding(binding) && (!binding.practice || screen.faults !== null),
   );
   const hasLegend = focus === 'table' && rows >= 20;
   const capacity = hasLegend ? rows - 1 : rows;

@@ -32,7 +32,7 @@ export function pasteIntoField(state: TextFieldState, pasted: string): TextField
   return insertText(state, sanitizeLine(pasted));
 }
 
-export function createTextFieldState(text: string): TextFieldState {
+export function createTextField(text: string): TextFieldState {
   return { text, cursor: splitGraphemes(text).length };
 }
 

@@ -6,7 +6,7 @@ import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
 import { isTextKey, type KeyName } from '../input/keys.ts';
 import {
   applyKeyToField,
-  createTextFieldState,
+  createTextField,
   isFieldKey,
   pasteIntoField,
   type TextFieldState,
@@ -95,8 +95,7 @@ function createFieldFromDefinition<F extends FieldState>(
     },
     paste(text) {
       // Pasting is refused, because a confirmation only shows intent if the user types it.
-      if (isConfirmation)
-        change({ ...field, state: createTextFieldState(''), problem: 'pasting does not work; type it' });
+      if (isConfirmation) change({ ...field, state: createTextField(''), problem: 'pasting does not work; type it' });
       else setText(pasteIntoField(field.state, text));
     },
   };

@@ -1,5 +1,5 @@
 import type { KeyBinding } from '../core/screen.ts';
-import { createTextFieldState } from '../input/text-field.ts';
+import { createTextField } from '../input/text-field.ts';
 
 export const helpBindings: readonly KeyBinding[] = [
   {
@@ -19,7 +19,7 @@ export const helpBindings: readonly KeyBinding[] = [
     focus: ['dialog'],
     footer: 'search',
     description: 'in the help, search by key or description',
-    run: ({ view }) => view.setState(({ helpSearch }) => ({ helpField: createTextFieldState(helpSearch) })),
+    run: ({ view }) => view.setState(({ helpSearch }) => ({ helpField: createTextField(helpSearch) })),
   },
   {
     name: 'back',

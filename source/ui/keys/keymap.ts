@@ -15,7 +15,7 @@ import { findServicesBlocker } from '../core/services.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
 import { cycleSortColumn, reverseSort } from '../format/node-rows.ts';
 import { isTextKey, type KeyName } from '../input/keys.ts';
-import { createTextFieldState } from '../input/text-field.ts';
+import { createTextField } from '../input/text-field.ts';
 import { kubeconfigBindings } from '../kubeconfig/kubeconfig-page.ts';
 import { updateLogView } from '../logs/commands.ts';
 import { openLogPicker } from '../logs/sources-commands.ts';
@@ -67,7 +67,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: ['table'],
     footer: 'filter',
     description: 'filter nodes: by name, address, role or health',
-    run: (screen) => screen.view.setState((view) => ({ filterField: createTextFieldState(view.filter) })),
+    run: (screen) => screen.view.setState((view) => ({ filterField: createTextField(view.filter) })),
   },
   {
     name: 'upgrade',

@@ -72,7 +72,7 @@ function getMemberNodeOrError(screen: Screen): NodeRecord | string {
   return screen.cluster().nodes.byId[member?.address ?? ''] ?? 'no node is known for this row';
 }
 
-const recoveryTaskBindings: readonly KeyBinding[] = [
+const taskBindings: readonly KeyBinding[] = [
   {
     keys: ['b'],
     focus: ['table', 'etcd'],
@@ -171,8 +171,4 @@ const sessionPageBindings: readonly KeyBinding[] = [
   },
 ];
 
-export const recoveryBindings: readonly KeyBinding[] = [
-  ...recoveryTaskBindings,
-  ...planPageBindings,
-  ...sessionPageBindings,
-];
+export const recoveryBindings: readonly KeyBinding[] = [...taskBindings, ...planPageBindings, ...sessionPageBindings];

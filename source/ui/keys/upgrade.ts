@@ -85,7 +85,7 @@ const withKubernetesPlanBlocker =
   (screen: Screen): string | null =>
     getKubernetesPlan(screen) ? 'Kubernetes is upgraded on all nodes, in a fixed order' : findBlocker(screen);
 
-const pageSpecificBindings: readonly KeyBinding[] = [
+const pageBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['target'],
@@ -348,8 +348,4 @@ const navigationBindings: readonly KeyBinding[] = [
   },
 ];
 
-export const upgradeBindings: readonly KeyBinding[] = [
-  ...pageSpecificBindings,
-  ...navigationBindings,
-  ...manifestsBindings,
-];
+export const upgradeBindings: readonly KeyBinding[] = [...pageBindings, ...navigationBindings, ...manifestsBindings];

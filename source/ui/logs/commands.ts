@@ -1,19 +1,13 @@
 import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
-import type { LogLinePosition } from '../../domain/logs/order.ts';
+import type { LinePosition } from '../../domain/logs/order.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { sliceColumns } from '../../text/width.ts';
 import { initialLogView, isSameLinePosition, type LogView } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { describeLogMark, parseLogLineAt } from './format.ts';
 import { buildLineBody } from './line-rows.ts';
-import {
-  findNextMark,
-  iterateExportPositions,
-  iterateLinePositions,
-  listRetainedMarks,
-  withMarkToggled,
-} from './range.ts';
+import { findNextMark, iterateExported, iteratePositions, listKeptMarks, withMarkToggled } from './range.ts';
 import { describeLevelFilter } from './title.ts';
 
 export function updateLogView(screen: Screen, change: Partial<LogView>): void {
@@ -23,7 +17,7 @@ export function updateLogView(screen: Screen, change: Partial<LogView>): void {
 export const getLogView = (screen: Screen): LogView => screen.view.getState().log;
 
 /** Pauses the log with the cursor on this line. */
-export function goToLogLine(screen: Screen, position: LogLinePosition): void {
+export function goToLogLine(screen: Screen, position: LinePosition): void {
   const log = getLogView(screen);
   updateLogView(screen, { pause: screen.reader.pausedAt(log, screen.logSize(), position) });
 }
@@ -121,11 +115,11 @@ export function openLineDetails(screen: Screen): void {
 export function toggleLineMark(screen: Screen): void {
   const log = getLogView(screen);
   const cursor = screen.reader.cursor(log);
-  if (cursor) updateLogView(screen, { marks: withMarkToggled(listRetainedMarks(screen.reader.archive, log), cursor) });
+  if (cursor) updateLogView(screen, { marks: withMarkToggled(listKeptMarks(screen.reader.archive, log), cursor) });
 }
 
 export function findNoMarksBlocker(screen: Screen): string | null {
-  return listRetainedMarks(screen.reader.archive, getLogView(screen)).length > 0
+  return listKeptMarks(screen.reader.archive, getLogView(screen)).length > 0
     ? null
     : `no marked lines; press ${actionKeyLabel('mark-line', 'm')} to mark one`;
 }
@@ -152,7 +146,7 @@ export function clearNextLogSetting(screen: Screen): boolean {
 }
 
 /** The returned function gives a line's original text, prefixed with the log's name if several logs are shown. */
-function createExportLineFormatter(screen: Screen): (position: LogLinePosition) => string {
+function createExportLineFormatter(screen: Screen): (position: LinePosition) => string {
   const { sources } = screen.log();
   const prefixes = new Map(
     sources.map(({ source }) => [
@@ -167,7 +161,7 @@ function createExportLineFormatter(screen: Screen): (position: LogLinePosition) 
   };
 }
 
-function* exportLineTexts(screen: Screen, places: Iterable<LogLinePosition>): Generator<string> {
+function* exportLineTexts(screen: Screen, places: Iterable<LinePosition>): Generator<string> {
   const exportLine = createExportLineFormatter(screen);
   for (const position of places) yield exportLine(position);
 }
@@ -184,9 +178,9 @@ export function hasSelectedOrMarkedLines(screen: Screen): boolean {
 export async function* iterateLinesToSave(screen: Screen, shouldSaveAll: boolean): AsyncGenerator<string> {
   const { reader } = screen;
   const log = getLogView(screen);
-  if (shouldSaveAll) yield* exportLineTexts(screen, iterateLinePositions(reader.everything));
-  else if (hasSelectedOrMarkedLines(screen)) yield* exportLineTexts(screen, iterateExportPositions(reader, log));
-  else yield* exportLineTexts(screen, iterateLinePositions(await reader.allLines(log)));
+  if (shouldSaveAll) yield* exportLineTexts(screen, iteratePositions(reader.everything));
+  else if (hasSelectedOrMarkedLines(screen)) yield* exportLineTexts(screen, iterateExported(reader, log));
+  else yield* exportLineTexts(screen, iteratePositions(await reader.allLines(log)));
 }
 
 export function findCopyLinesBlocker(screen: Screen): string | null {
@@ -200,7 +194,7 @@ export async function copyLogLines(screen: Screen): Promise<void> {
   if (!hasSelectedOrMarkedLines(screen)) pauseAtNewestLine(screen);
   const log = getLogView(screen);
   const texts: string[] = [];
-  for (const text of exportLineTexts(screen, iterateExportPositions(screen.reader, log))) {
+  for (const text of exportLineTexts(screen, iterateExported(screen.reader, log))) {
     if (texts.push(text) <= maxCopiedLines) continue;
     screen.showNote(
       `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${actionKeyLabel('save', 's')} to save them`,
@@ -248,7 +242,7 @@ export async function openLinesInProgram(screen: Screen, program: 'pager' | 'edi
   async function* lines(): AsyncGenerator<string> {
     let number = 0;
     let isPastCursor = false;
-    for (const position of iterateLinePositions(await reader.allLines(log))) {
+    for (const position of iteratePositions(await reader.allLines(log))) {
       number++;
       if (!isPastCursor) at = number;
       isPastCursor ||= isSameLinePosition(position, cursor);

@@ -4,7 +4,7 @@ import { limitRegexBacktracking } from '../../text/linear-regex.ts';
 import type { LogField, LogFieldKind } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
-import { createTextFieldState } from '../input/text-field.ts';
+import { createTextField } from '../input/text-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { explainNoMatch, getLogExportTitle, goToLogLine, iterateLinesToSave, updateLogView } from './commands.ts';
 
@@ -20,7 +20,7 @@ export function openLogField(screen: Screen, kind: LogFieldKind): void {
   // Every search and filter pattern is typed into this field, so this runs before any is compiled.
   limitRegexBacktracking();
   const { search, filter, pause } = screen.view.getState().log;
-  const state = createTextFieldState(getInitialFieldText(screen, kind));
+  const state = createTextField(getInitialFieldText(screen, kind));
   updateLogView(screen, { field: { kind, state, before: { search, filter, pause }, problem: null } });
 }
 

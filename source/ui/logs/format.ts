@@ -1,6 +1,6 @@
 import { levelLetters } from '../../domain/logs/level.ts';
 import { type LogLine, parseLogLine } from '../../domain/logs/line.ts';
-import type { LogLinePosition } from '../../domain/logs/order.ts';
+import type { LinePosition } from '../../domain/logs/order.ts';
 import type { LogMark } from '../../domain/logs/ring.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { formatLogTime, formatShortLogTime } from '../../domain/logs/times.ts';
@@ -64,18 +64,18 @@ export function computeLogLayout(
   return { rows, columns, timeWidth, sourceWidth, bodyWidth, names, view, clock, key };
 }
 
-export function parseLogLineAt({ ring, line }: LogLinePosition): LogLine & { readonly text: string } {
+export function parseLogLineAt({ ring, line }: LinePosition): LogLine & { readonly text: string } {
   const text = ring.text(line);
   return { text, ...parseLogLine(text, ring.time(line)) };
 }
 
-export function getLineBodyAt(position: LogLinePosition, { view }: LogLayout): LineBody {
+export function getLineBodyAt(position: LinePosition, { view }: LogLayout): LineBody {
   const line = parseLogLineAt(position);
   return buildLineBody(line.text, line, view.raw);
 }
 
 /** The returned function gives a line's height in rows, and is valid until the layout changes. */
-export function createLineHeightGetter(format: LogLayout): (position: LogLinePosition) => number {
+export function createLineHeightGetter(format: LogLayout): (position: LinePosition) => number {
   if (!format.view.wrap) return () => 1;
   const maxRows = Math.min(maxWrappedRows, format.rows);
   return (position) =>
@@ -109,7 +109,7 @@ function fitSourceName(text: string, columns: number): string {
   return padEnd(truncate(text, columns - displayWidth(end)) + end, columns);
 }
 
-export function buildLinePrefix({ ring }: LogLinePosition, line: LogLine, format: LogLayout): LinePrefix {
+export function buildLinePrefix({ ring }: LinePosition, line: LogLine, format: LogLayout): LinePrefix {
   const name = format.sourceWidth === 0 ? null : (format.names.get(getLogSourceKey(ring.source)) ?? null);
   return {
     time: formatTimeColumn(line.time, format),

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { levelNames } from '../../domain/logs/level.ts';
-import type { LogLinePosition } from '../../domain/logs/order.ts';
+import type { LinePosition } from '../../domain/logs/order.ts';
 import { formatLogDateTime } from '../../domain/logs/times.ts';
 import { fitToWidth, wrapWords } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
@@ -50,7 +50,7 @@ export function splitLogFields(text: string): string[] {
   return fields;
 }
 
-function detailLines(position: LogLinePosition, nodeName: string, columns: number): readonly Line[] {
+function detailLines(position: LinePosition, nodeName: string, columns: number): readonly Line[] {
   const { source } = position.ring;
   const head = [
     ...labelledLines('node', `${nodeName} (${source.address})`, columns),

@@ -1,11 +1,11 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useMemo } from 'react';
-import type { LogLinePosition } from '../../domain/logs/order.ts';
+import type { LinePosition } from '../../domain/logs/order.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { getUnresponsiveAdvice } from '../../views/format.ts';
 import { PaneLines, type PaneProps, TitleRule } from '../components/lines.tsx';
-import { getScrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
+import { scrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
 import { isSameLinePosition, type LogView, type VisibleLogPage } from '../core/log-view.ts';
 import { useCluster, useLogReader, useLogState, useSelectedNode, useView } from '../core/stores.tsx';
 import { toLine, wrapHanging } from '../text/lines.ts';
@@ -43,7 +43,7 @@ function VisibleLogLines({ page, format, view, focused }: VisibleLogLinesProps):
     const signs = {
       isCursor: isSameLinePosition(position, page.cursor),
       isChosen: ends !== null && isInSelection(reader.archive, ends, position),
-      isMarked: view.marks.some((mark: LogLinePosition) => isSameLinePosition(mark, position)),
+      isMarked: view.marks.some((mark: LinePosition) => isSameLinePosition(mark, position)),
     };
     return Array.from({ length: height }, (_, row) => ({ drawn, row, place: position, ...signs }));
   });
@@ -58,7 +58,7 @@ function VisibleLogLines({ page, format, view, focused }: VisibleLogLinesProps):
       return { press: at.isCursor ? 'enter' : (screen) => goToLogLine(screen, at.place) };
     },
     // The wheel moves the cursor. Adding its distance to the edge of the view makes the first wheel step scroll.
-    wheelSteps: (direction) => getScrollWheelSteps(direction) + (direction === 1 ? last - cursor : -cursor),
+    wheelSteps: (direction) => scrollWheelSteps(direction) + (direction === 1 ? last - cursor : -cursor),
   });
   return (
     <Box ref={area} flexDirection="column" flexGrow={1} overflow="hidden">

@@ -1,7 +1,7 @@
 import { Text } from 'ink';
 import { memo, type ReactElement } from 'react';
 import type { LogLevel } from '../../domain/logs/level.ts';
-import type { LogLinePosition } from '../../domain/logs/order.ts';
+import type { LinePosition } from '../../domain/logs/order.ts';
 import type { LogMark, LogRing } from '../../domain/logs/ring.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
@@ -34,7 +34,7 @@ interface RenderedInterruption {
 export type RenderedLogEntry = RenderedLine | RenderedInterruption;
 
 /** Renders a page's lines. An unchanged line gives the same object, so that React does not re-render it. */
-type LineRenderer = (places: readonly LogLinePosition[], format: LogLayout) => readonly RenderedLogEntry[];
+type LineRenderer = (places: readonly LinePosition[], format: LogLayout) => readonly RenderedLogEntry[];
 
 /** The mark is stored with the rendered line, because a line's mark can change later. */
 interface CachedLine {
@@ -50,7 +50,7 @@ export function createLineRenderer(reader: LogReader, nodeNames: (address: strin
   let cache: LineCache = new Map();
   let cachedKey = '';
 
-  function draw(position: LogLinePosition, mark: LogMark | null, format: LogLayout): RenderedLogEntry {
+  function draw(position: LinePosition, mark: LogMark | null, format: LogLayout): RenderedLogEntry {
     const { view, bodyWidth, rows, names, sourceWidth } = format;
     if (mark) {
       const { source } = position.ring;

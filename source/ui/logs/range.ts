@@ -1,16 +1,16 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
-import type { LogLinePosition, LogSequence } from '../../domain/logs/order.ts';
+import type { LinePosition, LogSequence } from '../../domain/logs/order.ts';
 import { isSameLinePosition, type LogReader, type LogView } from '../core/log-view.ts';
 
 /** Orders lines by time, then by the order of their logs, then by line number. */
-function compareLinePositions({ rings }: LogArchive, a: LogLinePosition, b: LogLinePosition): number {
+function compareLinePositions({ rings }: LogArchive, a: LinePosition, b: LinePosition): number {
   if (a.ring === b.ring) return a.line - b.line;
   const byTime = a.ring.time(a.line) - b.ring.time(b.line);
   return byTime === 0 ? rings.indexOf(a.ring) - rings.indexOf(b.ring) : byTime;
 }
 
 /** The earlier line comes first. */
-export type SelectionBounds = readonly [LogLinePosition, LogLinePosition];
+export type SelectionBounds = readonly [LinePosition, LinePosition];
 
 /** Returns null if there is no selection. */
 export function getSelectionBounds({ archive, cursor }: LogReader, view: LogView): SelectionBounds | null {
@@ -20,7 +20,7 @@ export function getSelectionBounds({ archive, cursor }: LogReader, view: LogView
   return compareLinePositions(archive, selectionStart, to) <= 0 ? [selectionStart, to] : [to, selectionStart];
 }
 
-export function isInSelection(archive: LogArchive, bounds: SelectionBounds, position: LogLinePosition): boolean {
+export function isInSelection(archive: LogArchive, bounds: SelectionBounds, position: LinePosition): boolean {
   return (
     compareLinePositions(archive, bounds[0], position) <= 0 && compareLinePositions(archive, position, bounds[1]) <= 0
   );
@@ -29,13 +29,10 @@ export function isInSelection(archive: LogArchive, bounds: SelectionBounds, posi
 const batchSize = 1000;
 
 /** Lines are fetched in batches, because there may be a million. Iteration starts after `after`, if given. */
-export function* iterateLinePositions(
-  order: LogSequence,
-  after: LogLinePosition | null = null,
-): Generator<LogLinePosition> {
+export function* iteratePositions(order: LogSequence, after: LinePosition | null = null): Generator<LinePosition> {
   let last = after;
   for (;;) {
-    const places: readonly LogLinePosition[] = order.after(last, batchSize);
+    const places: readonly LinePosition[] = order.after(last, batchSize);
     yield* places;
     last = places.at(-1) ?? null;
     if (places.length < batchSize) return;
@@ -43,40 +40,37 @@ export function* iterateLinePositions(
 }
 
 /** Yields the lines to copy or save. A selection wins over marked lines, and marked lines win over the cursor's line. */
-export function* iterateExportPositions(reader: LogReader, view: LogView): Generator<LogLinePosition> {
+export function* iterateExported(reader: LogReader, view: LogView): Generator<LinePosition> {
   const { archive, lines, cursor } = reader;
   const bounds = getSelectionBounds(reader, view);
   if (bounds) {
     const order = lines(view);
-    for (const position of iterateLinePositions(order, order.before(bounds[0], 1)[0])) {
+    for (const position of iteratePositions(order, order.before(bounds[0], 1)[0])) {
       if (compareLinePositions(archive, position, bounds[1]) > 0) return;
       yield position;
     }
     return;
   }
-  const marks = listRetainedMarks(archive, view);
+  const marks = listKeptMarks(archive, view);
   const cursorLine = cursor(view);
   yield* marks.length === 0 && cursorLine ? [cursorLine] : marks;
 }
 
-export function listRetainedMarks(archive: LogArchive, { marks }: LogView): readonly LogLinePosition[] {
+export function listKeptMarks(archive: LogArchive, { marks }: LogView): readonly LinePosition[] {
   return marks
     .filter(({ ring, line }) => archive.rings.includes(ring) && line >= ring.first)
     .toSorted((a, b) => compareLinePositions(archive, a, b));
 }
 
 /** Returns the first mark after the cursor, wrapping around, or null if there are no marks. */
-export function findNextMark({ archive, cursor: getCursor }: LogReader, view: LogView): LogLinePosition | null {
-  const sorted = listRetainedMarks(archive, view);
+export function findNextMark({ archive, cursor: getCursor }: LogReader, view: LogView): LinePosition | null {
+  const sorted = listKeptMarks(archive, view);
   const cursor = getCursor(view);
   const next = cursor && sorted.find((mark) => compareLinePositions(archive, cursor, mark) < 0);
   return next ?? sorted[0] ?? null;
 }
 
-export function withMarkToggled(
-  marks: readonly LogLinePosition[],
-  position: LogLinePosition,
-): readonly LogLinePosition[] {
+export function withMarkToggled(marks: readonly LinePosition[], position: LinePosition): readonly LinePosition[] {
   const others = marks.filter((mark) => !isSameLinePosition(mark, position));
   return others.length === marks.length ? [...marks, position] : others;
 }

@@ -1,5 +1,5 @@
 import { findMatchRanges } from '../../domain/logs/filter.ts';
-import { createFullSequence, type LogLinePosition, type LogSequence } from '../../domain/logs/order.ts';
+import { createFullSequence, type LinePosition, type LogSequence } from '../../domain/logs/order.ts';
 import type { FilteredLogSequence } from '../../domain/logs/selection.ts';
 import {
   isSameLinePosition,
@@ -27,7 +27,7 @@ const maxCountedLines = 1000;
 /** Moving up by at least this many lines always goes to the first line. */
 const jumpToStartThreshold = 100_000;
 
-function countUnseenLines(order: LogSequence, arrived: number, last: LogLinePosition | undefined): number {
+function countUnseenLines(order: LogSequence, arrived: number, last: LinePosition | undefined): number {
   if (!last || arrived === 0 || arrived > maxCountedLines) return arrived;
   return Math.min(arrived, order.after(last, arrived).filter(({ ring, line }) => !ring.mark(line)).length);
 }
@@ -36,16 +36,16 @@ const toScanProgress = (selection: FilteredLogSequence | null): ScanProgress | n
   selection && { count: selection.count, progress: selection.progress };
 
 /** Moves by `steps` lines. Moving up stops at the first line, and moving past the last line returns undefined. */
-function stepFromLine(order: LogSequence, from: LogLinePosition, steps: number): LogLinePosition | undefined {
+function stepFromLine(order: LogSequence, from: LinePosition, steps: number): LinePosition | undefined {
   if (steps > 0) return order.after(from, steps)[steps - 1];
   const [first] = order.after(null, 1);
   return (-steps >= jumpToStartThreshold ? first : order.before(from, -steps).at(-1)) ?? from;
 }
 
 interface PausedViewport {
-  readonly top: LogLinePosition;
-  readonly cursor: LogLinePosition;
-  readonly places: readonly LogLinePosition[];
+  readonly top: LinePosition;
+  readonly cursor: LinePosition;
+  readonly places: readonly LinePosition[];
 }
 
 /**
@@ -60,7 +60,7 @@ function resolvePausedViewport(
 ): PausedViewport | null {
   const cursor = findNearestLine(order, pause.cursor);
   if (!cursor) return null;
-  const at = (position: LogLinePosition | null) => {
+  const at = (position: LinePosition | null) => {
     const { places, isFull } = fillWindowFromTop(order, position, rows, heightOf);
     return { top: places[0] ?? cursor, cursor, places, isFull };
   };
@@ -116,7 +116,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
     return { places, cursor, unseen: countUnseenLines(order, arrivedSince(order, pause.seen), places.at(-1)) };
   }
 
-  function getTopLine({ pause }: LogView, order: LogSequence, size: LogWindowSize): LogLinePosition | undefined {
+  function getTopLine({ pause }: LogView, order: LogSequence, size: LogWindowSize): LinePosition | undefined {
     return pause ? getViewport(order, pause, size)?.top : followWindow.places(order, size)[0];
   }
 
@@ -127,7 +127,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
   function pauseWithCursor(
     view: LogView,
     size: LogWindowSize,
-    cursor: LogLinePosition,
+    cursor: LinePosition,
     isUpwards: boolean,
   ): PausedLogPosition {
     const order = getFilteredLines(view);
@@ -145,7 +145,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
     return cursor ? pauseWithCursor(view, size, cursor, steps < 0) : null;
   }
 
-  function pausedAt(view: LogView, size: LogWindowSize, position: LogLinePosition): PausedLogPosition | null {
+  function pausedAt(view: LogView, size: LogWindowSize, position: LinePosition): PausedLogPosition | null {
     scanner.look(view);
     const order = getFilteredLines(view);
     const cursor = findNearestLine(order, position);

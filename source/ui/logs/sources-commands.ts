@@ -2,7 +2,7 @@ import { getLogSourceKey } from '../../domain/logs/source.ts';
 import type { ContainerListState, LogPickerState } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import type { KeyName } from '../input/keys.ts';
-import { applyKeyToField, createTextFieldState, pasteIntoField } from '../input/text-field.ts';
+import { applyKeyToField, createTextField, pasteIntoField } from '../input/text-field.ts';
 import { updateLogView } from './commands.ts';
 import { selectedServiceChoice, toggleLogChoice } from './picker.ts';
 
@@ -15,7 +15,7 @@ export function openLogPicker(screen: Screen): void {
   const chosen = screen.view.getState().log.picked ?? [];
   screen.view.setState({ dialog: 'sources' });
   // Containers change, so the list from last time may be outdated.
-  updatePicker(screen, { query: createTextFieldState(''), cursor: 0, chosen, containers: {} });
+  updatePicker(screen, { query: createTextField(''), cursor: 0, chosen, containers: {} });
   preloadContainers(screen);
 }
 

@@ -9,7 +9,7 @@ import type { FollowedLog } from '../../state/logs/track.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { formatClockTime } from '../../views/format.ts';
 import type { LogReader, LogView, ScanProgress, VisibleLogPage } from '../core/log-view.ts';
-import { iterateExportPositions, listRetainedMarks } from './range.ts';
+import { iterateExported, listKeptMarks } from './range.ts';
 import { buildSourceLabels, describeSources } from './source-names.ts';
 
 type NodeNameLookup = (address: string) => string;
@@ -84,7 +84,7 @@ const maxCountedLines = 1000;
 
 export function describeSelectedLines(reader: LogReader, view: LogView): string {
   let chosen = 0;
-  for (const _ of iterateExportPositions(reader, view))
+  for (const _ of iterateExported(reader, view))
     if (++chosen > maxCountedLines) return `over ${formatLineCount(maxCountedLines)} lines`;
   return chosen === 1 ? '1 line' : `${formatLineCount(chosen)} lines`;
 }
@@ -125,7 +125,7 @@ export function formatLogTitle(
       filterLabel ?? describeFilter(view, reader.passed(view), queryWidth),
       reader.hidesRequests(view) ? `API requests hidden (${getRawModeKey()})` : null,
       view.selectionStart ? `${describeSelectedLines(reader, view)} selected` : null,
-      view.marks.length > 0 ? `${listRetainedMarks(reader.archive, view).length} marked` : null,
+      view.marks.length > 0 ? `${listKeptMarks(reader.archive, view).length} marked` : null,
       dropped > 0 ? `${formatLineCount(dropped)} oldest dropped` : null,
     ]
       .filter(Boolean)

@@ -1,5 +1,5 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
-import type { LogLinePosition, LogSequence } from '../../domain/logs/order.ts';
+import type { LinePosition, LogSequence } from '../../domain/logs/order.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { memoize } from '../../state/selectors.ts';
@@ -11,26 +11,26 @@ import { describeLogErrors } from './title.ts';
 
 /** The window holds the visible lines. The last line may be cut off at the bottom. */
 interface LogWindow {
-  readonly places: readonly LogLinePosition[];
+  readonly places: readonly LinePosition[];
   /** This is true if the lines fill all rows. */
   readonly isFull: boolean;
 }
 
 /** Returns the given line if `order` contains it, otherwise the next line, otherwise the previous one. */
-export function findNearestLine(order: LogSequence, position: LogLinePosition): LogLinePosition | null {
+export function findNearestLine(order: LogSequence, position: LinePosition): LinePosition | null {
   const [before] = order.before(position, 1);
   return order.after(before ?? null, 1)[0] ?? before ?? null;
 }
 
 export function fillWindowFromTop(
   order: LogSequence,
-  top: LogLinePosition | null,
+  top: LinePosition | null,
   rows: number,
   heightOf: LineHeightGetter,
 ): LogWindow {
   const first = top === null ? null : findNearestLine(order, top);
   if (!first) return { places: [], isFull: false };
-  const places: LogLinePosition[] = [];
+  const places: LinePosition[] = [];
   let used = 0;
   for (const position of [first, ...order.after(first, rows)]) {
     if (used >= rows) return { places, isFull: true };
@@ -43,12 +43,12 @@ export function fillWindowFromTop(
 /** Returns the top line of a window that ends at `last` (null for the log's end), or null if the log is empty. */
 export function findTopLine(
   order: LogSequence,
-  last: LogLinePosition | null,
+  last: LinePosition | null,
   rows: number,
   heightOf: LineHeightGetter,
-): LogLinePosition | null {
+): LinePosition | null {
   const before = order.before(last, rows);
-  let top: LogLinePosition | null = null;
+  let top: LinePosition | null = null;
   let used = 0;
   for (const position of last === null ? before : [last, ...before]) {
     used += heightOf(position);
@@ -60,8 +60,8 @@ export function findTopLine(
 
 /** A line that is alone in the window counts as fully visible, even if it is cut off at the bottom. */
 export function isLineFullyVisible(
-  places: readonly LogLinePosition[],
-  position: LogLinePosition,
+  places: readonly LinePosition[],
+  position: LinePosition,
   rows: number,
   heightOf: LineHeightGetter,
 ): boolean {
@@ -71,8 +71,8 @@ export function isLineFullyVisible(
 }
 
 interface ScrollPosition {
-  readonly top: LogLinePosition;
-  readonly cursor: LogLinePosition;
+  readonly top: LinePosition;
+  readonly cursor: LinePosition;
 }
 
 export function scrollToCursor(
@@ -98,15 +98,15 @@ export function createFollowWindow(archive: LogArchive) {
   let before: {
     readonly key: string;
     readonly order: LogSequence;
-    readonly top: LogLinePosition;
-    readonly last: LogLinePosition;
+    readonly top: LinePosition;
+    readonly last: LinePosition;
   } | null = null;
 
   function scrollToEnd(
     order: LogSequence,
     { rows, heightOf, key }: LogWindowSize,
     free: number,
-  ): readonly LogLinePosition[] {
+  ): readonly LinePosition[] {
     const top = findTopLine(order, null, rows - free, heightOf);
     const { places: filled } = fillWindowFromTop(order, top, rows, heightOf);
     const last = filled.at(-1);
@@ -114,7 +114,7 @@ export function createFollowWindow(archive: LogArchive) {
     return filled;
   }
 
-  function places(order: LogSequence, size: LogWindowSize): readonly LogLinePosition[] {
+  function places(order: LogSequence, size: LogWindowSize): readonly LinePosition[] {
     const { rows, heightOf, key } = size;
     const known = before?.key === key && before.order === order ? before : null;
     if (!known || !archive.rings.includes(known.top.ring)) return scrollToEnd(order, size, 0);

@@ -1,7 +1,7 @@
 import { isWizardPage, type PageName, pageNames } from '../core/page-names.ts';
 import { initialPageViewState, type PageField, type PageViewState } from '../core/page-states.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
-import { createTextFieldState } from '../input/text-field.ts';
+import { createTextField } from '../input/text-field.ts';
 import type { FieldDefinition } from './page.ts';
 
 export function getTopPage(screen: Screen): PageName | null {
@@ -28,7 +28,7 @@ export function openPage(screen: Screen, name: PageName, view: Partial<PageViewS
 }
 
 export function openPageField(screen: Screen, name: PageName, kind: string, text = '', ticket = 0): void {
-  updatePageView(screen, name, { field: { kind, state: createTextFieldState(text), problem: null, ticket } });
+  updatePageView(screen, name, { field: { kind, state: createTextField(text), problem: null, ticket } });
 }
 
 export function closePageField(screen: Screen, name: PageName): void {
@@ -36,7 +36,7 @@ export function closePageField(screen: Screen, name: PageName): void {
 }
 
 export function clearFieldWithError(screen: Screen, name: PageName, field: PageField, problem: string): void {
-  updatePageView(screen, name, { field: { ...field, state: createTextFieldState(''), problem } });
+  updatePageView(screen, name, { field: { ...field, state: createTextField(''), problem } });
 }
 
 /** The typed text stays in the field. */

@@ -7,7 +7,7 @@ import { getTabForPage, type PageName, tabPages } from '../core/page-names.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
 import { keyGroupByFocus } from '../help/key-groups.ts';
-import { listBindingsByUsage } from '../help/key-order.ts';
+import { sortByUsage } from '../help/key-order.ts';
 import { closeAllPages, closePage, getPageViewState } from '../pages/commands.ts';
 import { closeFullScreenLog, openNodeScreen, showTab } from '../tabs/commands.ts';
 import { getTabKey } from '../tabs/tab-bar.ts';
@@ -150,7 +150,7 @@ function buildDirectEntries(
   const entries = new Map<KeyBinding, PaletteEntry>();
   for (const target of new Set<KeyboardFocus>([below, 'table', 'services'])) {
     const isSame = actsOnSameRows(below, target);
-    for (const binding of listBindingsByUsage(actions, target)) {
+    for (const binding of sortByUsage(actions, target)) {
       if (entries.has(binding)) continue;
       const onlyNavigates = binding.isRowAction === true && !isSame;
       entries.set(binding, {

@@ -29,12 +29,12 @@ function getPowerOverrideWord(screen: Screen, check: PowerCheck, { address }: Fi
 }
 
 /** Returns null if the finding cannot be overridden or is already overridden. */
-export function formatPowerOverrideHint(screen: Screen, check: PowerCheck, finding: Finding): string | null {
+export function formatOverrideHint(screen: Screen, check: PowerCheck, finding: Finding): string | null {
   if (!listOverridableFindings(check).includes(finding)) return null;
   return `to override it, press ${actionKeyLabel('override', 'o')} and type ${getPowerOverrideWord(screen, check, finding)}`;
 }
 
-export function listPowerOverrideWords(screen: Screen, check: PowerCheck): readonly string[] {
+export function listOverrideWords(screen: Screen, check: PowerCheck): readonly string[] {
   return [...new Set(listOverridableFindings(check).map((one) => getPowerOverrideWord(screen, check, one)))];
 }
 
@@ -63,9 +63,9 @@ export function openPowerOverrideField(screen: Screen): void {
 }
 
 /** Returns the prompt for the words that override the selected check's next blockers, or null if there are none. */
-export function getPowerOverridePrompt(screen: Screen): ConfirmPrompt | null {
+export function getOverridePrompt(screen: Screen): ConfirmPrompt | null {
   const check = getSelectedCheck(screen);
-  const word = check ? listPowerOverrideWords(screen, check) : [];
+  const word = check ? listOverrideWords(screen, check) : [];
   return word.length === 0 ? null : { word, purpose: 'override it' };
 }
 

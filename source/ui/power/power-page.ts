@@ -13,12 +13,7 @@ import { checkSentenceLines, foldedRowText, ownSummaryLines } from '../text/chec
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
-import {
-  applyTypedOverride,
-  formatPowerOverrideHint,
-  getPowerOverridePrompt,
-  listPowerOverrideWords,
-} from './override.ts';
+import { applyTypedOverride, formatOverrideHint, getOverridePrompt, listOverrideWords } from './override.ts';
 import { getPowerPageData, listFindingsForNode, type PowerPageData } from './plan.ts';
 import { getPowerRows, getSelectedPowerRow, type PowerRow } from './rows.ts';
 import { explainPowerTask, getPowerTaskTitle } from './tasks.ts';
@@ -40,7 +35,7 @@ function taskExplanationLines(
 
 /** Adds a hint on how to override the finding, if that is possible. */
 function findingLinesWithHint(screen: Screen, check: PowerCheck, one: Finding, name: string | null, columns: number) {
-  const hint = formatPowerOverrideHint(screen, check, one);
+  const hint = formatOverrideHint(screen, check, one);
   return [
     // The built-in hint is suppressed because it names a key of another page.
     ...findingLines({ ...one, canOverride: false }, name, columns),
@@ -171,7 +166,7 @@ function describeNextStep(screen: Screen, { plan, request }: PowerPageData): str
   const blocker = plan.checks.find(({ status }) => status === 'blocked');
   if (!blocker) return startBlocker;
   const overrideSuffix =
-    listPowerOverrideWords(screen, blocker).length > 0 ? `, then ${actionKeyLabel('override', 'o')} overrides it` : '';
+    listOverrideWords(screen, blocker).length > 0 ? `, then ${actionKeyLabel('override', 'o')} overrides it` : '';
   return `blocked by the check "${blocker.title}"; ${actionKeyLabel('next-finding', 'n')} shows why${overrideSuffix}`;
 }
 
@@ -216,7 +211,7 @@ function buildPowerContent(screen: Screen, columns: number): PageContent {
 export const powerPage: PageDefinition = {
   content: buildPowerContent,
   field: combineFieldsByKind(
-    { override: defineConfirmField('power', { ask: getPowerOverridePrompt, confirmed: applyTypedOverride }) },
+    { override: defineConfirmField('power', { ask: getOverridePrompt, confirmed: applyTypedOverride }) },
     {
       label: () => ' user disks to wipe:',
       hint: () => '/dev/sdb, /dev/nvme1n1; leave empty for none',

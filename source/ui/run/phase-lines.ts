@@ -15,7 +15,7 @@ import {
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase } from '../../domain/run/types.ts';
-import { summarizeStorageBlockers } from '../../domain/storage/blockers.ts';
+import { summarizeBlockers } from '../../domain/storage/blockers.ts';
 import type { FollowedStep } from '../../state/run/run-view.ts';
 import { formatClockTime } from '../../views/format.ts';
 import type { Screen } from '../core/screen.ts';
@@ -202,7 +202,7 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
   // A talos-tui that only watches the run reads its journal, which has no live progress.
   const summary =
     awaited.length > 0 && !run.activity
-      ? wrapHanging(' … ', summarizeStorageBlockers(awaited), columns)
+      ? wrapHanging(' … ', summarizeBlockers(awaited), columns)
       : activityLines(input);
   return [
     ...summary,

@@ -1,12 +1,12 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useMemo } from 'react';
-import { createKernelLogSource, getLogSourceKey } from '../../domain/logs/source.ts';
+import { getLogSourceKey, kernelLogSource } from '../../domain/logs/source.ts';
 import type { RunPlanNode } from '../../domain/run/types.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { LineList, LineText, TitleRule } from '../components/lines.tsx';
-import { findTextTarget, getScrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
+import { findTextTarget, scrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
 import { initialLogView } from '../core/log-view.ts';
 import type { RunLogName } from '../core/page-states.ts';
 import type { PageProps } from '../core/screen.ts';
@@ -32,7 +32,7 @@ function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node:
   const clock = useCluster((state) => state.clock);
   const nodeNames = useCluster(selectNodeNameLookup);
   const draw = useMemo(() => createLineRenderer(reader, nodeNames), [reader, nodeNames]);
-  const source = createKernelLogSource(node.address);
+  const source = kernelLogSource(node.address);
   const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));
   const ring = reader.archive.ring(source);
   const maxLines = rows - 1;
@@ -117,7 +117,7 @@ export function RunPage({ screen, columns, rows }: PageProps): ReactElement {
   const area = useMouseArea({
     pane: null,
     targetAt: (line, column) => (line === 0 ? findTextTarget(steps, column) : null),
-    wheelSteps: getScrollWheelSteps,
+    wheelSteps: scrollWheelSteps,
   });
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">

@@ -8,12 +8,7 @@ import {
   splitParentPath,
 } from '../../domain/tabs/files.ts';
 import { getPartReading } from '../../state/tabs/tab-store.ts';
-import {
-  fileNameToRowKey,
-  findOpenEntryBlocker,
-  getEntryRowKey,
-  resolveEntryPath,
-} from '../../views/tabs/file-entries.ts';
+import { fileNameToRowKey, findOpenBlocker, getEntryRowKey, resolveEntryPath } from '../../views/tabs/file-entries.ts';
 import type { TabChoices } from '../../views/tabs/tab.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { closePageField, openPageField, updatePageView } from '../pages/commands.ts';
@@ -129,7 +124,7 @@ export const filesBindings: readonly KeyBinding[] = [
     ...defineKeyAction((screen) => {
       const selected = getSelectedEntry(screen);
       if (selected === null) return 'nothing to open';
-      return findOpenEntryBlocker(selected.entry) ?? (() => openEntry(screen, selected));
+      return findOpenBlocker(selected.entry) ?? (() => openEntry(screen, selected));
     }),
   },
   {

@@ -28,7 +28,7 @@ const formatCells = (cells: readonly string[], placed: readonly PlacedColumn[]):
 export const cursorIndentSpan = span('   ');
 
 /** The table spans from the cursor column to one space before the right edge. */
-export const getSheetTableWidth = (columns: number): number => columns - cursorIndentSpan.text.length - 1;
+export const getTableWidth = (columns: number): number => columns - cursorIndentSpan.text.length - 1;
 
 /** Holds a section's column titles and rows, fitted to the width. */
 export interface SectionLines {

@@ -19,13 +19,7 @@ import { hideTabSecrets } from './commands.ts';
 import { snapshotPathField } from './etcd-snapshot.ts';
 import { goToPathField } from './files-bindings.ts';
 import { withoutRepeatedTitle } from './row-details.ts';
-import {
-  allDetailLines,
-  cursorIndentSpan,
-  getSectionLines,
-  getSheetTableWidth,
-  sheetDetailLines,
-} from './sheet-lines.ts';
+import { allDetailLines, cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from './sheet-lines.ts';
 import { tabBarLine } from './tab-bar.ts';
 import { describeStreamStatus, getOpenNode, getTabSheet, headingKeyPrefix, listTabCommands } from './tab-state.ts';
 
@@ -139,7 +133,7 @@ function buildTabRows(screen: Screen, tab: TabName, { sections }: Sheet, columns
   // An empty section with no readings of its own is hidden, because it could only repeat the summary.
   const shown = sections.filter(({ rows, from }) => isOne || rows.length > 0 || from?.length !== 0);
   return shown.flatMap((section, index): readonly TabPageRow[] => {
-    const { titles, rows } = getSectionLines(section, getSheetTableWidth(columns), sections);
+    const { titles, rows } = getSectionLines(section, getTableWidth(columns), sections);
     const items = section.rows.filter(({ depth = 0 }) => depth === 0 || section.countsNested);
     const hasTitles = section.columns.some(({ title }) => title !== '');
     const count = hasTitles && canShowRowCount(section, readings, isFiltered) ? ` · ${items.length}` : '';
@@ -185,7 +179,7 @@ function headerLines(screen: Screen, tab: TabName, sheet: Sheet, columns: number
     ...sheet.notes.flatMap((note) => sheetDetailLines(note, columns)),
     ...staleWarningLines(sheet.sections, readings, columns),
     ...(isOne && section.columns.some(({ title }) => title !== '')
-      ? [[cursorIndentSpan, ...getSectionLines(section, getSheetTableWidth(columns), sheet.sections).titles]]
+      ? [[cursorIndentSpan, ...getSectionLines(section, getTableWidth(columns), sheet.sections).titles]]
       : []),
   ];
 }

@@ -9,7 +9,7 @@ import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
-import { listPowerOverrideWords } from '../power/override.ts';
+import { listOverrideWords } from '../power/override.ts';
 import {
   checkSentenceLines,
   foldedRowText,
@@ -184,7 +184,7 @@ export function listOverridableNodes(screen: Screen, { findings }: Check): reado
 export function listCheckOverrideWords(screen: Screen): readonly string[] {
   const [talos, kubernetes] = [getSelectedTalosCheck(screen), getSelectedKubernetesCheck(screen)];
   if (talos) return listOverridableNodes(screen, talos).map(({ name }) => name);
-  return kubernetes ? listPowerOverrideWords(screen, kubernetes) : [];
+  return kubernetes ? listOverrideWords(screen, kubernetes) : [];
 }
 
 function getFindingNodeName(screen: Screen, { address }: Finding): string | null {

@@ -8,7 +8,7 @@ import { layoutListPage } from '../format/layout.ts';
 import { defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { getFilteredViewTable, getViewDataSource, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
-import { cursorIndentSpan, getSectionLines, getSheetTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
+import { cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { keyHintLines } from '../text/key-lines.ts';
 import { blankLine, type Line, span, type Tone, wrapHanging } from '../text/lines.ts';
@@ -113,7 +113,7 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
     return { head, gapAfter: head.length, rows: [], keys: [], title: '', details };
   }
   const table = getFilteredViewTable(screen, name);
-  const { titles, rows } = getSectionLines(table, getSheetTableWidth(columns));
+  const { titles, rows } = getSectionLines(table, getTableWidth(columns));
   const key = view.getKey(row);
   const selected = table.rows.find((one) => one.key === key);
   const rowDetails = selected?.details?.() ?? [];

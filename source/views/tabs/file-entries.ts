@@ -42,7 +42,7 @@ export const getEntryRowKey = ({ name, isWhole }: FileEntry, at: number): string
 
 export const fileNameToRowKey = (name: string): string => `/${name}`;
 
-export function findOpenEntryBlocker({ isWhole, kind }: FileEntry): string | null {
+export function findOpenBlocker({ isWhole, kind }: FileEntry): string | null {
   if (!isWhole) return 'its name has characters that cannot be shown, so it cannot be opened';
   if (kind === 'folder' || kind === 'file' || kind === 'link') return null;
   return `a ${fileKindLabels[kind]} has no content to read`;
@@ -53,7 +53,7 @@ export const resolveEntryPath = (folder: string, { name, target }: FileEntry): s
   target === null ? joinFolderPath(folder, name) : resolveTypedPath(folder, target);
 
 const enterKeyHint = (entry: FileEntry, path: string): string => {
-  const blocker = findOpenEntryBlocker(entry);
+  const blocker = findOpenBlocker(entry);
   if (blocker !== null) return blocker;
   if (entry.kind === 'folder') return '↵ opens it';
   if (entry.kind === 'link') return '↵ follows the link';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LogsClusterConnection } from '../../../source/commands/logs/cluster.ts';
+import type { LogsConnection } from '../../../source/commands/logs/cluster.ts';
 import { resolveLogNodes } from '../../../source/commands/logs/nodes.ts';
 import type { Settings } from '../../../source/config/settings.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
@@ -50,7 +50,7 @@ function open(answer: (call: RunnerCall) => Partial<CallResult>) {
   const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createFailoverChannel(client, createEndpointSelector(settings.endpoints), events);
-  const cluster: LogsClusterConnection = { client, channel, stop: runner.stop };
+  const cluster: LogsConnection = { client, channel, stop: runner.stop };
   const warnings: string[] = [];
   return {
     calls,

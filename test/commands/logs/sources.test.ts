@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
-import type { LogsClusterConnection } from '../../../source/commands/logs/cluster.ts';
+import type { LogsConnection } from '../../../source/commands/logs/cluster.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { parseLogsQuery } from '../../../source/commands/logs/query.ts';
 import { resolveLogSources } from '../../../source/commands/logs/sources.ts';
@@ -37,7 +37,7 @@ const channel = createFailoverChannel(client, createEndpointSelector(['a']), {
   onAnswer: () => {},
   onFailure: () => {},
 });
-const cluster: LogsClusterConnection = { client, channel, stop: runner.stop };
+const cluster: LogsConnection = { client, channel, stop: runner.stop };
 
 async function chosen(roles: Readonly<Record<string, Role>>, ...argv: readonly string[]) {
   const logs = readArguments(['logs', ...argv]).request as LogsRequest;

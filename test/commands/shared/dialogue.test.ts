@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createQuestionOption, type Question, type TypedAnswer } from '../../../source/commands/shared/question.ts';
+import { createOption, type Question, type TypedAnswer } from '../../../source/commands/shared/question.ts';
 import { aMoment, plainTerminal } from '../upgrade/plain/plain-lab.ts';
 
 beforeEach(() => {
@@ -13,7 +13,7 @@ const question = (key: string, word = 'intel'): Question => ({
   key,
   text: [],
   typed: { word, prompt: `Type ${word} to continue` },
-  options: [createQuestionOption('skip')],
+  options: [createOption('skip')],
   other: null,
 });
 const prompt = 'Type intel to continue, or a number: 1 skip.';
@@ -138,7 +138,7 @@ it('prints only the first of several menus, and takes no number whose meaning ha
     const menu = {
       ...question(labels.join()),
       typed: null,
-      options: labels.map((one) => createQuestionOption(one)),
+      options: labels.map((one) => createOption(one)),
       isMenu: true,
     };
     dialogue.open(menu, (answer) => answers.push(answer));

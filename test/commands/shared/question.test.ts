@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
-  createQuestionOption,
+  createOption,
   formatQuestionPrompt,
   parseAnswer,
   type Question,
@@ -11,7 +11,7 @@ const ask = (patch: Partial<Question> = {}): Question => ({
   key: 'key',
   text: ['a text'],
   typed: null,
-  options: [createQuestionOption('skip'), createQuestionOption('pause'), createQuestionOption('abort')],
+  options: [createOption('skip'), createOption('pause'), createOption('abort')],
   other: null,
   ...patch,
 });
@@ -27,7 +27,7 @@ describe('a question', () => {
   });
 
   it('lists options that need a sentence', () => {
-    const options = [createQuestionOption('try again', 'Checks it.'), createQuestionOption('quit')];
+    const options = [createOption('try again', 'Checks it.'), createOption('quit')];
     expect(questionLines(ask({ options, other: 'a version' }))).toEqual([
       'a text',
       '1 try again: Checks it.',
@@ -68,7 +68,7 @@ it('takes an option by its label, and still by its number', () => {
 });
 
 it.each([[['intel', '1']], [['intel', 'intel']]])('numbers the nodes %j', (names) => {
-  const question = ask({ options: names.map((name) => createQuestionOption(name)), isByLabel: true });
+  const question = ask({ options: names.map((name) => createOption(name)), isByLabel: true });
   expect([formatQuestionPrompt(question), parseAnswer(question, '1')]).toEqual([
     `Type a number: 1 intel, 2 ${names[1]}.`,
     { kind: 'option', index: 0 },
@@ -76,6 +76,6 @@ it.each([[['intel', '1']], [['intel', 'intel']]])('numbers the nodes %j', (names
 });
 
 it('does not repeat a long list in the prompt', () => {
-  const options = Array.from({ length: 500 }, (_, at) => createQuestionOption(`worker-${at}`, 'is upgraded'));
+  const options = Array.from({ length: 500 }, (_, at) => createOption(`worker-${at}`, 'is upgraded'));
   expect(formatQuestionPrompt(ask({ options, isByLabel: true }))).toBe('Type one of the choices above.');
 });

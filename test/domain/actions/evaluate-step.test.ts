@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { describeStepTimeout, evaluateActionStep } from '../../../source/domain/actions/evaluate-step.ts';
 import {
   createEmptyObservation,
-  type StepEvaluationContext,
+  type EvaluationContext,
   type StepObservation,
 } from '../../../source/domain/actions/observation.ts';
 import { planAction } from '../../../source/domain/actions/plan-action.ts';
@@ -23,7 +23,7 @@ const sight = (seen: Partial<StepObservation>): StepObservation => ({
 function judged(
   request: ActionRequest,
   now: Partial<StepObservation>,
-  rest: Partial<Omit<StepEvaluationContext, 'now'>> = {},
+  rest: Partial<Omit<EvaluationContext, 'now'>> = {},
 ) {
   const [step] = planAction(request, inputOf()).steps;
   if (!step) throw new Error('no step');
@@ -41,7 +41,7 @@ describe('a service', () => {
   const ofKubelet = (
     verb: ServiceVerb,
     changes: Partial<TalosService>,
-    rest: Partial<Omit<StepEvaluationContext, 'now'>> = {},
+    rest: Partial<Omit<EvaluationContext, 'now'>> = {},
   ) => {
     const service = serviceOf('kubelet', { changedAt: startedAt + 4000, ...changes });
     return judged(serviceRequest('kubelet', verb, intel), { service }, rest);

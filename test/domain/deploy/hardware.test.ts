@@ -9,7 +9,7 @@ import {
 } from '../../../source/domain/deploy/extensions.ts';
 import {
   describeDiskContents,
-  getDiskIdentifier,
+  getDiskId,
   guessArchitecture,
   listInstallDisks,
 } from '../../../source/domain/deploy/machine.ts';
@@ -132,10 +132,10 @@ describe('the disk for Talos', () => {
 
   it('is found by what no other disk has', () => {
     const disk = diskOf();
-    expect(getDiskIdentifier(disk, [disk])).toEqual({ by: 'serial', value: 'S5GXNF0R' });
+    expect(getDiskId(disk, [disk])).toEqual({ by: 'serial', value: 'S5GXNF0R' });
     const twin = diskOf({ wwid: 'eui.2' });
-    expect(getDiskIdentifier(twin, [disk, twin])).toEqual({ by: 'wwid', value: 'eui.2' });
+    expect(getDiskId(twin, [disk, twin])).toEqual({ by: 'wwid', value: 'eui.2' });
     const odd = diskOf({ serial: 'A*', wwid: null });
-    expect(getDiskIdentifier(odd, [odd])).toEqual({ by: 'path', value: '/dev/nvme0n1' });
+    expect(getDiskId(odd, [odd])).toEqual({ by: 'path', value: '/dev/nvme0n1' });
   });
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
-import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
+import type { LinePosition } from '../../../source/domain/logs/order.ts';
 import type { LogMark, LogRing } from '../../../source/domain/logs/ring.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 
@@ -80,7 +80,7 @@ export interface Lab {
   readonly given: Map<LogRing, ModelLine[]>;
   apply(step: Step): void;
   /** What is kept, in the order it must have. */
-  kept(): readonly (LogLinePosition & ModelLine)[];
+  kept(): readonly (LinePosition & ModelLine)[];
 }
 
 export function createLab(limit: number): Lab {

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
-import { createFullSequence, type LogLinePosition } from '../../../source/domain/logs/order.ts';
+import { createFullSequence, type LinePosition } from '../../../source/domain/logs/order.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { appendText, createLab, memoryBytes, steps } from './archive-lab.ts';
 
-const plain = ({ ring, line }: LogLinePosition): LogLinePosition => ({ ring, line });
+const plain = ({ ring, line }: LinePosition): LinePosition => ({ ring, line });
 
 describe('order of all lines', () => {
   it('is that of a stable sort by time', () => {

@@ -2,13 +2,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
-import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
+import type { LinePosition } from '../../../source/domain/logs/order.ts';
 import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { appendText, createLab, type ModelLine, memoryBytes, someMark, steps } from './archive-lab.ts';
 import { filters, naivelyPasses, noFilter, patternOf } from './naive.ts';
 
-const plain = ({ ring, line }: LogLinePosition): LogLinePosition => ({ ring, line });
+const plain = ({ ring, line }: LinePosition): LinePosition => ({ ring, line });
 
 /** A clock that is a millisecond further with each look: `advance` takes as many steps as it may take ms. */
 function stepClock(): () => number {
@@ -105,7 +105,7 @@ describe('selection', () => {
         const at = lines.length === 0 ? 0 : chance % lines.length;
         const place = lines[at];
         if (place === undefined) return;
-        const passing = (some: typeof lines): readonly LogLinePosition[] =>
+        const passing = (some: typeof lines): readonly LinePosition[] =>
           some.filter((line) => line.mark === null && naivelyPasses(filter, line)).map(plain);
         expect(selection.after(plain(place), 3)).toEqual(passing(lines.slice(at + 1)).slice(0, 3));
         expect(selection.before(plain(place), 3)).toEqual(passing(lines.slice(0, at)).toReversed().slice(0, 3));

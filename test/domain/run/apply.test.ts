@@ -5,11 +5,11 @@ import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
-  NodeStateBeforeStep,
+  NodeObservation,
   RunAction,
   RunEvent,
-  RunNodeObservation,
   RunState,
+  StateBeforeStep,
 } from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { applyPlan, beforeApply, bootedWith, has, replacement } from './apply-lab.ts';
@@ -22,14 +22,14 @@ const asBefore = has('old', 'old');
 const configured = has('new', 'new');
 
 /** A worker alone. */
-function open(method: ApplyMethod, patch: Partial<NodeStateBeforeStep> = {}): Recorder {
+function open(method: ApplyMethod, patch: Partial<StateBeforeStep> = {}): Recorder {
   const run = record(applyPlan({ nodes: applyPlan().nodes.filter(({ role }) => role === 'worker') }));
   run.check({ before: { ...beforeApply(method), ...patch } });
   return run;
 }
 
 /** Confirms what is asked; talosctl ends with this code, and the node is seen so. */
-function step(run: Recorder, code: number, now: RunNodeObservation): void {
+function step(run: Recorder, code: number, now: NodeObservation): void {
   run.confirm();
   run.started();
   run.end(exit(code), 'not known');

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
 import { withDrainFirst } from '../../../source/domain/run/drain-first.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
-import type { NodeStateBeforeStep, RunAction } from '../../../source/domain/run/types.ts';
+import type { RunAction, StateBeforeStep } from '../../../source/domain/run/types.ts';
 import { powerPlan, shutdown } from './power-lab.ts';
 import { foundAt, runPlan } from './run-lab.ts';
 
@@ -11,12 +11,7 @@ const others = [node('intel'), node('pi')];
 const bare: KubernetesReport = { nodes: [node('m1mac'), ...others], evictable: {}, blocked: [] };
 const attached: KubernetesReport = { ...bare, nodes: [{ ...node('m1mac'), hasVolumes: true }, ...others] };
 
-function asked(
-  line: string,
-  report: KubernetesReport | null,
-  before: Partial<NodeStateBeforeStep> = {},
-  plan = runPlan(),
-) {
+function asked(line: string, report: KubernetesReport | null, before: Partial<StateBeforeStep> = {}, plan = runPlan()) {
   const command = line.split(' ');
   const found = foundAt('10.0.0.3', before);
   const given = { ...found, command: { ...found.command, command } };

@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
-  NodeStateBeforeStep,
+  NodeObservation,
   RunEvent,
-  RunNodeObservation,
   RunPlan,
   RunState,
   RunTransition,
+  StateBeforeStep,
 } from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { type Draw, draws, eventOf } from './random-events.ts';
@@ -116,13 +116,13 @@ function holdNodes({ previous, event, now, seen }: Move): void {
 }
 
 /** It is another boot, and the cordon is the one of before. */
-function hasChanged(was: NodeStateBeforeStep, now: RunNodeObservation): boolean {
+function hasChanged(was: StateBeforeStep, now: NodeObservation): boolean {
   const isOtherBoot =
     now.bootId === null ? now.bootMarker !== was.bootMarker || now.version !== was.version : now.bootId !== was.bootId;
   return isOtherBoot && (was.cordoned === null || now.cordoned === was.cordoned);
 }
 
-function isAsPlanned(now: RunNodeObservation, { nodes }: RunPlan, index: number): boolean {
+function isAsPlanned(now: NodeObservation, { nodes }: RunPlan, index: number): boolean {
   const isWell = now.stage === 'running' && now.ready === true && now.servicesDown?.length === 0;
   const isMember = nodes[index]?.role === 'worker' || now.member === 'healthy';
   const isImage = now.schematic === 'aaaa' && now.extensions?.includes('amd-ucode') === true;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { buildNodeStepRows } from '../../../source/domain/run/node-steps.ts';
 import { getCommandTraits, type ReportedProgress } from '../../../source/domain/run/progress.ts';
-import type { RunNodeObservation } from '../../../source/domain/run/types.ts';
+import type { NodeObservation } from '../../../source/domain/run/types.ts';
 import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { powerPlan, reboot, reset, shutdown } from './power-lab.ts';
@@ -41,7 +41,7 @@ function shown(run: Recorder, reported: ReportedProgress, isAway: boolean): stri
   return rows.map(({ name, state: how }) => `${name} ${how}`).join(', ');
 }
 
-const gone: RunNodeObservation = { ...silent, member: 'gone' };
+const gone: NodeObservation = { ...silent, member: 'gone' };
 
 describe.each([
   ['v1.13.3', 'shutdown', shutdown, 'drain done, stop done'],

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import type {
+  NodeObservation,
   PendingConfirmation,
   RunEvent,
-  RunNodeObservation,
   RunSnapshot,
   RunState,
   RunUserChoice,
@@ -20,7 +20,7 @@ export interface Draw {
   readonly ticket: number | null;
   readonly isBlocked: boolean;
   readonly typed: string | null;
-  readonly observation: RunNodeObservation;
+  readonly observation: NodeObservation;
   readonly choice: RunUserChoice;
   readonly installed: 'yes' | 'no' | 'not known';
   readonly isExitKnown: boolean;
@@ -33,7 +33,7 @@ export interface Draw {
 const mostly = <Value>(value: Value, other: fc.Arbitrary<Value>): fc.Arbitrary<Value> =>
   fc.oneof({ weight: 6, arbitrary: fc.constant(value) }, { weight: 1, arbitrary: other });
 
-const observations: fc.Arbitrary<RunNodeObservation> = fc.oneof(
+const observations: fc.Arbitrary<NodeObservation> = fc.oneof(
   { weight: 4, arbitrary: fc.constant(upgraded) },
   { weight: 2, arbitrary: fc.constantFrom(unchanged, rolledBack, silent) },
   {

@@ -3,12 +3,12 @@ import { recheckStep } from '../../../source/domain/run/recheck.ts';
 import type { RecheckResult } from '../../../source/domain/run/recheck-power.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
-  NodeStateBeforeStep,
   RunAction,
   RunNodeState,
   RunPlan,
   RunPlanNode,
   RunState,
+  StateBeforeStep,
 } from '../../../source/domain/run/types.ts';
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { controlPlanes, type InputOptions, makeInput } from '../../helpers/plans.ts';
@@ -31,7 +31,7 @@ export function nodeNamed(plan: RunPlan, name: string): RunPlanNode {
   return node;
 }
 
-export const beforeTry: NodeStateBeforeStep = {
+export const beforeTry: StateBeforeStep = {
   version: 'v1.13.1',
   bootId: 'boot-1',
   bootMarker: 'marker-1',

@@ -3,9 +3,9 @@ import type { TimedEvent } from '../../../source/domain/run/report-history.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
   InstallStatus,
+  NodeObservation,
   PendingConfirmation,
   RunEvent,
-  RunNodeObservation,
   RunPlan,
   RunSnapshot,
   RunState,
@@ -27,7 +27,7 @@ export interface Recorder {
   readonly confirm: () => void;
   readonly started: () => void;
   readonly end: (end: TalosctlExit, installed: InstallStatus) => void;
-  readonly see: (observation: RunNodeObservation) => void;
+  readonly see: (observation: NodeObservation) => void;
   readonly choose: (choice: RunUserChoice) => void;
 }
 
@@ -65,7 +65,7 @@ export function record(plan: RunPlan): Recorder {
 }
 
 /** A node is checked, confirmed, upgraded and seen to be so. */
-export function upgradeNext(run: Recorder, seen: RunNodeObservation): void {
+export function upgradeNext(run: Recorder, seen: NodeObservation): void {
   run.check();
   run.confirm();
   run.started();

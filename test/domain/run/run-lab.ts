@@ -4,16 +4,16 @@ import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
   InstallStatus,
-  NodeStateBeforeStep,
+  NodeObservation,
   PendingConfirmation,
   RunEffect,
   RunEvent,
-  RunNodeObservation,
   RunPlan,
   RunPlanNode,
   RunState,
   RunTransition,
   RunUserChoice,
+  StateBeforeStep,
   TalosctlExit,
 } from '../../../source/domain/run/types.ts';
 import { makeChoices } from '../../helpers/plans.ts';
@@ -70,7 +70,7 @@ export function runPlan(patch: Partial<RunPlan> = {}): RunPlan {
   };
 }
 
-export const before: NodeStateBeforeStep = {
+export const before: StateBeforeStep = {
   version: oldVersion,
   bootId: 'boot-1',
   bootMarker: 'marker-1',
@@ -80,13 +80,13 @@ export const before: NodeStateBeforeStep = {
 };
 
 /** What a check finds of this node, that nothing blocks. */
-export function foundAt(address: string, now: Partial<NodeStateBeforeStep> = {}): PendingConfirmation {
+export function foundAt(address: string, now: Partial<StateBeforeStep> = {}): PendingConfirmation {
   const command = { program: 'talosctl', command: ['upgrade'], endpoint: '10.0.0.9', node: address };
   return { before: { ...before, ...now }, command, does: [], meanwhile: [], warnings: [] };
 }
 
 /** As it was before, and well. */
-export const unchanged: RunNodeObservation = {
+export const unchanged: NodeObservation = {
   answers: true,
   version: oldVersion,
   bootId: 'boot-1',
@@ -101,14 +101,14 @@ export const unchanged: RunNodeObservation = {
   member: 'healthy',
 };
 
-export const upgraded: RunNodeObservation = {
+export const upgraded: NodeObservation = {
   ...unchanged,
   version: newVersion,
   bootId: 'boot-2',
   bootMarker: 'marker-2',
 };
-export const rolledBack: RunNodeObservation = { ...unchanged, bootId: 'boot-2', bootMarker: 'marker-2' };
-export const silent: RunNodeObservation = {
+export const rolledBack: NodeObservation = { ...unchanged, bootId: 'boot-2', bootMarker: 'marker-2' };
+export const silent: NodeObservation = {
   answers: false,
   version: null,
   bootId: null,
@@ -131,10 +131,10 @@ export interface Drive {
   readonly effects: () => readonly RunEffect[];
   readonly send: (event: RunEvent) => RunTransition;
   /** From preparing, between or checking to the question. */
-  readonly toQuestion: (now?: Partial<NodeStateBeforeStep>) => void;
+  readonly toQuestion: (now?: Partial<StateBeforeStep>) => void;
   readonly confirm: (typed?: string) => void;
   readonly end: (end: TalosctlExit, installed: InstallStatus) => void;
-  readonly see: (observation: RunNodeObservation) => void;
+  readonly see: (observation: NodeObservation) => void;
   readonly timeIsUp: () => void;
   readonly choose: (choice: RunUserChoice) => void;
 }

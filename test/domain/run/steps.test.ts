@@ -5,14 +5,14 @@ import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import { buildRunReport } from '../../../source/domain/run/report.ts';
 import { formatReportMarkdown } from '../../../source/domain/run/report-markdown.ts';
 import { describeRunNode, describeRunPhase } from '../../../source/domain/run/run-text.ts';
-import type { RunNodeObservation } from '../../../source/domain/run/types.ts';
+import type { NodeObservation } from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { alternating, reboot, rollback, shutdown, stepsPlan } from './power-lab.ts';
 import { type Recorder, record } from './recorder.ts';
 import { before, exit, rolledBack, silent, unchanged, upgraded } from './run-lab.ts';
 
 /** The current step is checked, confirmed and over. */
-function take(run: Recorder, seen: RunNodeObservation, now = before): void {
+function take(run: Recorder, seen: NodeObservation, now = before): void {
   run.check({ before: now });
   run.confirm();
   run.end(exit(0), 'not known');
@@ -20,7 +20,7 @@ function take(run: Recorder, seen: RunNodeObservation, now = before): void {
 }
 
 /** The first step of the first node fails. */
-function failed(seen: RunNodeObservation = unchanged): Recorder {
+function failed(seen: NodeObservation = unchanged): Recorder {
   const run = record(alternating);
   run.check();
   run.confirm();

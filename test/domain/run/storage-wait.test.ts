@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { findNodeStorageBlockers } from '../../../source/domain/run/storage-wait.ts';
+import { findNodeBlockers } from '../../../source/domain/run/storage-wait.ts';
 import type { RunPlan } from '../../../source/domain/run/types.ts';
 import type { StorageReading } from '../../../source/domain/storage/types.ts';
 import { ok } from '../../helpers/nodes.ts';
@@ -67,7 +67,7 @@ describe('what waits for the storage', () => {
 
 describe('what it waits for', () => {
   const keys = (run: Drive, ...readings: StorageReading[]) =>
-    findNodeStorageBlockers(run.state(), { readings, node: 'm1mac' }).map(({ key }) => key);
+    findNodeBlockers(run.state(), { readings, node: 'm1mac' }).map(({ key }) => key);
 
   it('a system that cannot be read, or is no longer listed', () => {
     const run = prepared(runPlan());
@@ -95,7 +95,7 @@ describe('what it waits for', () => {
     expect(keys(run, vault({ damages: [degraded('a')], absentNodes: ['m1mac'], hazards }))).toEqual([
       'vault/last/b on m1mac',
     ]);
-    expect(findNodeStorageBlockers(run.state(), { problem: 'connection refused' })).toEqual([]);
+    expect(findNodeBlockers(run.state(), { problem: 'connection refused' })).toEqual([]);
   });
 });
 

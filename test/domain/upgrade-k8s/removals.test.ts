@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { builtInReleases } from '../../../source/domain/releases.ts';
 import {
-  describeRemovedFeatureUse,
+  describeRemovedUse,
   lastMinorWithRemovalData,
   listRemovedFeatureUses,
 } from '../../../source/domain/upgrade-k8s/removals.ts';
@@ -10,7 +10,7 @@ import { removedFeaturesByMinor } from '../../../source/domain/upgrade-k8s/remov
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const uses = (text: string, from: string, to: string) =>
-  listRemovedFeatureUses(documentsOf(text), from, to).map(describeRemovedFeatureUse);
+  listRemovedFeatureUses(documentsOf(text), from, to).map(describeRemovedUse);
 
 const old = `
 machine:

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { StaticPod } from '../../../source/domain/tabs/containers.ts';
 import {
   assessApiServerState,
-  describeProcessExit,
+  describeExit,
   describeStabilityWait,
   type ReadyzResult,
   updateStablePeriod,
@@ -80,8 +80,8 @@ describe('the steady time', () => {
 });
 
 it('an exit has its code and the last log line, without the prefix of the container runtime', () => {
-  expect(describeProcessExit('kube-apiserver-cp1', 1, '2026-12-25T21:32:50.1Z stderr F Error: unknown flag: --x')).toBe(
+  expect(describeExit('kube-apiserver-cp1', 1, '2026-12-25T21:32:50.1Z stderr F Error: unknown flag: --x')).toBe(
     'kube-apiserver-cp1 exited with code 1; last log line: Error: unknown flag: --x',
   );
-  expect(describeProcessExit('kubelet', null, 'x'.repeat(5000)).length).toBeLessThan(400);
+  expect(describeExit('kubelet', null, 'x'.repeat(5000)).length).toBeLessThan(400);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getConfigurationFacts } from '../../../source/domain/drift/configuration-facts.ts';
+import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import type { ConfigDeletion, ConfigDifference } from '../../../source/domain/drift/difference.ts';
 import type { FolderReading } from '../../../source/domain/drift/drift-state.ts';
 import { findPendingConfigBlocker } from '../../../source/state/apply/current-config.ts';
@@ -29,7 +29,7 @@ cluster:
 
 const entry = (text: string, file = 'ryzen.yaml') => {
   const documents = documentsOf(text);
-  return { ...getConfigurationFacts(documents), file, documents };
+  return { ...getConfigFacts(documents), file, documents };
 };
 type Read = Extract<FolderReading, { kind: 'read' }>;
 const folder = (...entries: Read['entries']): Read => ({

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { buildReportText } from '../../../source/commands/views/run.ts';
-import { getConfigurationFacts } from '../../../source/domain/drift/configuration-facts.ts';
+import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
 import { type DriftState, getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import { compareNodesWithFolder } from '../../../source/state/drift/compare-nodes.ts';
@@ -14,7 +14,7 @@ const documents = documentsOf('machine: {type: controlplane}');
 const forAll: Parameters<typeof compareNodesWithFolder>[0] = {
   kind: 'read',
   path: '/talos',
-  entries: [{ ...getConfigurationFacts(documents), file: 'controlplane.yaml', documents }],
+  entries: [{ ...getConfigFacts(documents), file: 'controlplane.yaml', documents }],
   mistakes: [],
   given: [],
 };
@@ -55,7 +55,7 @@ it('a node that has never answered is not read, and its file is not called one f
   const reading = {
     kind: 'read',
     path: '/talos',
-    entries: [{ ...getConfigurationFacts(documents), file: 'cellar.yaml', documents }],
+    entries: [{ ...getConfigFacts(documents), file: 'cellar.yaml', documents }],
     mistakes: [],
     given: [],
   } as const;
@@ -83,7 +83,7 @@ it('settings in new documents are compared with those of a node that has them in
   const sysctls = (value: string) => `{vm.swappiness: "${value}"}`;
   const text = `machine: {type: controlplane}\n---\napiVersion: v1alpha1\nkind: SysctlConfig\nparams: ${sysctls('10')}\n`;
   const documents = documentsOf(text);
-  const reading = { ...forAll, entries: [{ ...getConfigurationFacts(documents), file: 'worker.yaml', documents }] };
+  const reading = { ...forAll, entries: [{ ...getConfigFacts(documents), file: 'worker.yaml', documents }] };
   const nodes = fleet(2);
   const valuesOf = (_: string, at: number) => {
     const old = documentsOf(`machine: {type: controlplane, sysctls: ${sysctls(at === 0 ? '10' : '60')}}`);
@@ -129,7 +129,7 @@ it('a new form that is staged is not in step yet, though all values are the same
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const cluster = createStore(() => clusterOf(fleet(1)));
   const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
-  const reading = { ...forAll, entries: [{ ...getConfigurationFacts(documents), file: 'worker.yaml', documents }] };
+  const reading = { ...forAll, entries: [{ ...getConfigFacts(documents), file: 'worker.yaml', documents }] };
   await compareNodesWithFolder(reading, options, store, new AbortController().signal);
   expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(['staged']);
 });

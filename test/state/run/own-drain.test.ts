@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { withDrainFirst } from '../../../source/domain/run/drain-first.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
-import type { RunNodeObservation, RunPlan } from '../../../source/domain/run/types.ts';
+import type { NodeObservation, RunPlan } from '../../../source/domain/run/types.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import { listOwnCordons } from '../../../source/state/run/own-cordons.ts';
 import { powerPlan, reboot, reset, shutdown } from '../../domain/run/power-lab.ts';
@@ -15,7 +15,7 @@ let lab: Lab;
 /** What happened to the node, in order. */
 let deeds: string[];
 
-const change = (now: Partial<RunNodeObservation>) =>
+const change = (now: Partial<NodeObservation>) =>
   lab.world.nodes.set(address, { ...unchanged, ...lab.world.nodes.get(address), ...now });
 
 beforeEach(() => {

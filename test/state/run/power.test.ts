@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import type { RunNodeObservation } from '../../../source/domain/run/types.ts';
+import type { NodeObservation } from '../../../source/domain/run/types.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { powerPlan, reboot, reset, rollback, shutdown, stepsPlan } from '../../domain/run/power-lab.ts';
 import { rolledBack, silent, upgraded } from '../../domain/run/run-lab.ts';
@@ -30,7 +30,7 @@ function play(change: (step: WorldStep) => void): void {
   };
 }
 
-function goAway(step: WorldStep, now: Partial<RunNodeObservation> = {}): void {
+function goAway(step: WorldStep, now: Partial<NodeObservation> = {}): void {
   lab.world.nodes.set(step.node, { ...silent, ...now });
 }
 
@@ -258,7 +258,7 @@ describe.each([
 });
 
 it('a rollback is done once another system runs, and a reboot once the same does', async () => {
-  const ends = (now: RunNodeObservation) =>
+  const ends = (now: NodeObservation) =>
     play((step) => {
       lab.world.nodes.set(step.node, now);
       step.state = exited(0);

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { RunNodeObservation, RunPlanNode } from '../../../source/domain/run/types.ts';
+import type { NodeObservation, RunPlanNode } from '../../../source/domain/run/types.ts';
 import type { StepListener } from '../../../source/run-step/follow-step.ts';
 import type { StepCommand, StepState } from '../../../source/run-step/step-state.ts';
 import type { StepSupervisorApi } from '../../../source/state/run/run-tools.ts';
@@ -22,9 +22,9 @@ export interface World {
   /** What was started, in order: the folders, and the nodes. */
   readonly started: readonly WorldStep[];
   readonly ended: readonly string[];
-  readonly observe: (node: RunPlanNode) => RunNodeObservation;
+  readonly observe: (node: RunPlanNode) => NodeObservation;
   /** How each node is now; a test may change it. */
-  readonly nodes: Map<string, RunNodeObservation>;
+  readonly nodes: Map<string, NodeObservation>;
   /** What becomes of a step; a test may put another one in its place. */
   play: (step: WorldStep) => void;
   /** Called when a step is handed over: before it is, and after. */
@@ -77,7 +77,7 @@ export function createWorld(addresses: readonly string[]): World {
   const withdrawn = new Set<string>();
   const started: WorldStep[] = [];
   const ended: string[] = [];
-  const nodes = new Map<string, RunNodeObservation>(addresses.map((address) => [address, unchanged]));
+  const nodes = new Map<string, NodeObservation>(addresses.map((address) => [address, unchanged]));
 
   async function startStep(folder: string, command: StepCommand, descriptor: number | null = null): Promise<StepState> {
     world.onHandOver('before');

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type DocumentValueChange, toValueChanges } from '../../../source/domain/apply/differences.ts';
+import { toValueChanges, type ValueChange } from '../../../source/domain/apply/differences.ts';
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../../source/domain/drift/difference.ts';
 import { applyConfigurationChanges } from '../../../source/talosctl/parse/changed-configuration.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
 
-const set = (path: string, value: unknown, kind = 'v1alpha1', name: string | null = null): DocumentValueChange => ({
+const set = (path: string, value: unknown, kind = 'v1alpha1', name: string | null = null): ValueChange => ({
   kind,
   name,
   path: path === '' ? [] : path.split('.'),
@@ -38,7 +38,7 @@ describe('a changed configuration', () => {
     );
   });
 
-  it.each<[string, string, readonly DocumentValueChange[], string]>([
+  it.each<[string, string, readonly ValueChange[], string]>([
     [
       'a new map below a field that is missing',
       'machine:\n    type: worker\n',

@@ -1,7 +1,7 @@
 import chalk from 'chalk';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { TextField } from '../../../source/ui/components/text-field.tsx';
-import { applyKeyToField, createTextFieldState, type TextFieldState } from '../../../source/ui/input/text-field.ts';
+import { applyKeyToField, createTextField, type TextFieldState } from '../../../source/ui/input/text-field.ts';
 import { renderFrame, unmountAllFrames } from '../../helpers/render.tsx';
 
 // Ink colours with chalk, which has looked for a terminal already and found none; the inverse cell needs one.
@@ -22,12 +22,12 @@ async function frameOf(state: TextFieldState, columns: number, colours: boolean)
 
 describe('with colours', () => {
   it.each<[string, TextFieldState, number, string]>([
-    ['empty', createTextFieldState(''), 10, 'Type intel: [ ]'],
-    ['cursor at the end', createTextFieldState('int'), 10, 'Type intel: int[ ]'],
+    ['empty', createTextField(''), 10, 'Type intel: [ ]'],
+    ['cursor at the end', createTextField('int'), 10, 'Type intel: int[ ]'],
     ['cursor within', { text: 'intel', cursor: 2 }, 10, 'Type intel: in[t]el'],
     ['cursor on a wide character', { text: 'a节b', cursor: 1 }, 10, 'Type intel: a[节]b'],
-    ['just fits', createTextFieldState('123456789'), 10, 'Type intel: 123456789[ ]'],
-    ['too long, cursor at the end', createTextFieldState('0123456789ab'), 10, 'Type intel: 3456789ab[ ]'],
+    ['just fits', createTextField('123456789'), 10, 'Type intel: 123456789[ ]'],
+    ['too long, cursor at the end', createTextField('0123456789ab'), 10, 'Type intel: 3456789ab[ ]'],
     ['too long, cursor at the start', { text: '0123456789ab', cursor: 0 }, 10, 'Type intel: [0]123456789'],
     ['too long, cursor in the middle', { text: '0123456789abcdefghij', cursor: 10 }, 9, 'Type intel: 6789[a]bcde'],
     ['too long and wide', { text: '节点节点节点节点', cursor: 4 }, 7, 'Type intel: 点[节]点'],
@@ -38,9 +38,9 @@ describe('with colours', () => {
 
 describe('without colours the cursor is a bar', () => {
   it.each<[string, TextFieldState, number, string]>([
-    ['empty', createTextFieldState(''), 10, 'Type intel: ▏'],
+    ['empty', createTextField(''), 10, 'Type intel: ▏'],
     ['within', { text: 'intel', cursor: 2 }, 10, 'Type intel: in▏tel'],
-    ['too long', createTextFieldState('0123456789ab'), 10, 'Type intel: 456789ab▏'],
+    ['too long', createTextField('0123456789ab'), 10, 'Type intel: 456789ab▏'],
   ])('%s', async (_name, state, columns, expected) => {
     expect((await frameOf(state, columns, false)).trimEnd()).toBe(expected);
   });
@@ -48,7 +48,7 @@ describe('without colours the cursor is a bar', () => {
 
 it('moves with the state', async () => {
   const render = (state: TextFieldState) => <TextField label=":" state={state} columns={10} colours={false} />;
-  const state = createTextFieldState('ab');
+  const state = createTextField('ab');
   const frame = await renderFrame(render(state), { columns: 20, rows: 2 });
   expect(frame.lastFrame().trimEnd()).toBe(': ab▏');
   await frame.rerender(render(applyKeyToField(state, 'left') as TextFieldState));

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { splitGraphemes } from '../../../source/text/width.ts';
 import type { KeyName } from '../../../source/ui/input/keys.ts';
 import type { TextFieldState } from '../../../source/ui/input/text-field.ts';
-import { applyKeyToField, createTextFieldState, pasteIntoField } from '../../../source/ui/input/text-field.ts';
+import { applyKeyToField, createTextField, pasteIntoField } from '../../../source/ui/input/text-field.ts';
 
 /** `|` marks the cursor. */
 function field(marked: string): TextFieldState {
@@ -81,7 +81,7 @@ describe('editText', () => {
   });
 
   it('takes no more than 512 characters', () => {
-    const full = pasteIntoField(createTextFieldState(''), 'x'.repeat(600));
+    const full = pasteIntoField(createTextField(''), 'x'.repeat(600));
     expect(full).toEqual({ text: 'x'.repeat(512), cursor: 512 });
     expect(applyKeyToField(full, 'y')).toBe(full);
   });
@@ -112,7 +112,7 @@ it('never leaves the text, whatever is typed', () => {
   );
   fc.assert(
     fc.property(fc.array(key, { maxLength: 30 }), (keys) => {
-      let state = createTextFieldState('');
+      let state = createTextField('');
       for (const pressed of keys) state = applyKeyToField(state, pressed) as TextFieldState;
       expect(state.cursor).toBeGreaterThanOrEqual(0);
       expect(state.cursor).toBeLessThanOrEqual(splitGraphemes(state.text).length);

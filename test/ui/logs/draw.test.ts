@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
+import type { LinePosition } from '../../../source/domain/logs/order.ts';
 import { createServiceLogSource, type LogSource } from '../../../source/domain/logs/source.ts';
 import { displayWidth } from '../../../source/text/width.ts';
 import type { LogView } from '../../../source/ui/core/log-view.ts';
@@ -16,7 +16,7 @@ function setUp() {
   const draw = createLineRenderer(lab.reader, names);
   const format = (change: Partial<LogView> = {}, sources: readonly LogSource[] = [kubelet]) =>
     computeLogLayout(lab.view(change), buildSourceLabels(sources, names), { columns: 80, rows: 20 }, readAt);
-  const place = (source: LogSource, line: number): LogLinePosition => ({ ring: lab.archive.open(source), line });
+  const place = (source: LogSource, line: number): LinePosition => ({ ring: lab.archive.open(source), line });
   return { ...lab, draw, format, place };
 }
 

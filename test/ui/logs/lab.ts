@@ -1,5 +1,5 @@
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
-import type { LogLinePosition } from '../../../source/domain/logs/order.ts';
+import type { LinePosition } from '../../../source/domain/logs/order.ts';
 import { createServiceLogSource, type LogSource } from '../../../source/domain/logs/source.ts';
 import {
   initialLogView,
@@ -14,8 +14,8 @@ import { readAt } from '../../helpers/nodes.ts';
 export const kubelet = createServiceLogSource('192.168.1.101', 'kubelet');
 export const etcd = createServiceLogSource('192.168.1.101', 'etcd');
 
-export const textAt = ({ ring, line }: LogLinePosition): string => ring.text(line);
-export const texts = (places: Iterable<LogLinePosition>): readonly string[] => [...places].map(textAt);
+export const textAt = ({ ring, line }: LinePosition): string => ring.text(line);
+export const texts = (places: Iterable<LinePosition>): readonly string[] => [...places].map(textAt);
 
 /** "line FROM" to "line TO", a second apart. */
 export function numbered(from: number, to: number): readonly string[] {
@@ -25,7 +25,7 @@ export function numbered(from: number, to: number): readonly string[] {
   });
 }
 
-export const numberOf = (place: LogLinePosition): number => Number(textAt(place).split(' ').at(-1));
+export const numberOf = (place: LinePosition): number => Number(textAt(place).split(' ').at(-1));
 
 /** A window of so many rows, where each line takes one. */
 export const checkRows = (rows: number, heightOf: LineHeightGetter = () => 1): LogWindowSize => ({

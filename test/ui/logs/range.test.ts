@@ -3,9 +3,9 @@ import type { LogSequence } from '../../../source/domain/logs/order.ts';
 import {
   findNextMark,
   getSelectionBounds,
-  iterateExportPositions,
-  iterateLinePositions,
-  listRetainedMarks,
+  iterateExported,
+  iteratePositions,
+  listKeptMarks,
   withMarkToggled,
 } from '../../../source/ui/logs/range.ts';
 import { etcd, kubelet, numbered, readerLab, texts } from './lab.ts';
@@ -17,7 +17,7 @@ function setUp(count = 10, memoryBytes?: number) {
   const at = (line: number) => ({ ring, line });
   const seen = { all: count, passed: count, order: 1 };
   const pausedAt = (line: number) => ({ top: at(0), cursor: at(line), seen });
-  const taken = (change: Parameters<typeof lab.view>[0]) => texts(iterateExportPositions(lab.reader, lab.view(change)));
+  const taken = (change: Parameters<typeof lab.view>[0]) => texts(iterateExported(lab.reader, lab.view(change)));
   return { ...lab, at, pausedAt, taken };
 }
 
@@ -59,7 +59,7 @@ describe('the lines that are taken', () => {
         return reader.everything.after(...asked);
       },
     };
-    expect([...iterateLinePositions(counted)]).toHaveLength(5000);
+    expect([...iteratePositions(counted)]).toHaveLength(5000);
     expect(walks).toBe(6);
   });
 
@@ -72,7 +72,7 @@ describe('the lines that are taken', () => {
     const other = { ring: archive.open(etcd), line: 1 };
     const chosen = view({ pause: { ...pausedAt(0), cursor: other }, selectionStart: at(1) });
     expect(getSelectionBounds(reader, chosen)).toEqual([at(1), other]);
-    expect(texts(iterateExportPositions(reader, chosen)).map((line) => line.slice(25))).toEqual(['line 1', 'etcd 1']);
+    expect(texts(iterateExported(reader, chosen)).map((line) => line.slice(25))).toEqual(['line 1', 'etcd 1']);
   });
 });
 
@@ -96,6 +96,6 @@ describe('marks', () => {
     const { archive, at, view } = setUp();
     archive.close(kubelet);
     archive.open(kubelet);
-    expect(listRetainedMarks(archive, view({ marks: [at(2)] }))).toEqual([]);
+    expect(listKeptMarks(archive, view({ marks: [at(2)] }))).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
-import { createFullSequence, type LogLinePosition } from '../../../source/domain/logs/order.ts';
+import { createFullSequence, type LinePosition } from '../../../source/domain/logs/order.ts';
 import {
   createFollowWindow,
   fillWindowFromTop,
@@ -18,11 +18,11 @@ function logOf(count: number, memoryBytes = 1_000_000) {
   appendLines(archive, kubelet, numbered(0, count - 1));
   const order = createFullSequence(archive);
   const ring = archive.open(kubelet);
-  const at = (line: number): LogLinePosition => ({ ring, line });
+  const at = (line: number): LinePosition => ({ ring, line });
   return { archive, order, at };
 }
 
-const numbers = (places: readonly LogLinePosition[]): readonly number[] => places.map(numberOf);
+const numbers = (places: readonly LinePosition[]): readonly number[] => places.map(numberOf);
 
 /** Lines 0 to 29, with the heights of each. */
 const heights = fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 30, maxLength: 30 });
@@ -35,7 +35,7 @@ const sizes = fc.record({
 const log = logOf(30);
 const heightsBy =
   (list: readonly number[]) =>
-  ({ line }: LogLinePosition): number =>
+  ({ line }: LinePosition): number =>
     list[line] ?? 1;
 
 /** Line by line from `line` on, until so many rows are full. */

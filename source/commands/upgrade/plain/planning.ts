@@ -14,9 +14,9 @@ import { roleText } from '../../../ui/format/cells.ts';
 import { upgradePathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
 import { lineToText } from '../../../ui/text/lines.ts';
 import type { Dialogue } from '../../shared/dialogue.ts';
-import { createQuestionOption, type Question, type QuestionOption } from '../../shared/question.ts';
+import { createOption, type Question, type QuestionOption } from '../../shared/question.ts';
 
-export interface PlainPlanningContext {
+export interface PlanningContext {
   readonly dialogue: Dialogue;
   readonly upgrade: UpgradeSource;
   readonly cluster: {
@@ -29,7 +29,7 @@ export interface PlainPlanningContext {
 
 /** Returns the index of the chosen option. Keep the options in a fixed order, because numbers also select them. */
 export async function askForOption(
-  { dialogue }: PlainPlanningContext,
+  { dialogue }: PlanningContext,
   key: string,
   text: readonly string[],
   options: readonly QuestionOption[],
@@ -53,24 +53,21 @@ function parseTypedTarget(text: string, releases: ReleaseTable): UpgradeTarget |
 }
 
 /** Asks for a target unless the command line or the configuration sets one. Returns null if the user quits. */
-export async function askForTarget(
-  context: PlainPlanningContext,
-  choices: UpgradeChoices,
-): Promise<UpgradeChoices | null> {
+export async function askForTarget(context: PlanningContext, choices: UpgradeChoices): Promise<UpgradeChoices | null> {
   const { dialogue, upgrade, cluster } = context;
   if (isTargetSet(choices.target)) return choices;
   const nodes = selectNodes(cluster.getState().nodes);
   const versions = nodes.map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
   const suggested = suggestTargets(versions, upgrade.releases);
   const options = suggested.map(({ version, note, steps }) =>
-    createQuestionOption(version, `${note}, ${pluralize(steps, 'step')}`),
+    createOption(version, `${note}, ${pluralize(steps, 'step')}`),
   );
   for (;;) {
     const answer = await dialogue.ask({
       key: 'target',
       text: ['Upgrade to which version?'],
       typed: null,
-      options: [...options, createQuestionOption('quit', 'change nothing')],
+      options: [...options, createOption('quit', 'change nothing')],
       other: 'a version, e.g. v1.13.9, or an installer image',
       isByLabel: true,
     });
@@ -111,21 +108,21 @@ function planOverviewLines(plan: UpgradePlan): readonly string[] {
   ];
 }
 
-export const backOption = createQuestionOption('back', 'change nothing');
+export const backOption = createOption('back', 'change nothing');
 
 async function askForNode(
-  context: PlainPlanningContext,
+  context: PlanningContext,
   key: string,
   text: string,
   nodes: readonly NodePlan[],
   last: QuestionOption,
 ): Promise<NodePlan | null> {
-  const options = [...nodes.map(({ name, part }) => createQuestionOption(name, planPartLabels[part])), last];
+  const options = [...nodes.map(({ name, part }) => createOption(name, planPartLabels[part])), last];
   return nodes[await askForOption(context, key, [text], options)] ?? null;
 }
 
 async function askToToggleNode(
-  context: PlainPlanningContext,
+  context: PlanningContext,
   plan: UpgradePlan,
   choices: UpgradeChoices,
 ): Promise<UpgradeChoices> {
@@ -141,7 +138,7 @@ async function askToToggleNode(
 }
 
 async function askToMoveNode(
-  context: PlainPlanningContext,
+  context: PlanningContext,
   plan: UpgradePlan,
   choices: UpgradeChoices,
 ): Promise<UpgradeChoices> {
@@ -150,8 +147,8 @@ async function askToMoveNode(
   if (!node) return choices;
   const others = toUpgrade.filter((one) => one !== node);
   const positions = [
-    createQuestionOption('first', `before ${others[0]?.name ?? 'all'}`),
-    ...others.map(({ name }) => createQuestionOption(`after ${name}`)),
+    createOption('first', `before ${others[0]?.name ?? 'all'}`),
+    ...others.map(({ name }) => createOption(`after ${name}`)),
   ];
   const place = await askForOption(context, `place of ${node.address}`, [`Where should ${node.name} go?`], positions);
   const sequence = [...others.slice(0, place), node, ...others.slice(place)].map(({ address }) => address);
@@ -159,15 +156,15 @@ async function askToMoveNode(
 }
 
 async function askForOrder(
-  context: PlainPlanningContext,
+  context: PlanningContext,
   plan: UpgradePlan,
   choices: UpgradeChoices,
 ): Promise<UpgradeChoices> {
   const orders = [
-    createQuestionOption('control planes first'),
-    createQuestionOption('workers first'),
-    createQuestionOption('move'),
-    createQuestionOption('back'),
+    createOption('control planes first'),
+    createOption('workers first'),
+    createOption('move'),
+    createOption('back'),
   ];
   const chosen = await askForOption(context, 'order', ['Which order?'], orders);
   if (chosen === 0) return { ...choices, order: 'controlplanes-first', sequence: [] };
@@ -176,7 +173,7 @@ async function askForOrder(
 }
 
 async function askForCanary(
-  context: PlainPlanningContext,
+  context: PlanningContext,
   plan: UpgradePlan,
   choices: UpgradeChoices,
 ): Promise<UpgradeChoices> {
@@ -185,24 +182,22 @@ async function askForCanary(
     'canary',
     'Which node should be the canary and go first?',
     getUpgradeTargets(plan),
-    createQuestionOption('none', 'no canary'),
+    createOption('none', 'no canary'),
   );
   return { ...choices, canary: node?.address ?? null };
 }
 
-const nodeMenuOptions = ['continue', 'exclude', 'reorder', 'canary', 'quit'].map((label) =>
-  createQuestionOption(label),
-);
+const nodeMenuOptions = ['continue', 'exclude', 'reorder', 'canary', 'quit'].map((label) => createOption(label));
 
 /** Lets the user choose and order the nodes until they continue. Returns null if they quit. */
 export async function runNodeSelectionMenu(
-  context: PlainPlanningContext,
+  context: PlanningContext,
   given: UpgradeChoices,
 ): Promise<UpgradeChoices | null> {
   let choices = given;
   for (;;) {
     const plan = context.upgrade.plan(choices);
-    const include = choices.leftOut.length > 0 ? [createQuestionOption('include')] : [];
+    const include = choices.leftOut.length > 0 ? [createOption('include')] : [];
     const chosen = await askForOption(context, 'nodes', planOverviewLines(plan), [...nodeMenuOptions, ...include]);
     const changes = [null, askToToggleNode, askForOrder, askForCanary, null, askToToggleNode][chosen];
     if (chosen === 4) return null;

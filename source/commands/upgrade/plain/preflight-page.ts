@@ -3,8 +3,8 @@ import type { Check, UpgradeChoices, UpgradePlan } from '../../../domain/preflig
 import type { Finding } from '../../../domain/preflight/survey.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
 import { checkTextLines, findingText } from '../../../views/check-text.ts';
-import { createQuestionOption } from '../../shared/question.ts';
-import { askForOption, backOption, type PlainPlanningContext } from './planning.ts';
+import { createOption } from '../../shared/question.ts';
+import { askForOption, backOption, type PlanningContext } from './planning.ts';
 
 const formatFinding = (finding: Finding, name: string | null): readonly string[] => [
   findingText(finding, name),
@@ -68,7 +68,7 @@ interface CheckWatcher {
 
 /** Prints each check when its result is known or changes, until stopped. */
 function watchChecks(
-  { dialogue, upgrade, cluster }: PlainPlanningContext,
+  { dialogue, upgrade, cluster }: PlanningContext,
   choices: UpgradeChoices,
   printed: LastPrintedPlan,
 ): CheckWatcher {
@@ -108,7 +108,7 @@ function watchChecks(
 
 /** Asks the user to type the name of the node that the blocker concerns. */
 async function confirmOverride(
-  context: PlainPlanningContext,
+  context: PlanningContext,
   choices: UpgradeChoices,
   one: OverridableBlocker,
 ): Promise<UpgradeChoices> {
@@ -116,7 +116,7 @@ async function confirmOverride(
     key: `override ${one.check.id} ${one.address} ${one.finding.key}`,
     text: [`check ${one.check.title}:`, one.finding.reason],
     typed: { word: one.word, prompt: `Type ${one.word} to override it` },
-    options: [createQuestionOption('back')],
+    options: [createOption('back')],
     other: null,
     isByLabel: true,
   });
@@ -127,15 +127,13 @@ async function confirmOverride(
   };
 }
 
-async function askWhichToOverride(context: PlainPlanningContext, choices: UpgradeChoices): Promise<UpgradeChoices> {
+async function askWhichToOverride(context: PlanningContext, choices: UpgradeChoices): Promise<UpgradeChoices> {
   const open = listOverridableBlockers(context.upgrade.plan(choices));
   if (open.length === 0) {
     await context.dialogue.say(['none of the findings can be overridden']);
     return choices;
   }
-  const options = open.map(({ check, word, finding }) =>
-    createQuestionOption(`${check.title} on ${word}`, finding.reason),
-  );
+  const options = open.map(({ check, word, finding }) => createOption(`${check.title} on ${word}`, finding.reason));
   const [only] = open.length === 1 ? open : [];
   const one =
     only ??
@@ -143,19 +141,14 @@ async function askWhichToOverride(context: PlainPlanningContext, choices: Upgrad
   return one ? confirmOverride(context, choices, one) : choices;
 }
 
-const preflightMenuOptions = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) =>
-  createQuestionOption(label),
-);
+const preflightMenuOptions = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) => createOption(label));
 
 type PreflightPageResult =
   | { readonly next: 'commands' | 'nodes'; readonly choices: UpgradeChoices }
   | { readonly next: 'quit' };
 
 /** Prints check results as they arrive. Returns when the user quits, goes back, or continues without blockers. */
-export async function runPreflightPage(
-  context: PlainPlanningContext,
-  given: UpgradeChoices,
-): Promise<PreflightPageResult> {
+export async function runPreflightPage(context: PlanningContext, given: UpgradeChoices): Promise<PreflightPageResult> {
   const { dialogue, upgrade, refresh } = context;
   const printed: LastPrintedPlan = { plan: null };
   let choices = given;

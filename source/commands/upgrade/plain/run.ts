@@ -1,12 +1,12 @@
 import type { UpgradeChoices } from '../../../domain/preflight/plan.ts';
 import { describeNextUpgradeStep } from '../../../domain/run/report.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
-import type { ProgramOptions, UpgradeArguments } from '../../../program/program-options.ts';
+import type { ProgramOptions, UpgradeArgs } from '../../../program/program-options.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
 import { openPlainSession, type PlainSession } from '../../run/plain-session.ts';
 import { hasUpgraded, updateFolderAfterUpgrade } from '../../run/update-folder.ts';
-import { loadSetupForCommand } from '../../shared/print.ts';
+import { loadCommandSetup } from '../../shared/print.ts';
 import { offerPlainManifestsUpdate } from '../../upgrade-k8s/manifests.ts';
 import { runPlainWizard } from './wizard.ts';
 
@@ -20,7 +20,7 @@ type PrepareChoicesHook = (
 /** Returns the exit code. @throws AppError if no upgrade can be planned */
 async function upgradeCluster(
   setup: ClusterSetup,
-  typed: UpgradeArguments,
+  typed: UpgradeArgs,
   shutdown: Shutdown,
   prepare?: PrepareChoicesHook,
 ): Promise<number> {
@@ -52,11 +52,11 @@ async function upgradeCluster(
  */
 export async function runPlainUpgrade(
   program: ProgramOptions,
-  upgrade: UpgradeArguments,
+  upgrade: UpgradeArgs,
   shutdown: Shutdown,
   prepare?: PrepareChoicesHook,
 ): Promise<void> {
-  const { setup, missing } = await loadSetupForCommand(program, shutdown);
+  const { setup, missing } = await loadCommandSetup(program, shutdown);
   const end = (exitCode: number, message: string | null): void => shutdown.begin({ kind: 'quit', exitCode, message });
   try {
     end(missing ? exitCodes.nothingRead : await upgradeCluster(setup, upgrade, shutdown, prepare), null);

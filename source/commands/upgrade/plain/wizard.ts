@@ -9,8 +9,8 @@ import { AppError, exitCodes } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
 import { followRunToExitCode, waitForRunLookup } from '../../run/run-flow.ts';
-import { createQuestionOption } from '../../shared/question.ts';
-import { askForOption, askForTarget, type PlainPlanningContext, runNodeSelectionMenu } from './planning.ts';
+import { createOption } from '../../shared/question.ts';
+import { askForOption, askForTarget, type PlanningContext, runNodeSelectionMenu } from './planning.ts';
 import { runPreflightPage } from './preflight-page.ts';
 
 function plannedCommandLines({ steps, nodes }: UpgradePlan, formatCommand: UpgradeSource['shown']): readonly string[] {
@@ -29,11 +29,11 @@ function plannedCommandLines({ steps, nodes }: UpgradePlan, formatCommand: Upgra
 const startNoticeLines: readonly string[] = [
   'Starting saves an etcd snapshot and pulls the images. No node goes down before you confirm it.',
 ];
-const startMenuOptions = ['start', 'back', 'quit'].map((label) => createQuestionOption(label));
+const startMenuOptions = ['start', 'back', 'quit'].map((label) => createOption(label));
 
 /** Shows the commands, and asks until the run starts or the user goes back or quits. */
 async function confirmAndStartRun(
-  context: PlainPlanningContext,
+  context: PlanningContext,
   choices: UpgradeChoices,
 ): Promise<'begun' | 'preflight' | 'quit'> {
   const { dialogue, upgrade } = context;
@@ -50,7 +50,7 @@ async function confirmAndStartRun(
 }
 
 /** Leads the user from choosing a target to starting the run. Returns true if a run has started. */
-async function runPlanningPages(context: PlainPlanningContext, given: UpgradeChoices): Promise<boolean> {
+async function runPlanningPages(context: PlanningContext, given: UpgradeChoices): Promise<boolean> {
   let choices = await askForTarget(context, given);
   let page: 'nodes' | 'preflight' | 'commands' = 'nodes';
   while (choices) {
@@ -73,7 +73,7 @@ async function runPlanningPages(context: PlainPlanningContext, given: UpgradeCho
   return false;
 }
 
-export interface PlainWizardOptions extends PlainPlanningContext {
+export interface PlainWizardOptions extends PlanningContext {
   /** True if the command line names nodes. If an unfinished run exists, these nodes are upgraded after it ends. */
   readonly isNamed?: boolean;
   readonly now: () => number;
@@ -81,7 +81,7 @@ export interface PlainWizardOptions extends PlainPlanningContext {
   readonly prepare?: ((choices: UpgradeChoices) => Promise<UpgradeChoices | number>) | undefined;
 }
 
-function nodeVersionLines({ cluster }: PlainPlanningContext): readonly string[] {
+function nodeVersionLines({ cluster }: PlanningContext): readonly string[] {
   return selectNodes(cluster.getState().nodes).map((node) => {
     const version = getLastValue(node.facts.version)?.talosVersion;
     if (version !== undefined) return `${nodeName(node)}: ${version}`;

@@ -16,7 +16,7 @@ import { exitCodes } from '../../../text/errors.ts';
 import { headerTexts } from '../../../ui/format/header.ts';
 import { dueReleaseLines } from '../../../views/releases.ts';
 import { joinPlainLines } from '../../shared/dialogue.ts';
-import { loadSetupForCommand, openStdoutPrinter, printWarning } from '../../shared/print.ts';
+import { loadCommandSetup, openStdoutPrinter, printWarning } from '../../shared/print.ts';
 import { clusterReadTimeoutMs } from '../../shared/read-cluster.ts';
 import { healthChangeLines, unhealthyLines } from './change-lines.ts';
 
@@ -90,7 +90,7 @@ async function startPlainViewNotifications(
  * @throws AppError `configuration` if there is no talosconfig
  */
 export async function runPlainLiveView(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
-  const { setup, missing } = await loadSetupForCommand(program, shutdown);
+  const { setup, missing } = await loadCommandSetup(program, shutdown);
   const end = (exitCode: number): void => shutdown.begin({ kind: 'quit', exitCode, message: null });
   if (missing) return end(exitCodes.nothingRead);
   const print = openStdoutPrinter(shutdown);

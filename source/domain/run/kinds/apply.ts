@@ -10,10 +10,10 @@ import {
 } from '../health.ts';
 import type {
   ConfigReplacement,
-  NodeStateBeforeStep,
+  NodeObservation,
   RunAction,
-  RunNodeObservation,
   RunTask,
+  StateBeforeStep,
   StepVerdict,
   TalosctlExit,
 } from '../types.ts';
@@ -100,8 +100,8 @@ export interface ApplyCommandStatus {
 }
 
 interface ApplyAssessmentInput {
-  readonly before: NodeStateBeforeStep;
-  readonly now: RunNodeObservation;
+  readonly before: StateBeforeStep;
+  readonly now: NodeObservation;
   readonly isMember: boolean;
   /** If true, the run drained the node for this step, so the cordon is its own. */
   readonly isDrained?: boolean;

@@ -1,14 +1,14 @@
 import type {
   InstallStatus,
   NodeCondition,
-  NodeStateBeforeStep,
+  NodeObservation,
   RunAction,
-  RunNodeObservation,
   RunNodeState,
   RunPlan,
   RunPlanNode,
   RunState,
   RunTask,
+  StateBeforeStep,
   StepAttempt,
   StepVerdict,
 } from '../types.ts';
@@ -35,8 +35,8 @@ export interface ActionInfo {
 export interface StepAssessmentInput<Task extends RunTask = RunTask> extends CurrentStep {
   readonly task: Task;
   readonly step: StepAttempt;
-  readonly before: NodeStateBeforeStep;
-  readonly now: RunNodeObservation;
+  readonly before: StateBeforeStep;
+  readonly now: NodeObservation;
 }
 
 export type HeadingWithDetails = readonly [heading: string, ...sentences: string[]];
@@ -48,7 +48,7 @@ export interface ConditionHistory {
   /** This says what the last upgrade left on the disk. */
   readonly installed: InstallStatus;
   /** This is the last observation of the node. */
-  readonly seen: RunNodeObservation | null;
+  readonly seen: NodeObservation | null;
 }
 
 /** A repair finishes or undoes a step that has failed. */

@@ -13,9 +13,9 @@ import {
 } from '../health.ts';
 import type {
   NodeCondition,
-  NodeStateBeforeStep,
+  NodeObservation,
   PowerStepTask,
-  RunNodeObservation,
+  StateBeforeStep,
   StepVerdict,
   TalosctlExit,
 } from '../types.ts';
@@ -44,7 +44,7 @@ const powerStepDefaults = {
     }),
 };
 
-export const rebootStepDefinition: StepKindDefinition<PowerTaskOfKind<'reboot'>> = {
+export const rebootStep: StepKindDefinition<PowerTaskOfKind<'reboot'>> = {
   ...powerStepDefaults,
   noun: 'reboot',
   participle: 'rebooted',
@@ -53,7 +53,7 @@ export const rebootStepDefinition: StepKindDefinition<PowerTaskOfKind<'reboot'>>
   wanted: 'rebooted',
 };
 
-export const shutdownStepDefinition: StepKindDefinition<PowerTaskOfKind<'shutdown'>> = {
+export const shutdownStep: StepKindDefinition<PowerTaskOfKind<'shutdown'>> = {
   ...powerStepDefaults,
   noun: 'shutdown',
   participle: 'shut down',
@@ -63,17 +63,17 @@ export const shutdownStepDefinition: StepKindDefinition<PowerTaskOfKind<'shutdow
   staysAway: () => true,
 };
 
-export const isRolledForward = (from: string, seen: RunNodeObservation | null): boolean =>
+export const isRolledForward = (from: string, seen: NodeObservation | null): boolean =>
   compareVersions(seen?.version ?? from, from) > 0;
 
 /** Returns e.g. "went back to v1.13.3", or null if the version is unknown. */
-export function describeRollbackResult(from: string, seen: RunNodeObservation | null): string | null {
+export function describeRollbackResult(from: string, seen: NodeObservation | null): string | null {
   if (!seen?.version) return null;
   if (seen.version === from) return `runs ${from}`;
   return `went ${isRolledForward(from, seen) ? 'forward' : 'back'} to ${seen.version}`;
 }
 
-export const rollbackStepDefinition: StepKindDefinition<PowerTaskOfKind<'rollback'>> = {
+export const rollbackStep: StepKindDefinition<PowerTaskOfKind<'rollback'>> = {
   ...powerStepDefaults,
   noun: 'rollback',
   participle: 'rolled back',
@@ -87,7 +87,7 @@ export const rollbackStepDefinition: StepKindDefinition<PowerTaskOfKind<'rollbac
   },
 };
 
-export const resetStepDefinition: StepKindDefinition<PowerTaskOfKind<'reset'>> = {
+export const resetStep: StepKindDefinition<PowerTaskOfKind<'reset'>> = {
   ...powerStepDefaults,
   noun: 'reset',
   participle: 'reset',
@@ -108,8 +108,8 @@ export interface PowerCommandStatus {
 }
 
 interface PowerAssessmentInput {
-  readonly before: NodeStateBeforeStep;
-  readonly now: RunNodeObservation;
+  readonly before: StateBeforeStep;
+  readonly now: NodeObservation;
   readonly isMember: boolean;
   readonly step: PowerCommandStatus;
 }
@@ -194,8 +194,8 @@ function assessAfterReset({ before, now, isMember, step }: PowerAssessmentInput)
 
 function verdictIfHealthy(
   condition: NodeCondition,
-  before: NodeStateBeforeStep,
-  now: RunNodeObservation,
+  before: StateBeforeStep,
+  now: NodeObservation,
   isMember: boolean,
 ): StepVerdict {
   const problems = listHealthProblems(before, { isMember }, now);
@@ -209,7 +209,7 @@ function verdictIfHealthy(
 function assessNodeStayingDown(
   input: PowerAssessmentInput,
   condition: NodeCondition,
-  findLeftovers: (now: RunNodeObservation) => readonly string[],
+  findLeftovers: (now: NodeObservation) => readonly string[],
 ): StepVerdict {
   const { before, now, step } = input;
   const isDone = step.isSequenceDone || isSuccessfulExit(step.end);
@@ -233,7 +233,7 @@ function assessNodeStayingDown(
 function listMemberRemovalProblems(
   { graceful }: { graceful: boolean },
   { isMember }: PowerAssessmentInput,
-  now: RunNodeObservation,
+  now: NodeObservation,
 ): readonly string[] {
   if (!isMember || !graceful || now.member === 'gone') return [];
   return [

@@ -1,6 +1,6 @@
 import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
 import type { TalosUpgradeStep } from '../../preflight/plan.ts';
-import { normalizeExtensionName } from '../../schematic-change.ts';
+import { normalizeExtension } from '../../schematic-change.ts';
 import {
   createNoResponseVerdict,
   createPendingVerdict,
@@ -13,12 +13,12 @@ import {
 } from '../health.ts';
 import type {
   InstallStatus,
-  NodeStateBeforeStep,
+  NodeObservation,
   RunAction,
-  RunNodeObservation,
   RunNodeState,
   RunPlanNode,
   RunState,
+  StateBeforeStep,
   StepVerdict,
   TalosctlExit,
 } from '../types.ts';
@@ -96,9 +96,9 @@ export interface UpgradeCommandStatus {
  * passed" even if Talos went back to the old system (cozystack/talm#175).
  */
 export function assessUpgrade(
-  before: NodeStateBeforeStep,
+  before: StateBeforeStep,
   expected: ExpectedSystem,
-  now: RunNodeObservation,
+  now: NodeObservation,
   step: UpgradeCommandStatus,
 ): StepVerdict {
   if (!now.answers) return createNoResponseVerdict(now);
@@ -113,9 +113,9 @@ export function assessUpgrade(
 }
 
 function assessAfterBoot(
-  before: NodeStateBeforeStep,
+  before: StateBeforeStep,
   expected: ExpectedSystem,
-  now: RunNodeObservation,
+  now: NodeObservation,
   { installed }: UpgradeCommandStatus,
 ): StepVerdict {
   const problems = [...listHealthProblems(before, expected, now), ...listCordonProblems(before, now)];
@@ -136,30 +136,30 @@ function assessAfterBoot(
   return { condition: 'upgraded', reasons: [], isFinal: true };
 }
 
-function listBootDefaultProblems(now: RunNodeObservation): readonly string[] {
+function listBootDefaultProblems(now: NodeObservation): readonly string[] {
   const version = getOtherBootVersion(now);
   return version === null ? [] : [`its next boot starts ${version}`];
 }
 
 /** If the upgrade keeps the version, only the schematic tells the old installation from the new one. */
-function isOldSystem(before: NodeStateBeforeStep, expected: ExpectedSystem, now: RunNodeObservation): boolean {
+function isOldSystem(before: StateBeforeStep, expected: ExpectedSystem, now: NodeObservation): boolean {
   if (now.version !== before.version) return false;
   if (now.version !== expected.version) return true;
   const { schematic } = now;
   return schematic !== null && schematic === before.schematic && isOtherSchematic(expected, now);
 }
 
-const isOtherSchematic = (expected: ExpectedSystem, { schematic }: RunNodeObservation): boolean =>
+const isOtherSchematic = (expected: ExpectedSystem, { schematic }: NodeObservation): boolean =>
   expected.schematic !== null && schematic !== null && schematic !== expected.schematic;
 
-function listVersionMismatches({ version }: ExpectedSystem, now: RunNodeObservation): readonly string[] {
+function listVersionMismatches({ version }: ExpectedSystem, now: NodeObservation): readonly string[] {
   return now.version === version ? [] : [`runs ${now.version}, not ${version}`];
 }
 
-function listImageMismatches(expected: ExpectedSystem, now: RunNodeObservation): readonly string[] {
-  const extensions = now.extensions?.map(normalizeExtensionName);
+function listImageMismatches(expected: ExpectedSystem, now: NodeObservation): readonly string[] {
+  const extensions = now.extensions?.map(normalizeExtension);
   const missing = extensions
-    ? expected.extensions.filter((name) => !extensions.includes(normalizeExtensionName(name)))
+    ? expected.extensions.filter((name) => !extensions.includes(normalizeExtension(name)))
     : [];
   return [
     ...(isOtherSchematic(expected, now) ? [`its schematic is ${now.schematic}, not ${expected.schematic}`] : []),
@@ -168,21 +168,21 @@ function listImageMismatches(expected: ExpectedSystem, now: RunNodeObservation):
 }
 
 /** These facts must be known before the node counts as upgraded. */
-function listUnverifiedFacts(expected: ExpectedSystem, now: RunNodeObservation): readonly string[] {
+function listUnverifiedFacts(expected: ExpectedSystem, now: NodeObservation): readonly string[] {
   return [
     ...(expected.schematic !== null && now.schematic === null ? ['its schematic is unknown'] : []),
     ...(expected.extensions.length > 0 && now.extensions === null ? ['its extensions are unknown'] : []),
   ];
 }
 
-const isNodeHealthy = (before: NodeStateBeforeStep, expected: ExpectedSystem, now: RunNodeObservation): boolean =>
+const isNodeHealthy = (before: StateBeforeStep, expected: ExpectedSystem, now: NodeObservation): boolean =>
   listHealthProblems(before, expected, now).length === 0;
 
 /** Handles a node that still runs the old system after talosctl has exited. */
 function assessWithoutBoot(
-  before: NodeStateBeforeStep,
+  before: StateBeforeStep,
   expected: ExpectedSystem,
-  now: RunNodeObservation,
+  now: NodeObservation,
   step: UpgradeCommandStatus & { readonly end: TalosctlExit },
 ): StepVerdict {
   const problems = listHealthProblems(before, expected, now);
@@ -204,7 +204,7 @@ function assessWithoutBoot(
 }
 
 /** Reinterprets an upgrade verdict for a rollback, which is meant to end on the old version. */
-function toRollbackVerdict(node: RunPlanNode, verdict: StepVerdict, now: RunNodeObservation): StepVerdict {
+function toRollbackVerdict(node: RunPlanNode, verdict: StepVerdict, now: NodeObservation): StepVerdict {
   const { condition, reasons } = verdict;
   switch (condition) {
     case 'upgraded':
@@ -232,7 +232,7 @@ function toRollbackVerdict(node: RunPlanNode, verdict: StepVerdict, now: RunNode
 const isNewStillDefault = ({ node, own }: CurrentStep): boolean => getOtherBootVersion(own.seen) === node.toVersion;
 
 /** After an upgrade to the same version, only the schematic shows that the new installation runs. */
-const isSameVersionNewSchematic = (node: RunPlanNode, seen: RunNodeObservation | null): boolean =>
+const isSameVersionNewSchematic = (node: RunPlanNode, seen: NodeObservation | null): boolean =>
   node.fromVersion === node.toVersion && node.schematic !== null && seen?.schematic === node.schematic;
 
 const isRunningNewSchematic = ({ node, own }: CurrentStep): boolean =>

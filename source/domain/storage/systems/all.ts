@@ -2,7 +2,7 @@ import type { StorageReading } from '../types.ts';
 import { cephSystem } from './ceph.ts';
 import { longhornSystem } from './longhorn.ts';
 import { postgresSystem } from './postgres.ts';
-import { type CoreKubernetesObjects, emptyStorageState, type StorageSystem } from './system.ts';
+import { type CoreObjects, emptyStorageState, type StorageSystem } from './system.ts';
 
 /** To support another system, declare it in a file of its own and add it here. */
 export const supportedStorageSystems: readonly StorageSystem[] = [longhornSystem, cephSystem, postgresSystem];
@@ -11,7 +11,7 @@ export const supportedStorageSystems: readonly StorageSystem[] = [longhornSystem
 export function evaluateStorageSystem(
   system: StorageSystem,
   objects: Readonly<Record<string, readonly unknown[]>>,
-  core: CoreKubernetesObjects,
+  core: CoreObjects,
 ): StorageReading {
   const { id, title } = system;
   return { id, title, state: { ...emptyStorageState, ...system.judge(objects, core) } };

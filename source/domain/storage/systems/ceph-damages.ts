@@ -1,7 +1,7 @@
 import { matchesLabelSelector } from '../../label-selector.ts';
 import type { DataDamage } from '../types.ts';
 import type { CephCluster } from './ceph-objects.ts';
-import { type CoreKubernetesObjects, isPodServing, type StoragePod } from './system.ts';
+import { type CoreObjects, isPodServing, type StoragePod } from './system.ts';
 
 export interface CephClusterContext {
   readonly cluster: CephCluster;
@@ -9,7 +9,7 @@ export interface CephClusterContext {
   readonly title: string;
   readonly isOnlyCluster: boolean;
   readonly osds: readonly StoragePod[];
-  readonly budgets: CoreKubernetesObjects['budgets'];
+  readonly budgets: CoreObjects['budgets'];
 }
 
 type CephHealthCheck = CephCluster['checks'][number];

@@ -3,7 +3,7 @@ import type { DataCopy, NodeHazard, StorageState } from '../types.ts';
 import { findCephDamages, getOsdId } from './ceph-damages.ts';
 import { type CephCluster, type CephPool, cephResourceParsers } from './ceph-objects.ts';
 import {
-  type CoreKubernetesObjects,
+  type CoreObjects,
   groupPodsByNode,
   isPodServing,
   type ParsedObjects,
@@ -11,11 +11,7 @@ import {
   type StorageSystem,
 } from './system.ts';
 
-function findMonQuorumHazards(
-  cluster: CephCluster,
-  title: string,
-  monitors: readonly StoragePod[],
-): readonly NodeHazard[] {
+function findMonHazards(cluster: CephCluster, title: string, monitors: readonly StoragePod[]): readonly NodeHazard[] {
   const total = cluster.monitors || monitors.length;
   const up = monitors.filter(isPodServing);
   return groupPodsByNode(up).flatMap(([node, own]): NodeHazard[] => {
@@ -65,10 +61,7 @@ function listDataCopies(
   );
 }
 
-function assessCeph(
-  objects: ParsedObjects<typeof cephResourceParsers>,
-  core: CoreKubernetesObjects,
-): Partial<StorageState> {
+function assessCeph(objects: ParsedObjects<typeof cephResourceParsers>, core: CoreObjects): Partial<StorageState> {
   const clusters = objects.cephclusters;
   const isOnlyCluster = clusters.length === 1;
   const allPools = [...objects.cephblockpools, ...objects.cephfilesystems, ...objects.cephobjectstores].flat();
@@ -83,10 +76,7 @@ function assessCeph(
     const damages = findCephDamages({ cluster, title, isOnlyCluster, osds, budgets }, core.now);
     return {
       damages,
-      hazards: [
-        ...findMonQuorumHazards(cluster, title, daemons('rook-ceph-mon')),
-        ...findPoolHazards(cluster, pools, osds),
-      ],
+      hazards: [...findMonHazards(cluster, title, daemons('rook-ceph-mon')), ...findPoolHazards(cluster, pools, osds)],
       copies: listDataCopies(
         pools,
         osds,

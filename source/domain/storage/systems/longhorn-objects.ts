@@ -1,5 +1,5 @@
 import { getConditionStatus, getObjectNames, type ObjectField } from './field.ts';
-import type { CoreKubernetesObjects, ParsedObjects } from './system.ts';
+import type { CoreObjects, ParsedObjects } from './system.ts';
 
 function parseVolume(object: ObjectField) {
   const { name } = getObjectNames(object);
@@ -64,7 +64,7 @@ function parseSetting(object: ObjectField): { policy?: DrainPolicy; sharesNodes?
 }
 
 /** The fields come from k8s/pkg/apis/longhorn/v1beta2 in longhorn-manager. */
-export const longhornObjectLists = {
+export const longhornLists = {
   volumes: { parse: parseVolume },
   replicas: { parse: parseReplica },
   settings: { parse: parseSetting },
@@ -113,7 +113,7 @@ export const longhornObjectLists = {
   },
 };
 
-export type LonghornObjects = ParsedObjects<typeof longhornObjectLists>;
+export type LonghornObjects = ParsedObjects<typeof longhornLists>;
 
 type Replica = LonghornObjects['replicas'][number];
 
@@ -134,7 +134,7 @@ function findMissingNodeOrDisk(
   return own.disks.some(({ id, isReady }) => isReady && (disk === '' || id === disk)) ? null : 'disk';
 }
 
-export function buildLonghornVolumes(objects: LonghornObjects, { nodes }: CoreKubernetesObjects) {
+export function buildLonghornVolumes(objects: LonghornObjects, { nodes }: CoreObjects) {
   const replicasByVolume = Map.groupBy(objects.replicas, ({ volume }) => volume);
   const enginesByVolume = Map.groupBy(objects.engines, ({ volume }) => volume);
   const manual = new Set(objects.volumeattachments.filter((one) => one.isManual).map((one) => one.volume));

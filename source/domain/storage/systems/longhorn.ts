@@ -1,12 +1,7 @@
 import type { DataCopy, DataDamage, StorageState } from '../types.ts';
 import { type DrainRules, findLonghornHazards } from './longhorn-hazards.ts';
-import {
-  buildLonghornVolumes,
-  type LonghornObjects,
-  type LonghornVolume,
-  longhornObjectLists,
-} from './longhorn-objects.ts';
-import type { CoreKubernetesObjects, StorageSystem } from './system.ts';
+import { buildLonghornVolumes, type LonghornObjects, type LonghornVolume, longhornLists } from './longhorn-objects.ts';
+import type { CoreObjects, StorageSystem } from './system.ts';
 
 function describeDegradedVolume(volume: LonghornVolume): Pick<DataDamage, 'message' | 'remedy' | 'isRebuilding'> {
   const { subject, rebuilds, goodReplicaNodes, wanted, isSharded, isUnschedulable } = volume;
@@ -116,9 +111,9 @@ const nodeLabelKey = 'longhorn.io/node';
 /** Longhorn lifts the disruption budgets of these sidecars once no volume is attached anywhere. */
 const csiSidecarNames = ['csi-attacher', 'csi-provisioner'];
 
-function assessLonghorn(objects: LonghornObjects, core: CoreKubernetesObjects): Partial<StorageState> {
+function assessLonghorn(objects: LonghornObjects, core: CoreObjects): Partial<StorageState> {
   const volumes = buildLonghornVolumes(objects, core);
-  const getBudgetId = ({ namespace, name }: CoreKubernetesObjects['budgets'][number]) => `${namespace}/${name}`;
+  const getBudgetId = ({ namespace, name }: CoreObjects['budgets'][number]) => `${namespace}/${name}`;
   const managers = core.budgets.filter(
     ({ selector }) => selector?.matchLabels['longhorn.io/component'] === 'instance-manager',
   );
@@ -146,12 +141,12 @@ function assessLonghorn(objects: LonghornObjects, core: CoreKubernetesObjects): 
   };
 }
 
-export const longhornSystem: StorageSystem<typeof longhornObjectLists> = {
+export const longhornSystem: StorageSystem<typeof longhornLists> = {
   id: 'longhorn',
   title: 'Longhorn',
   group: 'longhorn.io',
   version: 'v1beta2',
-  lists: longhornObjectLists,
+  lists: longhornLists,
   // Settings also show that Longhorn is in use, because it has disruption budgets before the first volume exists.
   detectedBy: ['volumes', 'settings'],
   pods: null,

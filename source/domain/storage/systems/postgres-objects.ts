@@ -1,5 +1,5 @@
 import { getObjectNames, type ObjectField } from './field.ts';
-import { type CoreKubernetesObjects, isPodServing, type ParsedObjects } from './system.ts';
+import { type CoreObjects, isPodServing, type ParsedObjects } from './system.ts';
 
 function parseCluster(object: ObjectField) {
   const annotation = (name: string) => object.at('metadata.annotations').key(`cnpg.io/${name}`).text();
@@ -70,10 +70,7 @@ export const postgresObjectLists = {
 
 export type PostgresObjects = ParsedObjects<typeof postgresObjectLists>;
 
-export function buildPostgresDatabases(
-  { clusters, persistentvolumes }: PostgresObjects,
-  { pods }: CoreKubernetesObjects,
-) {
+export function buildPostgresDatabases({ clusters, persistentvolumes }: PostgresObjects, { pods }: CoreObjects) {
   // The cluster's label alone does not identify an instance, because poolers and jobs carry it too.
   const podsByCluster = Map.groupBy(
     pods.filter(({ labels }) => labels['cnpg.io/podRole'] === 'instance' || 'cnpg.io/instanceRole' in labels),

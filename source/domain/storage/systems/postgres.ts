@@ -6,7 +6,7 @@ import {
   type PostgresObjects,
   postgresObjectLists,
 } from './postgres-objects.ts';
-import type { CoreKubernetesObjects, StorageSystem } from './system.ts';
+import type { CoreObjects, StorageSystem } from './system.ts';
 
 const healthyPhase = 'Cluster in healthy state';
 /**
@@ -143,7 +143,7 @@ function listDataCopies({ id, instances, isHibernated }: PostgresDatabase): read
   }));
 }
 
-function assessPostgres(objects: PostgresObjects, core: CoreKubernetesObjects): Partial<StorageState> {
+function assessPostgres(objects: PostgresObjects, core: CoreObjects): Partial<StorageState> {
   const databases = buildPostgresDatabases(objects, core);
   const cordoned = new Set(core.nodes.filter((node) => node.cordoned).map(({ name }) => name));
   const nodeByPod = new Map(core.pods.map(({ namespace, name, node }) => [`${namespace}/${name}`, node]));

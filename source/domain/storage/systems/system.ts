@@ -20,7 +20,7 @@ export interface StoragePod {
   readonly isTerminating: boolean;
 }
 
-export interface CoreKubernetesObjects {
+export interface CoreObjects {
   readonly nodes: readonly { readonly name: string; readonly ready: boolean; readonly cordoned: boolean }[];
   /** This includes at least the pods that match the system's `pods` selector. */
   readonly pods: readonly StoragePod[];
@@ -56,7 +56,7 @@ export interface StorageSystem<L extends ObjectListSpecs = ObjectListSpecs> {
   /** This label selector matches the pods that the rules need. It is null if they need none. */
   readonly pods: string | null;
   /** Any part of the state that the result omits counts as empty. */
-  judge(objects: ParsedObjects<L>, core: CoreKubernetesObjects): Partial<StorageState>;
+  judge(objects: ParsedObjects<L>, core: CoreObjects): Partial<StorageState>;
 }
 
 export const emptyStorageState: StorageState = {

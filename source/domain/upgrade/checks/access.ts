@@ -6,7 +6,7 @@ import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { chooseTalosctl, getVersionSkew } from '../../preflight/planned-commands.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
-import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
+import { getUpgradeTargets, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
 
 /** Upgrading, pulling an image and getting the kubeconfig all need this role (docs/dev/talos.md, "Reading"). */
 const requiredRole = 'os:admin';
@@ -43,8 +43,8 @@ function findAccessProblems({ readOnly, roles }: PlanInput): readonly Finding[] 
   return findings;
 }
 
-export const accessCheck: UpgradeCheckRule = (input) =>
-  buildUpgradeCheck(
+export const accessCheck: UpgradeRule = (input) =>
+  upgradeCheck(
     {
       id: 'access',
       title: 'Access',
@@ -59,7 +59,7 @@ interface TalosctlAssignment {
   readonly nodes: readonly NodePlan[];
 }
 
-function groupNodesByTalosctl({ survey }: PlanInput, draft: UpgradePlanDraft): readonly TalosctlAssignment[] {
+function groupNodesByTalosctl({ survey }: PlanInput, draft: PlanDraft): readonly TalosctlAssignment[] {
   const assignments = new Map<TalosctlProgram, NodePlan[]>();
   for (const node of getUpgradeTargets(draft)) {
     const program = chooseTalosctl(node.from, survey.cluster.programs);
@@ -100,7 +100,7 @@ function checkSkewBeforeStep({ program, nodes }: TalosctlAssignment): readonly F
 /** Warns if talosctl suits the current Talos but is too old for the new one, which it must still watch and verify. */
 function checkSkewAfterStep(
   { program }: TalosctlAssignment,
-  { step }: UpgradePlanDraft,
+  { step }: PlanDraft,
   before: readonly Finding[],
 ): readonly Finding[] {
   if (!step || before.length > 0 || getVersionSkew(program, step.to) !== 'too far') return [];
@@ -117,7 +117,7 @@ function talosctlPassedText(assignments: readonly TalosctlAssignment[]): string 
   return summaries.join(', ');
 }
 
-export const talosctlCheck: UpgradeCheckRule = (input, draft) => {
+export const talosctlCheck: UpgradeRule = (input, draft) => {
   const assignments = groupNodesByTalosctl(input, draft);
   const findings = assignments.flatMap((assignment) => {
     const before = [...checkTalosctlVersionKnown(assignment), ...checkSkewBeforeStep(assignment)];
@@ -125,7 +125,7 @@ export const talosctlCheck: UpgradeCheckRule = (input, draft) => {
   });
   const reading = assignments.filter(({ program }) => program.version.status === 'loading');
   const paths = reading.map(({ program }) => program.path).join(', ');
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'talosctl',
       title: 'talosctl',

@@ -1,8 +1,8 @@
 import { checkEtcdQuorum, explainUnknownEtcdState } from '../../doctor/etcd.ts';
 import { apiServersPassedText, checkApiServers } from '../../preflight/api-servers.ts';
-import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
-export const lastApiServerCheck: UpgradeCheckRule = (input, draft) => {
+export const lastApiServerCheck: UpgradeRule = (input, draft) => {
   // The check is skipped without etcd quorum: no API server serves then, and the etcd checks already block.
   const isNeeded =
     input.etcd.memberCount !== 1 &&
@@ -11,7 +11,7 @@ export const lastApiServerCheck: UpgradeCheckRule = (input, draft) => {
   const stopping = getUpgradeTargets(draft)
     .filter(({ role }) => role !== 'worker' && isNeeded)
     .map(({ address, name }) => ({ address, name, gone: [] }));
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'api-servers',
       title: 'API servers',

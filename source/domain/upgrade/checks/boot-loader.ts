@@ -1,11 +1,11 @@
 import { getLastValue } from '../../loaded.ts';
 import { isAtLeastMinor } from '../../minor-versions.ts';
-import { createUnreadWarnings, describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
+import { createUnreadWarnings, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import { checkNextBoot } from '../../preflight/next-boot.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type NodeSurvey } from '../../preflight/survey.ts';
-import { buildUpgradeCheck, getDrainMode, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
+import { getDrainMode, getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
 const bootLoaderSubjectText = 'the boot loader';
 const boardArgumentPrefix = 'talos.board=';
@@ -133,23 +133,15 @@ const requiredFacts = [
 ] as const;
 
 /** Checks that the boot loader keeps its kernel arguments, and that a board gets its firmware. */
-export const bootLoaderCheck: UpgradeCheckRule = (input, draft) => {
+export const bootLoaderCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
   const results = requiredFacts.map(({ fact, isNeeded }) =>
-    groupNodeReadResults<unknown>(
-      targets.filter(isNeeded),
-      input,
-      (address) => getNodeSurvey(input.survey, address)[fact],
-    ),
+    groupReadResults<unknown>(targets.filter(isNeeded), input, (address) => getNodeSurvey(input.survey, address)[fact]),
   );
   // A default entry that cannot be read does not produce a finding.
-  const defaults = groupNodeReadResults(
-    targets,
-    input,
-    (address) => getNodeSurvey(input.survey, address).defaultVersion,
-  );
+  const defaults = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).defaultVersion);
   const reading = targets.filter((node) => [...results, defaults].some((result) => result.reading.includes(node)));
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'boot-loader',
       title: 'Boot loader',

@@ -7,14 +7,14 @@ import { minuteMs } from '../../duration.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
+import { getUpgradeTargets, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
 
 /** This covers the image pull, the reboot and the checks, but not the drain. */
 const estimatedMsPerNode = 10 * minuteMs;
 const minValidityMs = 60 * minuteMs;
 
 /** Reports the doctor's talosconfig findings, and blocks if the certificate expires before the upgrade ends. */
-function checkCertificateExpiry(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {
+function checkCertificateExpiry(input: PlanInput, draft: PlanDraft): readonly Finding[] {
   const { certificateNotAfter: notAfter, now, choices } = input;
   if (notAfter === null) {
     return [
@@ -42,10 +42,10 @@ function checkCertificateExpiry(input: PlanInput, draft: UpgradePlanDraft): read
 }
 
 /** Checks that the client certificate stays valid until the upgrade is done. */
-export const certificateCheck: UpgradeCheckRule = (input, draft) => {
+export const certificateCheck: UpgradeRule = (input, draft) => {
   const { certificateNotAfter: notAfter } = input;
   const passed = notAfter === null ? '' : `the client certificate is valid until ${formatUtcDateTime(notAfter)}`;
-  return buildUpgradeCheck(
+  return upgradeCheck(
     { id: 'certificate', title: 'Certificate', passed, findings: checkCertificateExpiry(input, draft) },
     input,
   );

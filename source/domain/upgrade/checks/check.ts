@@ -5,7 +5,7 @@ import type { Check, CheckId, NodePlan, PlanInput, TalosUpgradeStep, UpgradePath
 import type { DownNode } from '../../preflight/policy.ts';
 
 /** The checks receive the upgrade step and the plan for each node, besides the state of the cluster. */
-export interface UpgradePlanDraft {
+export interface PlanDraft {
   readonly path: UpgradePath;
   readonly step: TalosUpgradeStep | null;
   /** The nodes to upgrade come first, in order, followed by the others. */
@@ -13,9 +13,9 @@ export interface UpgradePlanDraft {
 }
 
 /** A check must be a pure function. */
-export type UpgradeCheckRule = (input: PlanInput, draft: UpgradePlanDraft) => Check;
+export type UpgradeRule = (input: PlanInput, draft: PlanDraft) => Check;
 
-export const buildUpgradeCheck = (result: CheckDraft<CheckId>, input: PlanInput): Check =>
+export const upgradeCheck = (result: CheckDraft<CheckId>, input: PlanInput): Check =>
   buildCheck(result, input.choices.overrides);
 
 /** talosctl drains a node from Talos 1.13 on. With an older Talos or talosctl, the node drains itself. */
@@ -29,10 +29,7 @@ export function getDrainMode({ command, from }: NodePlan): DrainMode {
 }
 
 /** Lists the nodes to upgrade with their etcd members. Each is back before the next one goes down. */
-export function listTargetsGoingDown(
-  { nodes, etcd }: PlanInput,
-  draft: UpgradePlanDraft,
-): readonly (NodePlan & DownNode)[] {
+export function listTargetsGoingDown({ nodes, etcd }: PlanInput, draft: PlanDraft): readonly (NodePlan & DownNode)[] {
   return getUpgradeTargets(draft).map((node) => {
     const { name, role, address } = node;
     const record = role === 'worker' ? undefined : nodes.find((one) => one.address === address);
@@ -42,6 +39,6 @@ export function listTargetsGoingDown(
 }
 
 /** Returns the nodes to upgrade in this step, in order. */
-export function getUpgradeTargets({ nodes }: UpgradePlanDraft): readonly NodePlan[] {
+export function getUpgradeTargets({ nodes }: PlanDraft): readonly NodePlan[] {
   return nodes.filter(({ part }) => part === 'upgrade');
 }

@@ -5,7 +5,7 @@ import {
   createGroupFinding,
   createUnreadWarnings,
   describePendingRead,
-  groupNodeReadResults,
+  groupReadResults,
 } from '../../preflight/answers.ts';
 import { checkSlowPods, listRefusedEvictions } from '../../preflight/evictions.ts';
 import { type CheckDraft, makeFinding } from '../../preflight/finding.ts';
@@ -18,13 +18,7 @@ import {
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../../preflight/virtual-machines.ts';
-import {
-  buildUpgradeCheck,
-  getDrainMode,
-  getUpgradeTargets,
-  type UpgradeCheckRule,
-  type UpgradePlanDraft,
-} from './check.ts';
+import { getDrainMode, getUpgradeTargets, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
 
 const cordonSubjectText = 'the cordon';
 
@@ -65,12 +59,12 @@ function buildLeftoverCordonWarning(node: NodePlan, input: PlanInput): Finding {
 }
 
 /** Checks which nodes are cordoned, and whether they will stay cordoned. */
-export const cordonsCheck: UpgradeCheckRule = (input, { nodes }) => {
-  const { reading, unread } = groupNodeReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
+export const cordonsCheck: UpgradeRule = (input, { nodes }) => {
+  const { reading, unread } = groupReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
   const cordoned = filterNodesWithFinding(nodes, 'cordon', input);
   const targets = cordoned.filter(({ part }) => part === 'upgrade');
   const others = cordoned.filter(({ part }) => part !== 'upgrade');
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'cordons',
       title: 'Cordons',
@@ -180,7 +174,7 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
   ];
 }
 
-function assessDrains(input: PlanInput, draft: UpgradePlanDraft): Omit<CheckDraft<'drain'>, 'id' | 'title'> {
+function assessDrains(input: PlanInput, draft: PlanDraft): Omit<CheckDraft<'drain'>, 'id' | 'title'> {
   const targets = getUpgradeTargets(draft);
   if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
   if (input.nodes.length === 1) {
@@ -209,5 +203,5 @@ function assessDrains(input: PlanInput, draft: UpgradePlanDraft): Omit<CheckDraf
 }
 
 /** Checks that the pods can leave each node before it goes down. */
-export const drainCheck: UpgradeCheckRule = (input, draft) =>
-  buildUpgradeCheck({ ...drainCheckHeader, ...assessDrains(input, draft) }, input);
+export const drainCheck: UpgradeRule = (input, draft) =>
+  upgradeCheck({ ...drainCheckHeader, ...assessDrains(input, draft) }, input);

@@ -3,7 +3,7 @@ import {
   createUnreadWarnings,
   describePendingRead,
   formatNodePlanNames,
-  groupNodeReadResults,
+  groupReadResults,
 } from '../../preflight/answers.ts';
 import { checkClusterEndpoint, checkEndpoints, listClusterEndpoints } from '../../preflight/check-endpoints.ts';
 import { chooseEndpointForNode } from '../../preflight/endpoint.ts';
@@ -11,7 +11,7 @@ import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
-import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
 /** Warns about an endpoint behind a tunnel, because only the user knows whether it leads to the node being upgraded. */
 function listTunnelWarnings(input: PlanInput, targets: readonly NodePlan[]): readonly Finding[] {
@@ -22,10 +22,10 @@ function listTunnelWarnings(input: PlanInput, targets: readonly NodePlan[]): rea
 }
 
 /** Checks that each node has an endpoint that stays up while the node is down. */
-export const endpointCheck: UpgradeCheckRule = (input, draft) => {
+export const endpointCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
   const shared = checkEndpoints(input, targets, upgradePolicy);
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'endpoint',
       title: 'Endpoints',
@@ -60,8 +60,8 @@ function checkClusterEndpointHost(host: string, targets: readonly NodePlan[], in
 }
 
 /** Checks that kubectl keeps working during the upgrade. */
-export const clusterEndpointCheck: UpgradeCheckRule = (input, draft) => {
-  const { reading, unread } = groupNodeReadResults(
+export const clusterEndpointCheck: UpgradeRule = (input, draft) => {
+  const { reading, unread } = groupReadResults(
     draft.nodes,
     input,
     (address) => getNodeSurvey(input.survey, address).configuration,
@@ -72,7 +72,7 @@ export const clusterEndpointCheck: UpgradeCheckRule = (input, draft) => {
   // The whole cluster has one endpoint, so one node that reports it is enough.
   const missing =
     unread.length > 0 ? createUnreadWarnings(clusterEndpointSubjectText, unread) : [noClusterEndpointWarning];
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'cluster-endpoint',
       title: 'Cluster endpoint',

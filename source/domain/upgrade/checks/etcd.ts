@@ -5,17 +5,11 @@ import type { NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { findRelease } from '../../releases.ts';
-import {
-  buildUpgradeCheck,
-  getUpgradeTargets,
-  listTargetsGoingDown,
-  type UpgradeCheckRule,
-  type UpgradePlanDraft,
-} from './check.ts';
+import { getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
 
-export const etcdCheck: UpgradeCheckRule = (input, draft) => {
+export const etcdCheck: UpgradeRule = (input, draft) => {
   const total = input.etcd.members?.length ?? 0;
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'etcd',
       title: 'etcd',
@@ -29,11 +23,7 @@ export const etcdCheck: UpgradeCheckRule = (input, draft) => {
 const isEtcdNode = ({ role }: Pick<NodePlan, 'role'>): boolean => role !== 'worker';
 
 /** A rollback is possible for as long as one control plane keeps the old etcd. */
-function listNodesKeepingOldEtcd(
-  after: string,
-  { releases }: PlanInput,
-  { nodes }: UpgradePlanDraft,
-): readonly NodePlan[] {
+function listNodesKeepingOldEtcd(after: string, { releases }: PlanInput, { nodes }: PlanDraft): readonly NodePlan[] {
   return nodes.filter(({ part, from, ...node }) => {
     if (!isEtcdNode(node) || (part !== 'left out' && part !== 'not known')) return false;
     return from === null || getBundledEtcdVersion(releases, from) !== after;
@@ -43,7 +33,7 @@ function listNodesKeepingOldEtcd(
 function warnEtcdRollbackLimit(
   { from, to }: NonNullable<TalosUpgradeStep['etcd']>,
   input: PlanInput,
-  draft: UpgradePlanDraft,
+  draft: PlanDraft,
 ): readonly Finding[] {
   const last = getUpgradeTargets(draft).findLast(isEtcdNode);
   if (!last) return [];
@@ -58,7 +48,7 @@ function warnEtcdRollbackLimit(
   return [makeFinding('warning', reason, 'check the others before it, and keep the etcd snapshot', about)];
 }
 
-function checkEtcdVersionChange(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {
+function checkEtcdVersionChange(input: PlanInput, draft: PlanDraft): readonly Finding[] {
   const { step } = draft;
   const { releases } = input;
   if (!step || !getUpgradeTargets(draft).some(isEtcdNode)) return [];
@@ -71,10 +61,10 @@ function checkEtcdVersionChange(input: PlanInput, draft: UpgradePlanDraft): read
 const getBundledEtcdVersion = (releases: PlanInput['releases'], version: string): string | null =>
   findRelease(releases, version)?.etcd ?? null;
 
-export const etcdVersionCheck: UpgradeCheckRule = (input, draft) => {
+export const etcdVersionCheck: UpgradeRule = (input, draft) => {
   const { step } = draft;
   const etcd = step && getBundledEtcdVersion(input.releases, step.to);
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'etcd-version',
       title: 'etcd version',

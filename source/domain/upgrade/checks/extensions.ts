@@ -1,6 +1,6 @@
 import { formatNameList } from '../../count-text.ts';
 import { getLastValue } from '../../loaded.ts';
-import { describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
+import { describePendingRead, groupReadResults } from '../../preflight/answers.ts';
 import { makeFinding, makeOverridableBlocker } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type MachineConfigSummary } from '../../preflight/survey.ts';
@@ -8,10 +8,10 @@ import {
   applyExtensionEdits,
   describeSchematicEdits,
   listEditedExtensions,
-  normalizeExtensionName,
+  normalizeExtension,
 } from '../../schematic-change.ts';
 import { needsByExtension, storagePatternByExtension } from '../extension-needs.ts';
-import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
 const getImageEdits = ({ image }: NodePlan) => image?.edits ?? [];
 
@@ -50,7 +50,7 @@ function checkExtensionRequirements(
 /** Reports an extension that would lack its driver, because the extension is new or the driver is removed. */
 function checkExtensionDrivers(node: NodePlan): readonly Finding[] {
   const edits = getImageEdits(node);
-  const after = applyExtensionEdits(node.image?.extensions ?? [], edits).map(normalizeExtensionName);
+  const after = applyExtensionEdits(node.image?.extensions ?? [], edits).map(normalizeExtension);
   const edited = [...listEditedExtensions(edits, true), ...listEditedExtensions(edits, false)];
   return after.flatMap((extension) => {
     const { oneOf } = needsByExtension.get(extension) ?? {};
@@ -92,11 +92,11 @@ function checkKernelArgumentEdits(node: NodePlan, { survey }: PlanInput): readon
 }
 
 /** Checks that each node has what its new extensions need, and that the cluster needs none of the removed ones. */
-export const extensionsCheck: UpgradeCheckRule = (input, draft) => {
+export const extensionsCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft).filter((node) => getImageEdits(node).length > 0);
   const getConfiguration = (address: string) => getNodeSurvey(input.survey, address).configuration;
   const removing = targets.filter((node) => listRemovedStorageExtensions(node).length > 0);
-  const storage = groupNodeReadResults(removing, input, () => input.survey.cluster.kubernetes);
+  const storage = groupReadResults(removing, input, () => input.survey.cluster.kubernetes);
   // There is no need to wait for the configuration here, because a node has edits only once that read has finished.
   const findings = targets.flatMap((node) => [
     ...listEditedExtensions(getImageEdits(node), true).flatMap((extension) =>
@@ -107,7 +107,7 @@ export const extensionsCheck: UpgradeCheckRule = (input, draft) => {
     ...checkKernelArgumentEdits(node, input),
   ]);
   const changes = new Set(targets.flatMap(getImageEdits).map((edit) => describeSchematicEdits([edit])));
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'extensions',
       title: 'Extensions',

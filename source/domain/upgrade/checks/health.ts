@@ -2,12 +2,12 @@ import { evaluateHealthSteps } from '../../health/talosctl-steps.ts';
 import { getLastValue, getLoadError } from '../../loaded.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import { filterNodesWithFinding } from '../../preflight/kubernetes-state.ts';
-import { buildUpgradeCheck, type UpgradeCheckRule } from './check.ts';
+import { type UpgradeRule, upgradeCheck } from './check.ts';
 
 const failedStepRemedy = 'look into what it reports; this check never blocks';
 
 /** Reports the result of `talosctl health`, assessed as on the health page. This check never blocks. */
-export const healthCheck: UpgradeCheckRule = (input, draft) => {
+export const healthCheck: UpgradeRule = (input, draft) => {
   const { health } = input.survey.cluster;
   const report = getLastValue(health);
   const errorMessage =
@@ -23,7 +23,7 @@ export const healthCheck: UpgradeCheckRule = (input, draft) => {
   const waiting = steps.findLast(({ state }) => state === 'reading');
   const failed = steps.filter(({ state }) => state === 'failed');
   const reading = waiting ? `talosctl health: waiting for ${waiting.title}` : 'talosctl health';
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'health',
       title: 'talosctl health',

@@ -6,14 +6,14 @@ import {
   createUnreadWarnings,
   describePendingRead,
   formatNodePlanNames,
-  groupNodeReadResults,
+  groupReadResults,
   type NodeReadResults,
 } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type ImagePullState } from '../../preflight/survey.ts';
 import { findPendingImageFact, listStaleImageFacts } from '../running-image.ts';
-import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
 const imageDataSubjectText = 'the data that determines the image';
 
@@ -87,7 +87,7 @@ const loadedPlaceholder: Loaded<null> = { status: 'ok', value: null, at: 0 };
 
 /** Groups the nodes by whether the data behind their image is read, still being read, or unreadable. */
 function getImageFactResults(targets: readonly NodePlan[], input: PlanInput): NodeReadResults<null> {
-  return groupNodeReadResults(targets, input, (address) => {
+  return groupReadResults(targets, input, (address) => {
     const node = input.nodes.find((candidate) => candidate.address === address);
     return node && findPendingImageFact(node, getNodeSurvey(input.survey, address)) === null
       ? loadedPlaceholder
@@ -96,13 +96,13 @@ function getImageFactResults(targets: readonly NodePlan[], input: PlanInput): No
 }
 
 /** Checks that every node has an image that keeps its extensions and settings. */
-export const imagesCheck: UpgradeCheckRule = (input, draft) => {
+export const imagesCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft).filter(({ image }) => image !== null);
   const { told: reported, reading, unread } = getImageFactResults(targets, input);
   // An image that is missing only because data is still being read is not a blocker.
   const known = reported.map(({ node }) => node);
   const all = pluralize(targets.length, 'node');
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'images',
       title: 'Images',
@@ -144,7 +144,7 @@ function pullProgressText(pulling: readonly NodePlan[], pending: readonly NodePl
 }
 
 /** Checks that the image exists, and that every node has pulled it before the first one goes down. */
-export const imagePulledCheck: UpgradeCheckRule = (input, draft) => {
+export const imagePulledCheck: UpgradeRule = (input, draft) => {
   const upgraded = getUpgradeTargets(draft);
   const targets = upgraded.filter(({ image }) => image?.image);
   const imageless = upgraded.filter(({ image }) => image?.image === null);
@@ -152,7 +152,7 @@ export const imagePulledCheck: UpgradeCheckRule = (input, draft) => {
   const unrequested = targets.filter((node) => states.get(node) === null);
   const getSystemImages = (address: string): Loaded<readonly string[]> =>
     getNodeSurvey(input.survey, address).systemImages;
-  const results = groupNodeReadResults(unrequested, input, getSystemImages);
+  const results = groupReadResults(unrequested, input, getSystemImages);
   const missing = results.told
     .filter(({ node, value }) => !value.includes(node.image?.image ?? ''))
     .map(({ node }) => node);
@@ -160,7 +160,7 @@ export const imagePulledCheck: UpgradeCheckRule = (input, draft) => {
   const notes = createGroupFinding(missing, (names) =>
     makeFinding('warning', `not pulled yet on ${names}`, 'nothing to do: the run pulls it'),
   );
-  const check = buildUpgradeCheck(
+  const check = upgradeCheck(
     {
       id: 'image-pulled',
       title: 'Image pull',

@@ -10,7 +10,7 @@ import {
   createGroupFinding,
   createUnreadWarnings,
   describePendingRead,
-  groupNodeReadResults,
+  groupReadResults,
 } from '../../preflight/answers.ts';
 import { findStuckBootReason } from '../../preflight/availability.ts';
 import { makeFinding, makeOverridableBlocker } from '../../preflight/finding.ts';
@@ -23,7 +23,7 @@ import type { KubernetesUpgradeStep, NodePlan, PlanInput, TalosUpgradeStep } fro
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { findRelease, type MinorRange } from '../../releases.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../../upgrade-k8s/talos-default.ts';
-import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
+import { getUpgradeTargets, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
 
 const kubernetesSubjectText = 'the Kubernetes state';
 
@@ -71,14 +71,14 @@ function warnUnknownNodeObjects(nodes: readonly NodePlan[], input: PlanInput): r
   ];
 }
 
-export const kubernetesCheck: UpgradeCheckRule = (input, { nodes }) => {
+export const kubernetesCheck: UpgradeRule = (input, { nodes }) => {
   const {
     told: reported,
     reading,
     unread,
-  } = groupNodeReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
+  } = groupReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
   const absent = reported.filter(({ value }) => value === null).map(({ node }) => node);
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'kubernetes',
       title: 'Kubernetes nodes',
@@ -126,13 +126,9 @@ function checkVersionsInRange(input: PlanInput, { from, to }: TalosUpgradeStep, 
     );
 }
 
-function warnUnknownVersions(input: PlanInput, { nodes }: UpgradePlanDraft): readonly Finding[] {
+function warnUnknownVersions(input: PlanInput, { nodes }: PlanDraft): readonly Finding[] {
   const getFacts = createFactsLookup(input);
-  const { told: reported, reading } = groupNodeReadResults(
-    nodes,
-    input,
-    (address) => getFacts(address).kubernetesVersion,
-  );
+  const { told: reported, reading } = groupReadResults(nodes, input, (address) => getFacts(address).kubernetesVersion);
   const known = reported.filter(({ value }) => value !== null).map(({ node }) => node);
   const unknown = nodes.filter((node) => !known.includes(node) && !reading.includes(node));
   return createGroupFinding(unknown, (names) =>
@@ -140,7 +136,7 @@ function warnUnknownVersions(input: PlanInput, { nodes }: UpgradePlanDraft): rea
   );
 }
 
-function checkKubernetesSupport(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {
+function checkKubernetesSupport(input: PlanInput, draft: PlanDraft): readonly Finding[] {
   const [first] = draft.path.steps;
   if (first?.kind === 'kubernetes') return [buildKubernetesFirstBlocker(first)];
   if (!draft.step) return [];
@@ -176,18 +172,18 @@ function checkDefaultVersionChanges(input: PlanInput, nodes: readonly NodePlan[]
   ];
 }
 
-function rangePassedText(input: PlanInput, { step }: UpgradePlanDraft): string {
+function rangePassedText(input: PlanInput, { step }: PlanDraft): string {
   const range = step && findRelease(input.releases, step.to)?.kubernetesRange;
   return range ? `Talos ${step.to} works with ${formatKubernetesRange(range)}` : '';
 }
 
-export const kubernetesRangeCheck: UpgradeCheckRule = (input, draft) => {
+export const kubernetesRangeCheck: UpgradeRule = (input, draft) => {
   const getFacts = createFactsLookup(input);
-  const { reading } = groupNodeReadResults(draft.nodes, input, (address) => getFacts(address).kubernetesVersion);
+  const { reading } = groupReadResults(draft.nodes, input, (address) => getFacts(address).kubernetesVersion);
   const { step } = draft;
   const changing = step ? getUpgradeTargets(draft).filter(({ from }) => from !== step.to) : [];
-  const images = groupNodeReadResults(changing, input, (address) => getNodeSurvey(input.survey, address).configuration);
-  return buildUpgradeCheck(
+  const images = groupReadResults(changing, input, (address) => getNodeSurvey(input.survey, address).configuration);
+  return upgradeCheck(
     {
       id: 'kubernetes-range',
       title: 'Kubernetes range',

@@ -7,7 +7,7 @@ import type { PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { getNodeSurvey } from '../../preflight/survey.ts';
 import { findPendingImageFact } from '../running-image.ts';
-import { buildUpgradeCheck, type UpgradeCheckRule } from './check.ts';
+import { type UpgradeRule, upgradeCheck } from './check.ts';
 
 /** A node that already runs the target version may still run a different image. */
 function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
@@ -26,25 +26,25 @@ function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
   return makeFinding('warning', reason, 'if it needs the image, upgrade it by hand', { address });
 }
 
-export const nodesCheck: UpgradeCheckRule = (input, draft) => {
+export const nodesCheck: UpgradeRule = (input, draft) => {
   const { nodes, trouble } = input;
   const id = 'nodes';
   const title = 'Nodes';
   const passed = nodes.length === 1 ? 'the only node responds' : `${formatAllCount(nodes.length, 'node')} respond`;
   if (trouble !== null) {
-    return buildUpgradeCheck(
+    return upgradeCheck(
       { id, title, passed, findings: [makeFinding('blocked', trouble.message, trouble.hint)] },
       input,
     );
   }
   if (nodes.length === 0) {
     const none = makeFinding('blocked', 'no node is known', 'add the nodes of the cluster');
-    return buildUpgradeCheck({ id, title, passed, findings: [none] }, input);
+    return upgradeCheck({ id, title, passed, findings: [none] }, input);
   }
   const parts = new Map(draft.nodes.map(({ address, part }) => [address, part]));
   const checked = nodes.map((record) => ({ record, part: parts.get(record.address) ?? 'not known' }));
   const result = checkNodes(input, checked, upgradePolicy, ({ record, part }) =>
     part === 'not known' ? checkImageKnown(input, record) : null,
   );
-  return buildUpgradeCheck({ id, title, passed, ...result }, input);
+  return upgradeCheck({ id, title, passed, ...result }, input);
 };

@@ -7,12 +7,12 @@ import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import {
-  buildUpgradeCheck,
   getDrainMode,
   getUpgradeTargets,
   listTargetsGoingDown,
-  type UpgradeCheckRule,
-  type UpgradePlanDraft,
+  type PlanDraft,
+  type UpgradeRule,
+  upgradeCheck,
 } from './check.ts';
 
 /**
@@ -25,7 +25,7 @@ function formatSoleMemberRemedy(node: NodePlan): string {
 }
 
 /** The etcd leader should be upgraded last, so that only one election happens. etcd accepts no writes during one. */
-function checkLeaderIsLast(input: PlanInput, draft: UpgradePlanDraft): readonly Finding[] {
+function checkLeaderIsLast(input: PlanInput, draft: PlanDraft): readonly Finding[] {
   const controlPlanes = getUpgradeTargets(draft).filter(({ role }) => role === 'controlplane');
   if (controlPlanes.length < 2 || !input.etcd.members) return [];
   const leaderAddress = findLeaderAddress(input.nodes, input.etcd);
@@ -47,21 +47,21 @@ function checkLeaderIsLast(input: PlanInput, draft: UpgradePlanDraft): readonly 
   ];
 }
 
-function quorumPassedText({ etcd }: PlanInput, draft: UpgradePlanDraft): string {
+function quorumPassedText({ etcd }: PlanInput, draft: PlanDraft): string {
   if (getUpgradeTargets(draft).every(({ role }) => role === 'worker'))
     return 'no control plane to upgrade, so quorum is safe';
   const voters = (etcd.members ?? []).filter(({ learner }) => !learner).length;
   return `quorum is kept: ${(etcd.healthyVoters ?? voters) - 1} of ${pluralize(voters, 'member')} stay up while a control plane is down`;
 }
 
-export const quorumCheck: UpgradeCheckRule = (input, draft) => {
+export const quorumCheck: UpgradeRule = (input, draft) => {
   const { findings, reading } = checkQuorum(
     input.etcd,
     listTargetsGoingDown(input, draft),
     upgradePolicy,
     (node, text) => [makeFinding('warning', `${node.name}: ${text}`, formatSoleMemberRemedy(node))],
   );
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'quorum',
       title: 'Quorum',

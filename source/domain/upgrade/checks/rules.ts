@@ -1,12 +1,12 @@
 import { compareMinors, getMinorDistance, getMinorVersion } from '../../minor-versions.ts';
-import { createFactsLookup, describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
+import { createFactsLookup, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';
 import { certificateCheck } from './certificate.ts';
-import { buildUpgradeCheck, type UpgradeCheckRule, type UpgradePlanDraft } from './check.ts';
+import { type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
 import { cordonsCheck, drainCheck } from './drain.ts';
 import { clusterEndpointCheck, endpointCheck } from './endpoint.ts';
 import { etcdCheck, etcdVersionCheck } from './etcd.ts';
@@ -21,7 +21,7 @@ import { otherUpgradeCheck, stagesCheck } from './stages.ts';
 import { storageCheck } from './storage.ts';
 
 /** Talos is only tested between adjacent minors, so excluded nodes must not fall further behind. */
-function warnLaggingExcludedNodes({ step, nodes }: UpgradePlanDraft): readonly Finding[] {
+function warnLaggingExcludedNodes({ step, nodes }: PlanDraft): readonly Finding[] {
   const minor = step && getMinorVersion(step.to);
   if (!minor) return [];
   return nodes.flatMap(({ part, from, name, address }) => {
@@ -34,7 +34,7 @@ function warnLaggingExcludedNodes({ step, nodes }: UpgradePlanDraft): readonly F
 }
 
 /** Describes the position in the path, e.g. "v1.6.4 → v1.6.8: step 1 of 9". */
-function pathPassedText({ path }: UpgradePlanDraft): string {
+function pathPassedText({ path }: PlanDraft): string {
   const [first] = path.steps;
   if (!first) return 'every node is at the target';
   const what = `${first.kind === 'talos' ? '' : 'Kubernetes '}${first.from} → ${first.to}`;
@@ -42,21 +42,21 @@ function pathPassedText({ path }: UpgradePlanDraft): string {
   return `${what}: step 1 of ${path.steps.length}`;
 }
 
-const pathCheck: UpgradeCheckRule = (input, draft) => {
+const pathCheck: UpgradeRule = (input, draft) => {
   const getFacts = createFactsLookup(input);
   const included = draft.nodes.filter(({ part }) => part !== 'left out');
-  const { reading } = groupNodeReadResults(included, input, (address) => getFacts(address).version);
+  const { reading } = groupReadResults(included, input, (address) => getFacts(address).version);
   // While some versions are still being read, the path may still change.
   const findings = reading.length > 0 ? [] : [...draft.path.problems, ...warnLaggingExcludedNodes(draft)];
   const passed = pathPassedText(draft);
-  return buildUpgradeCheck(
+  return upgradeCheck(
     { id: 'path', title: 'Path', passed, findings, reading: describePendingRead('the version', reading) },
     input,
   );
 };
 
 /** The rules are in the order of `checkIds`. */
-export const upgradeCheckRules: readonly UpgradeCheckRule[] = [
+export const upgradeCheckRules: readonly UpgradeRule[] = [
   nodesCheck,
   pathCheck,
   kubernetesRangeCheck,

@@ -2,7 +2,7 @@ import { formatNameList } from '../../count-text.ts';
 import { getFullness } from '../../file-systems.ts';
 import { getLastValue } from '../../loaded.ts';
 import { isAtLeastMinor } from '../../minor-versions.ts';
-import { createUnreadWarnings, describePendingRead, groupNodeReadResults } from '../../preflight/answers.ts';
+import { createUnreadWarnings, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import {
@@ -14,7 +14,7 @@ import {
   getNodeSurvey,
 } from '../../preflight/survey.ts';
 import { applyExtensionEdits } from '../../schematic-change.ts';
-import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
 const megabyte = 1_000_000;
 const gigabyte = 1000 * megabyte;
@@ -107,15 +107,15 @@ function checkBootVolumeSize(node: NodePlan, volumes: readonly BootVolume[], inp
 }
 
 /** Checks that the image fits on EPHEMERAL. The boot volume is not mounted, so Talos reports only its size. */
-export const spaceCheck: UpgradeCheckRule = (input, draft) => {
+export const spaceCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
-  const space = groupNodeReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).ephemeral);
-  const boot = groupNodeReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).bootVolumes);
+  const space = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).ephemeral);
+  const boot = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).bootVolumes);
   const isUnreported = ({ node, value }: (typeof boot.told)[number]) =>
     value.length === 0 && isAtLeastMinor('1.8', node.from) === false;
   const unreported = boot.told.filter(isUnreported).map(({ node }) => ({ node, reason: talosTooOldText }));
   const reported = boot.told.filter((one) => !isUnreported(one));
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'space',
       title: 'Space',

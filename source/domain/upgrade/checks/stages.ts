@@ -7,7 +7,7 @@ import {
   createFactsLookup,
   createUnreadWarnings,
   describePendingRead,
-  groupNodeReadResults,
+  groupReadResults,
   withoutSilentNodes,
 } from '../../preflight/answers.ts';
 import { checkStage } from '../../preflight/check-nodes.ts';
@@ -20,14 +20,14 @@ import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { checkUpgradeControllers } from '../../preflight/upgraders.ts';
 import { explainStuckBoot, getBootTime, isTransitionalStage, maxBootDurationMs } from '../../transitions.ts';
 import { compareVersions } from '../../versions.ts';
-import { buildUpgradeCheck, getUpgradeTargets, type UpgradeCheckRule } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
-export const stagesCheck: UpgradeCheckRule = (input, draft) => {
+export const stagesCheck: UpgradeRule = (input, draft) => {
   const getFacts = createFactsLookup(input);
-  const stages = groupNodeReadResults(draft.nodes, input, (address) => getFacts(address).machineStatus);
-  const services = groupNodeReadResults(draft.nodes, input, (address) => getFacts(address).services);
+  const stages = groupReadResults(draft.nodes, input, (address) => getFacts(address).machineStatus);
+  const services = groupReadResults(draft.nodes, input, (address) => getFacts(address).services);
   const targets = withoutSilentNodes(getUpgradeTargets(draft), input);
-  const configurations = groupNodeReadResults(
+  const configurations = groupReadResults(
     targets,
     input,
     (address) => getNodeSurvey(input.survey, address).configuration,
@@ -50,7 +50,7 @@ export const stagesCheck: UpgradeCheckRule = (input, draft) => {
     describePendingRead('the services', services.reading) ??
     describePendingRead('the configuration', configurations.reading);
   const passed = 'all nodes are running and ready, and all services are healthy';
-  return buildUpgradeCheck({ id: 'stages', title: 'Stages', passed, findings, reading }, input);
+  return upgradeCheck({ id: 'stages', title: 'Stages', passed, findings, reading }, input);
 };
 
 /** The clocks of the node and this computer may differ by this much. */
@@ -91,9 +91,9 @@ function checkUnplannedInstallers(node: NodePlan, input: PlanInput): readonly Fi
   );
 }
 
-export const otherUpgradeCheck: UpgradeCheckRule = (input, draft) => {
+export const otherUpgradeCheck: UpgradeRule = (input, draft) => {
   const getFacts = createFactsLookup(input);
-  const statuses = groupNodeReadResults(draft.nodes, input, (address) => getFacts(address).machineStatus);
+  const statuses = groupReadResults(draft.nodes, input, (address) => getFacts(address).machineStatus);
   const responding = new Set(withoutSilentNodes(draft.nodes, input));
   const findings = statuses.told.flatMap(({ node, value }) => {
     if (!responding.has(node)) return [];
@@ -104,7 +104,7 @@ export const otherUpgradeCheck: UpgradeCheckRule = (input, draft) => {
     // A node in a transitional stage is not also reported as recently rebooted, because both have the same cause.
     return stage.length > 0 ? stage : checkRecentReboot(record, node.name, input.now);
   });
-  return buildUpgradeCheck(
+  return upgradeCheck(
     {
       id: 'other-upgrade',
       title: 'Other upgrades',

@@ -14,15 +14,15 @@ import { listHealthProblems } from '../../../domain/run/health.ts';
 import { getKubeUpgrade, getTaskAt } from '../../../domain/run/transitions.ts';
 import type {
   ConfigReplacement,
+  NodeObservation,
   PendingConfirmation,
-  RunNodeObservation,
   RunPlanNode,
   RunState,
 } from '../../../domain/run/types.ts';
 import { type KubernetesUpgrade, shouldDrainForStep, withUpgradeRemedy } from '../../../domain/upgrade-k8s/images.ts';
 import { listOtherDownApiServers } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import type { RequestOptions } from '../../../talosctl/reading.ts';
-import type { UnreadyChangeStatus } from '../../apply/from-folder.ts';
+import type { UnreadyStatus } from '../../apply/from-folder.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { HandlerOptions, StatusReporter, StepCheckResult } from '../effect-handlers.ts';
 import { runStepCheck, toBlockedResult } from './check.ts';
@@ -162,7 +162,7 @@ export function createConfigurationChecks(
 function findNodeProblems(
   { nodes, at }: RunState,
   { role }: RunPlanNode,
-  observation: RunNodeObservation,
+  observation: NodeObservation,
 ): readonly string[] {
   return listHealthProblems(
     nodes[at]?.before ?? { cordoned: observation.cordoned },
@@ -172,7 +172,7 @@ function findNodeProblems(
 }
 
 /** Explains why there is no configuration to apply, and adds the remedy if there is one. */
-function explainNotReady(prepared: UnreadyChangeStatus): string {
+function explainNotReady(prepared: UnreadyStatus): string {
   if (!('reason' in prepared)) return 'still reading';
   const remedy = 'remedy' in prepared ? prepared.remedy : null;
   return remedy === null ? prepared.reason : `${prepared.reason}: ${remedy}`;

@@ -6,7 +6,7 @@ import { infoByAction } from '../../../domain/run/kinds.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { recheckStep } from '../../../domain/run/recheck.ts';
 import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
-import { resolveCommandTarget, verifyMachineIdentity } from '../../find-machine.ts';
+import { resolveTarget, verifyMachineIdentity } from '../../find-machine.ts';
 import { runWithTimeout } from '../../pause.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
 import { updateSurvey, withNodeFact } from '../../preflight/survey-store.ts';
@@ -145,7 +145,7 @@ export async function pinCommandToMachine(
 ): Promise<StepCheckResult> {
   const { found, blocked } = result;
   if (found === null || blocked.length > 0) return result;
-  const aim = await resolveCommandTarget(options, found.command, node, signal);
+  const aim = await resolveTarget(options, found.command, node, signal);
   if ('problem' in aim) return { ...result, blocked: [aim.problem] };
   // Records that the command targeted the plan's address, which may be replaced here if it can move to another node.
   const isAimed = found.command.node === node.address;

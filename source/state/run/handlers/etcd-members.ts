@@ -3,7 +3,7 @@ import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../../../domai
 import type { Failure } from '../../../domain/failure.ts';
 import { type EtcdStatus, getNodeRole, type NodeRecord } from '../../../domain/node.ts';
 import { findQuorumBlocker, isMemberListRequired } from '../../../domain/run/etcd.ts';
-import type { NodeStateBeforeStep, RunNodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import type { NodeObservation, RunPlanNode, RunState, StateBeforeStep } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import type { ClusterState } from '../../cluster.ts';
 import { respondingContact } from '../../retry-scheduler.ts';
@@ -92,7 +92,7 @@ export async function checkQuorumWithoutNode(
   };
 }
 
-type MemberCondition = RunNodeObservation['member'];
+type MemberCondition = NodeObservation['member'];
 
 interface EtcdReadings {
   readonly statuses: readonly Reading<EtcdStatus>[];
@@ -140,7 +140,7 @@ function listOtherControlPlanes({ cluster }: HandlerOptions, address: string): r
 export async function checkMemberRemoved(
   options: HandlerOptions,
   { address }: RunPlanNode,
-  before: NodeStateBeforeStep | null,
+  before: StateBeforeStep | null,
   via: RequestOptions,
 ): Promise<Extract<MemberCondition, 'gone' | 'behind' | 'not known'>> {
   const { cluster, client } = options;

@@ -5,13 +5,7 @@ import type { PlanInput } from '../../../domain/preflight/plan.ts';
 import { buildObservation, hasRebooted } from '../../../domain/run/health.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getTaskAt } from '../../../domain/run/transitions.ts';
-import type {
-  NodeStateBeforeStep,
-  RunNodeObservation,
-  RunPlanNode,
-  RunState,
-  RunTask,
-} from '../../../domain/run/types.ts';
+import type { NodeObservation, RunPlanNode, RunState, RunTask, StateBeforeStep } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import { isNoResponseError } from '../../contact-tracker.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
@@ -53,37 +47,30 @@ async function readStatusViaAnyEndpoint(
   return fallback;
 }
 
-const getProxyEndpoint = (
-  { address }: RunPlanNode,
-  { endpoint }: RequestOptions,
-): Pick<RunNodeObservation, 'through'> =>
+const getProxyEndpoint = ({ address }: RunPlanNode, { endpoint }: RequestOptions): Pick<NodeObservation, 'through'> =>
   toCanonicalHost(endpoint) === toCanonicalHost(address) ? {} : { through: endpoint };
 
 /** The digests are read only if the step applies a configuration. */
 const readConfigDigests = async (
   { configurations }: HandlerOptions,
-  before: NodeStateBeforeStep | null,
+  before: StateBeforeStep | null,
   address: string,
   signal: AbortSignal,
 ) => before?.configuration && configurations.digests(address, before.configuration, signal);
 
 /** Returns true if the node has rebooted into its previous version during an upgrade or rollback. */
-const isBackOnOldVersion = (
-  { kind }: RunTask,
-  before: NodeStateBeforeStep | null,
-  observation: RunNodeObservation,
-): boolean =>
+const isBackOnOldVersion = ({ kind }: RunTask, before: StateBeforeStep | null, observation: NodeObservation): boolean =>
   (kind === 'upgrade' || kind === 'rollback') &&
   before?.version === observation.version &&
   hasRebooted(before, observation) === true;
 
 /** The default boot entry shows whether Talos rolled back, or somebody chose the old entry for one boot. */
 async function withDefaultVersion(
-  observation: RunNodeObservation,
+  observation: NodeObservation,
   task: RunTask,
-  before: NodeStateBeforeStep | null,
+  before: StateBeforeStep | null,
   read: () => Promise<string | null | undefined>,
-): Promise<RunNodeObservation> {
+): Promise<NodeObservation> {
   const defaultVersion = isBackOnOldVersion(task, before, observation) ? await read() : null;
   return defaultVersion ? { ...observation, defaultVersion } : observation;
 }
@@ -97,7 +84,7 @@ export async function observeRunNode(
   { plan, nodes, at }: RunState,
   node: RunPlanNode,
   signal: AbortSignal,
-): Promise<RunNodeObservation> {
+): Promise<NodeObservation> {
   const { client, feed, cluster } = options;
   const { address } = node;
   const before = nodes[at]?.before ?? null;

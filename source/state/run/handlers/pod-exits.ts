@@ -1,9 +1,5 @@
 import type { Container, StaticPod } from '../../../domain/tabs/containers.ts';
-import {
-  describeProcessExit,
-  findKubernetesPartForPod,
-  getStaticPodName,
-} from '../../../domain/upgrade-k8s/serving.ts';
+import { describeExit, findPartForPod, getStaticPodName } from '../../../domain/upgrade-k8s/serving.ts';
 import type { PartRequest } from '../../../talosctl/tabs/parts.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 
@@ -57,18 +53,15 @@ export async function readPodExits(
   const exits = new Map(
     failed.map((pod) => [
       pod.id,
-      { words: describeProcessExit(getStaticPodName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
+      { words: describeExit(getStaticPodName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
     ]),
   );
   for (const { id, status } of await readContainers(options, address, signal)) {
     const pod = { id: id.split(':', 1)[0] ?? id };
-    if (status !== 'CONTAINER_EXITED' || before.has(id) || !findKubernetesPartForPod(pod)) continue;
+    if (status !== 'CONTAINER_EXITED' || before.has(id) || !findPartForPod(pod)) continue;
     const log = await readPartList<string>(options, { part: 'containerLogEnd', words: [id] }, address, signal);
     const code = failed.find((one) => one.id === pod.id)?.lastExit?.code ?? null;
-    exits.set(pod.id, {
-      words: describeProcessExit(getStaticPodName(pod), code, log.at(-1) ?? null),
-      hasLog: log.length > 0,
-    });
+    exits.set(pod.id, { words: describeExit(getStaticPodName(pod), code, log.at(-1) ?? null), hasLog: log.length > 0 });
   }
   return exits;
 }
@@ -80,5 +73,5 @@ export async function readKubeletFailure(
   signal: AbortSignal,
 ): Promise<string | null> {
   const line = (await readPartList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
-  return line === undefined ? null : describeProcessExit('kubelet', null, line);
+  return line === undefined ? null : describeExit('kubelet', null, line);
 }

@@ -1,5 +1,5 @@
 import { getKubeUpgrade, getTaskAt } from '../../../domain/run/transitions.ts';
-import type { RunNodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import type { NodeObservation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import type { StaticPod } from '../../../domain/tabs/containers.ts';
 import { type KubernetesUpgrade, listUnmetUpgradeConditions } from '../../../domain/upgrade-k8s/images.ts';
 import { hasNewerImage, isPodOfPart } from '../../../domain/upgrade-k8s/pods.ts';
@@ -7,7 +7,7 @@ import {
   type ApiServerState,
   describeStabilityWait,
   describeUnreadyPods,
-  findKubernetesPartForPod,
+  findPartForPod,
   type StablePeriod,
   updateStablePeriod,
 } from '../../../domain/upgrade-k8s/serving.ts';
@@ -42,9 +42,9 @@ export interface PodWatch {
   readonly complete: (
     state: RunState,
     node: RunPlanNode,
-    observation: RunNodeObservation,
+    observation: NodeObservation,
     signal: AbortSignal,
-  ) => Promise<RunNodeObservation>;
+  ) => Promise<NodeObservation>;
 }
 
 /** The baseline is taken before a node's step, and is lost when talos-tui restarts. */
@@ -58,7 +58,7 @@ interface PodWatchContext {
   readonly planes: ControlPlaneReader;
   readonly node: RunPlanNode;
   readonly before: NodeBaseline | undefined;
-  readonly seen: RunNodeObservation;
+  readonly seen: NodeObservation;
   readonly signal: AbortSignal;
 }
 
@@ -75,7 +75,7 @@ async function observeImageUpgrade(upgrade: KubernetesUpgrade, context: PodWatch
     !before?.wasServing &&
     pods?.some((pod) => isPodOfPart(pod, 'kube-apiserver') && hasNewerImage(pod, upgrade.to));
   return {
-    pods: (pods ?? []).filter((pod) => findKubernetesPartForPod(pod) && !hasNewerImage(pod, upgrade.to)),
+    pods: (pods ?? []).filter((pod) => findPartForPod(pod) && !hasNewerImage(pod, upgrade.to)),
     server: role === 'worker' || isRepairedLater ? null : await planes.readServer(address, pods, signal),
     lacks: [
       ...listUnmetUpgradeConditions(upgrade, { pods, kubelet: kubelet.values.get(address) }),
@@ -97,7 +97,7 @@ async function observeChangedPods(
   const changed = nodes[at]?.before?.configuration?.pods;
   if (!changed || step?.action !== 'apply') return null;
   const all = await planes.readPods(node.address, signal);
-  const pods = all?.filter((pod) => changed.includes(findKubernetesPartForPod(pod) ? 'control plane' : 'own'));
+  const pods = all?.filter((pod) => changed.includes(findPartForPod(pod) ? 'control plane' : 'own'));
   const server = changed.includes('control plane') ? await planes.readServer(node.address, all, signal) : null;
   return { pods: pods ?? [], server, lacks: describeUnreadyPods(pods) };
 }
@@ -129,7 +129,7 @@ async function findUnmetTrialConditions(
   memory: StepWatchState,
   observed: PodObservation,
   context: PodWatchContext,
-): Promise<Pick<RunNodeObservation, 'lacks' | 'causes'>> {
+): Promise<Pick<NodeObservation, 'lacks' | 'causes'>> {
   const [problems, now] = [listPodProblems(observed), context.options.now()];
   const isHealthy = problems.length === 0;
   // The healthy period starts only after talosctl exits, because until then the old pods are still running.

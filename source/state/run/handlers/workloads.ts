@@ -3,8 +3,8 @@ import { assessNewFaults, recordExistingFaults } from '../../../domain/run/fault
 import { hasRebooted } from '../../../domain/run/health.ts';
 import { getCurrentStep, getTaskAt } from '../../../domain/run/transitions.ts';
 import type {
+  NodeObservation,
   PendingConfirmation,
-  RunNodeObservation,
   RunPlanNode,
   RunState,
   WorkloadBaseline,
@@ -36,9 +36,9 @@ export interface WorkloadWatch {
   readonly complete: (
     run: RunState,
     node: RunPlanNode,
-    observation: RunNodeObservation,
+    observation: NodeObservation,
     signal: AbortSignal,
-  ) => Promise<RunNodeObservation>;
+  ) => Promise<NodeObservation>;
   /** Returns one sentence for each thing that has broken on nodes since they were verified. */
   readonly regressions: (run: RunState, signal: AbortSignal) => Promise<readonly string[]>;
 }

@@ -4,11 +4,7 @@ import { pluralize } from '../../../domain/count-text.ts';
 import { formatTrialDuration } from '../../../domain/duration.ts';
 import type { PowerNodePlan } from '../../../domain/power/types.ts';
 import { orderKubernetesSteps } from '../../../domain/run/plan-run.ts';
-import {
-  findChangedKubernetesParts,
-  kubernetesPartLabels,
-  withoutTagVariant,
-} from '../../../domain/upgrade-k8s/images.ts';
+import { findChangedParts, kubernetesPartLabels, withoutTagVariant } from '../../../domain/upgrade-k8s/images.ts';
 import { type KubernetesPart, kubernetesParts } from '../../../domain/upgrade-k8s/pods.ts';
 import { sanitizeLine } from '../../../text/sanitize.ts';
 import { displayWidth } from '../../../text/width.ts';
@@ -86,7 +82,7 @@ function nodeDetailLines(
   const differences = changeState?.kind === 'ready' ? changeState.change.differences : [];
   const width = Math.max(...Object.values(kubernetesPartLabels).map(displayWidth)) + 1;
   const images = kubernetesParts.flatMap((part) => {
-    const change = differences.find((one) => findChangedKubernetesParts([one]).includes(part));
+    const change = differences.find((one) => findChangedParts([one]).includes(part));
     return change
       ? labelledLines(kubernetesPartLabels[part], sanitizeLine(String(change.folder)), columns, 'plain', width)
       : [];

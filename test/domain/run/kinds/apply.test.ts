@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ApplyMethod } from '../../../../source/domain/apply/change.ts';
 import { type ApplyCommandStatus, assessApply } from '../../../../source/domain/run/kinds/apply.ts';
-import type { NodeStateBeforeStep, RunNodeObservation, TalosctlExit } from '../../../../source/domain/run/types.ts';
+import type { NodeObservation, StateBeforeStep, TalosctlExit } from '../../../../source/domain/run/types.ts';
 import { beforeApply, bootedWith, has } from '../apply-lab.ts';
 import { exit, silent } from '../run-lab.ts';
 
@@ -16,7 +16,7 @@ const notKept: ApplyCommandStatus = { ...kept, end: exit(1) };
 const rebooted: ApplyCommandStatus = { ...applied, action: 'reboot' };
 const notRebooted: ApplyCommandStatus = { ...rebooted, end: exit(1) };
 
-const verdict = (now: RunNodeObservation, step: ApplyCommandStatus, before: NodeStateBeforeStep) =>
+const verdict = (now: NodeObservation, step: ApplyCommandStatus, before: StateBeforeStep) =>
   assessApply({ before, now, isMember: true, step });
 
 describe('what a node has active and on its disk', () => {
@@ -57,7 +57,7 @@ describe('the health of a node', () => {
     ['a service is down', { ...has('new', 'new'), servicesDown: ['kubelet'] }, 'not well'],
     ['is cordoned by somebody', { ...has('new', 'new'), cordoned: true }, 'configured'],
   ] as const)('on trial: %s', (_, now, condition) => {
-    expect(verdict(now as RunNodeObservation, kept, beforeApply('trial')).condition).toBe(condition);
+    expect(verdict(now as NodeObservation, kept, beforeApply('trial')).condition).toBe(condition);
   });
 
   it.each([

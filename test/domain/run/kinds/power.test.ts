@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ApplyTask, PowerTask } from '../../../../source/domain/power/types.ts';
 import { assessPowerTask, type PowerCommandStatus } from '../../../../source/domain/run/kinds/power.ts';
-import type { RunNodeObservation, TalosctlExit } from '../../../../source/domain/run/types.ts';
+import type { NodeObservation, TalosctlExit } from '../../../../source/domain/run/types.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../power-lab.ts';
 import { before, exit, newVersion, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
 
@@ -13,10 +13,10 @@ const lost: PowerCommandStatus = { ...ended, end: unknown };
 const refused: PowerCommandStatus = { ...ended, end: exit(1), isRefused: true };
 
 /** With another boot, and all well. */
-const back: RunNodeObservation = rolledBack;
-const gone: RunNodeObservation = { ...silent, member: 'gone' };
+const back: NodeObservation = rolledBack;
+const gone: NodeObservation = { ...silent, member: 'gone' };
 
-function verdict(task: PowerTask, now: RunNodeObservation, step: PowerCommandStatus, was = before) {
+function verdict(task: PowerTask, now: NodeObservation, step: PowerCommandStatus, was = before) {
   return assessPowerTask(
     { ...(task as Exclude<PowerTask, ApplyTask>), overrides: [] },
     { before: was, now, isMember: true, step },
@@ -39,7 +39,7 @@ describe('a reboot', () => {
     ['still there, talosctl has ended well', unchanged, ended, 'not as planned', false],
     ['cordoned, the drain failed', { ...unchanged, cordoned: true }, { ...lost, end: exit(1) }, 'untouched', false],
   ] as const)('%s', (_, now, step, condition, isFinal) => {
-    expect(verdict(reboot, now as RunNodeObservation, step)).toMatchObject({ condition, isFinal });
+    expect(verdict(reboot, now as NodeObservation, step)).toMatchObject({ condition, isFinal });
   });
 });
 
@@ -92,7 +92,7 @@ describe('a rollback', () => {
   });
 
   it('is not well while its member is not back', () => {
-    const ill: RunNodeObservation = { ...upgraded, member: 'gone' };
+    const ill: NodeObservation = { ...upgraded, member: 'gone' };
     expect(verdict(rollback, ill, ended)).toMatchObject({ condition: 'not well', isFinal: false });
   });
 });
@@ -107,12 +107,12 @@ describe('a reset', () => {
     ['a node of this cluster again', back, reported, 'not as planned', true],
     ['still there, turned down', unchanged, refused, 'untouched', true],
   ] as const)('%s', (_, now, step, condition, isFinal) => {
-    expect(verdict(reset, now as RunNodeObservation, step)).toMatchObject({ condition, isFinal });
+    expect(verdict(reset, now as NodeObservation, step)).toMatchObject({ condition, isFinal });
   });
 
   it('that is not graceful leaves its member in the list', () => {
     const task: PowerTask = { ...reset, kind: 'reset', graceful: false } as PowerTask;
-    const listed: RunNodeObservation = { ...silent, member: 'behind' };
+    const listed: NodeObservation = { ...silent, member: 'behind' };
     expect(verdict(task, listed, reported)).toMatchObject({ condition: 'reset', isFinal: true });
   });
 
@@ -142,14 +142,14 @@ describe('one that has come half the way', () => {
     ['its services were stopped', { ...unchanged, servicesDown: ['kubelet'] }, shutdown, 'kubelet'],
     ['it is not ready', { ...unchanged, ready: false }, reboot, 'not ready'],
   ] as const)('is not untouched: %s', (_, now, task, words) => {
-    const reported = verdict(task, now as RunNodeObservation, failed);
+    const reported = verdict(task, now as NodeObservation, failed);
     expect(reported).toMatchObject({ condition: 'not well', isFinal: false });
     expect(reported.reasons.join()).toContain(words);
   });
 
   it('is untouched where nothing is wrong with it, or the server turned it down', () => {
     expect(verdict(reset, unchanged, failed)).toMatchObject({ condition: 'untouched', isFinal: true });
-    const ill: RunNodeObservation = { ...unchanged, servicesDown: ['kubelet'] };
+    const ill: NodeObservation = { ...unchanged, servicesDown: ['kubelet'] };
     expect(verdict(reboot, ill, refused)).toMatchObject({ condition: 'untouched', isFinal: true });
   });
 });

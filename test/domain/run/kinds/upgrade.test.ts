@@ -5,7 +5,7 @@ import {
   type ExpectedSystem,
   type UpgradeCommandStatus,
 } from '../../../../source/domain/run/kinds/upgrade.ts';
-import type { NodeCondition, NodeStateBeforeStep, RunNodeObservation } from '../../../../source/domain/run/types.ts';
+import type { NodeCondition, NodeObservation, StateBeforeStep } from '../../../../source/domain/run/types.ts';
 import { before, exit, newVersion, oldVersion, rolledBack, silent, unchanged, upgraded } from '../run-lab.ts';
 
 const expected: ExpectedSystem = {
@@ -23,8 +23,8 @@ const killed = (installed: UpgradeCommandStatus['installed']): UpgradeCommandSta
 
 interface Row {
   readonly title: string;
-  readonly now: RunNodeObservation;
-  readonly was?: Partial<NodeStateBeforeStep>;
+  readonly now: NodeObservation;
+  readonly was?: Partial<StateBeforeStep>;
   readonly wanted?: Partial<ExpectedSystem>;
   readonly step?: UpgradeCommandStatus;
   readonly condition: NodeCondition;

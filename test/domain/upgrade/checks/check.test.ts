@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { makeFinding } from '../../../../source/domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../../../source/domain/preflight/plan.ts';
-import { buildUpgradeCheck } from '../../../../source/domain/upgrade/checks/check.ts';
+import { upgradeCheck } from '../../../../source/domain/upgrade/checks/check.ts';
 import { makeInput } from './homelab.ts';
 
 const address = '192.168.1.101';
@@ -12,7 +12,7 @@ function statusWith(canOverride: boolean, ...overrides: readonly UpgradeOverride
   ];
   const { choices } = makeInput();
   const input = makeInput({ choices: { ...choices, overrides } });
-  return buildUpgradeCheck({ id: 'images', title: 'Images', passed: 'fine', findings }, input).status;
+  return upgradeCheck({ id: 'images', title: 'Images', passed: 'fine', findings }, input).status;
 }
 
 it('lets a refusal pass that was typed for this check and this node', () => {
@@ -26,18 +26,14 @@ it('lets the override of an older journal cover the whole check', () => {
 it('is skipped where there is nothing to look at, unless something was found, or is still being read', () => {
   const found = { id: 'space', title: 'Space', passed: 'room', isNeeded: false } as const;
   const input = makeInput();
-  expect(buildUpgradeCheck({ ...found, findings: [] }, input)).toMatchObject({
+  expect(upgradeCheck({ ...found, findings: [] }, input)).toMatchObject({
     status: 'skipped',
     summary: 'no node to upgrade',
   });
-  expect(buildUpgradeCheck({ ...found, findings: [], skipped: 'nothing there' }, input).summary).toBe('nothing there');
-  expect(buildUpgradeCheck({ ...found, findings: [makeFinding('warning', 'full', null)] }, input).status).toBe(
-    'warning',
-  );
-  expect(buildUpgradeCheck({ ...found, findings: [makeFinding('blocked', 'full', null)] }, input).status).toBe(
-    'blocked',
-  );
-  expect(buildUpgradeCheck({ ...found, findings: [], reading: 'it' }, input).status).toBe('reading');
+  expect(upgradeCheck({ ...found, findings: [], skipped: 'nothing there' }, input).summary).toBe('nothing there');
+  expect(upgradeCheck({ ...found, findings: [makeFinding('warning', 'full', null)] }, input).status).toBe('warning');
+  expect(upgradeCheck({ ...found, findings: [makeFinding('blocked', 'full', null)] }, input).status).toBe('blocked');
+  expect(upgradeCheck({ ...found, findings: [], reading: 'it' }, input).status).toBe('reading');
 });
 
 it.each<[string, boolean, UpgradeOverride]>([

@@ -4,7 +4,7 @@ import type { Loaded } from '../../../../source/domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../../../source/domain/node.ts';
 import type { Check, ImageChoice, NodePlan, PlanInput } from '../../../../source/domain/preflight/plan.ts';
 import type { ClusterSurvey, NodeSurvey, PlanSurvey } from '../../../../source/domain/preflight/survey.ts';
-import type { UpgradePlanDraft } from '../../../../source/domain/upgrade/checks/check.ts';
+import type { PlanDraft } from '../../../../source/domain/upgrade/checks/check.ts';
 import { homelabMembers, homelabNode, makeNode, ok, readAt, schematic } from '../../../helpers/nodes.ts';
 import { image, keptImage, makeChoices } from '../../../helpers/plans.ts';
 
@@ -114,10 +114,7 @@ export function commandWith(...flags: readonly string[]): NodePlan['command'] {
 }
 
 /** All nodes are upgraded. @param rest - what differs in their plans, on all or by name. */
-export function makeDraft(
-  { nodes }: PlanInput,
-  rest: (node: NodeRecord) => Partial<NodePlan> = () => ({}),
-): UpgradePlanDraft {
+export function makeDraft({ nodes }: PlanInput, rest: (node: NodeRecord) => Partial<NodePlan> = () => ({})): PlanDraft {
   const step = { kind: 'talos', from: 'v1.13.1', to: 'v1.13.9', why: 'target', etcd: null } as const;
   return {
     path: { steps: [step], problems: [] },
