@@ -105,7 +105,11 @@ export default defineConfig({
           name: 'screens',
           include: drawn,
           isolate: false,
-          setupFiles: ['test/helpers/ink-for-commonjs.ts', 'test/helpers/plain-commands.ts'],
+          setupFiles: [
+            'test/helpers/ink-for-commonjs.ts',
+            'test/helpers/no-owner-stacks.ts',
+            'test/helpers/plain-commands.ts',
+          ],
         },
       },
       {
